@@ -61,7 +61,7 @@
         <version.lettuce>7.7.0.RELEASE</version.lettuce>
         <version.microprofile>6.1</version.microprofile>
         <version.microprofile-health>4.0.1</version.microprofile-health>
-        <version.openliberty>26.0.0.3</version.openliberty>
+        <version.openliberty>26.0.0.5</version.openliberty>
         <version.picocli>4.7.7</version.picocli>
         <version.postgresql>42.7.14</version.postgresql>
         <version.protobuf>4.36.2</version.protobuf>
