@@ -19,7 +19,8 @@ final class SystemPrograms {
             for (String directory :
                     System.getenv().getOrDefault("PATH", "/usr/bin:/bin").split(":")) {
                 Path at = Path.of(directory.isEmpty() ? "." : directory).resolve(name);
-                if (Files.isExecutable(at) && !Files.isDirectory(at)) {
+                if (at.toFile().canExecute()
+                        && !Files.isDirectory(at)) { // Files.isExecutable throws inside for each miss
                     return Optional.of(at.toAbsolutePath());
                 }
             }

@@ -97,8 +97,8 @@ public final class Journal implements AutoCloseable {
         return true;
     }
 
-    /** Whether this fence is still the highest. */
-    public synchronized boolean isCurrent(Fence asked) {
+    /** Whether this fence is still the highest. Does not wait for the disk, so results delay no start. */
+    public boolean isCurrent(Fence asked) {
         return state.fence().filter(asked::isStaleAfter).isEmpty();
     }
 
@@ -144,19 +144,20 @@ public final class Journal implements AutoCloseable {
      */
     public synchronized List<AcceptedRun> forget(Collection<RunKey> keys) {
         List<AcceptedRun> gone = new ArrayList<>();
+        List<Tombstones.Print> prints = new ArrayList<>();
         List<byte[]> records = new ArrayList<>();
         Instant now = clock.instant();
         for (RunKey key : new LinkedHashSet<>(keys)) {
             unreported(key).ifPresent(run -> {
                 gone.add(run);
-                records.add(JournalRecords.over(Tombstones.Print.of(key), now.toEpochMilli(), Optional.of(key)));
+                Tombstones.Print print = Tombstones.Print.of(key);
+                prints.add(print);
+                records.add(JournalRecords.over(print, now.toEpochMilli(), Optional.of(key)));
             });
         }
         directory.append(records);
-        for (AcceptedRun run : gone) {
-            state.acknowledged(run.order().key());
-            state.over().add(Tombstones.Print.of(run.order().key()), now);
-        }
+        gone.forEach(run -> state.acknowledged(run.order().key()));
+        prints.forEach(print -> state.over().add(print, now));
         state.over().expire(now);
         compactWhenLarge();
         return gone;

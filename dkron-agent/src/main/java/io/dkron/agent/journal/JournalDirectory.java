@@ -8,11 +8,13 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,9 +26,11 @@ final class JournalDirectory implements AutoCloseable {
     private static final Logger LOG = System.getLogger(Journal.class.getName());
     private static final long COMPACT_ABOVE = 16L << 20;
     private static final int RESERVE = 4 << 20;
+    private static final int COPIED_AT_ONCE = 1 << 20; // bytes that share a force
     private static final long FREE_AT_LEAST = 64L << 20;
 
     private final Path path;
+    private final FileStore disk; // finding it reads the table of mounts
     private final FileChannel lock;
     private final JournalFile file;
     private long compactAt = COMPACT_ABOVE;
@@ -40,6 +44,7 @@ final class JournalDirectory implements AutoCloseable {
     JournalDirectory(Path path, JournalFile.Reader reader) throws IOException {
         this.path = path;
         PrivateFiles.folder(path);
+        this.disk = Files.getFileStore(path);
         this.lock = lock(path);
         Files.deleteIfExists(path.resolve("journal.new"));
         this.file = JournalFile.open(path.resolve("journal"), reader);
@@ -103,7 +108,7 @@ final class JournalDirectory implements AutoCloseable {
         if (Files.exists(reserve) && Files.size(reserve) >= RESERVE) {
             return true;
         }
-        if (Files.getFileStore(path).getUsableSpace() < FREE_AT_LEAST) {
+        if (disk.getUsableSpace() < FREE_AT_LEAST) {
             return false;
         }
         PrivateFiles.write(reserve, new byte[RESERVE]);
@@ -116,7 +121,7 @@ final class JournalDirectory implements AutoCloseable {
             if (!Files.exists(path.resolve("reserve")) && !reserve()) {
                 return Optional.of("disk of " + path + " is full");
             }
-            long free = Files.getFileStore(path).getUsableSpace();
+            long free = disk.getUsableSpace();
             return free < FREE_AT_LEAST
                     ? Optional.of("disk of " + path + " has only " + free + " bytes left")
                     : Optional.empty();
@@ -150,8 +155,17 @@ final class JournalDirectory implements AutoCloseable {
         List<Long> offsets = new ArrayList<>(kept.size());
         try {
             fresh.append(records);
-            for (long offset : kept) {
-                offsets.add(fresh.append(List.of(file.read(offset).array())).get(0));
+            List<byte[]> group = new ArrayList<>();
+            int bytes = 0;
+            for (Iterator<Long> left = kept.iterator(); left.hasNext(); ) {
+                byte[] record = file.read(left.next()).array();
+                group.add(record);
+                bytes += record.length;
+                if (bytes >= COPIED_AT_ONCE || !left.hasNext()) {
+                    offsets.addAll(fresh.append(group));
+                    group.clear();
+                    bytes = 0;
+                }
             }
             file.replaceBy(fresh);
         } catch (IOException e) {

@@ -33,7 +33,7 @@ public final class Reporter {
     public static final Duration FIRST_PAUSE = Duration.ofMillis(200);
     public static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
     private static final Logger LOG = System.getLogger(Reporter.class.getName());
-    private static final int MOST_REPORTS = 200;
+    private static final int MOST_REPORTS = 500;
     private static final int MOST_BYTES = 2 << 20;
 
     private final Journal journal;

@@ -13,9 +13,8 @@ import java.util.concurrent.ScheduledExecutorService;
 /** An open run and what its executor is given. Safe for many threads. */
 final class ActiveRun implements RunContext {
     private final AcceptedRun accepted;
-    private final Path directory;
     private final RunOrder order;
-    private final OutputFile output;
+    private final BufferedOutput output;
     private final Optional<MaskedOutput> masked;
     private final RunnerSettings settings;
     private final ScheduledExecutorService workers;
@@ -24,16 +23,17 @@ final class ActiveRun implements RunContext {
     private Optional<Run> run = Optional.empty();
     private Optional<Run.StopReason> stopWanted = Optional.empty();
 
+    /** @param onDisk called once the run has a directory */
     ActiveRun(
             AcceptedRun accepted,
             RunnerSettings settings,
             ScheduledExecutorService workers,
             InstantSource clock,
-            boolean outlivesNode) {
+            boolean outlivesNode,
+            Runnable onDisk) {
         this.accepted = accepted;
-        this.directory = directory(settings, accepted);
         this.order = accepted.order().filled();
-        this.output = new OutputFile(directory, settings.outputMax());
+        this.output = new BufferedOutput(directory(settings, accepted), settings, workers, onDisk);
         this.masked = Optional.of(order.secrets())
                 .filter(secrets -> !secrets.isNone())
                 .map(secrets -> new MaskedOutput(output, secrets));
@@ -55,7 +55,8 @@ final class ActiveRun implements RunContext {
         return outlivesNode;
     }
 
-    OutputFile file() {
+    /** What it printed, with secrets masked. */
+    BufferedOutput printed() {
         return output;
     }
 
@@ -77,7 +78,7 @@ final class ActiveRun implements RunContext {
 
     @Override
     public Path directory() {
-        return directory;
+        return output.directory();
     }
 
     @Override
@@ -86,8 +87,9 @@ final class ActiveRun implements RunContext {
     }
 
     /** Its executor writes no more. */
-    void printed() {
+    void endOutput() {
         masked.ifPresent(MaskedOutput::end);
+        output.end();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.dkron.agent.run;
 
-import io.dkron.agent.disk.PrivateFiles;
 import io.dkron.agent.journal.AcceptedRun;
 import io.dkron.agent.journal.Journal;
 import io.dkron.agent.log.VisibleText;
@@ -14,7 +13,6 @@ import io.dkron.core.executor.Executor;
 import io.dkron.core.executor.Run;
 import io.dkron.core.executor.RunResult;
 import io.dkron.core.job.SecretUse;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -63,7 +61,7 @@ final class ActiveRuns {
         this.workers = workers;
         this.clock = clock;
         this.outputs = new RunOutputs(journal, settings, workers, clock, this::files);
-        this.results = new ResultWriter(journal, workers, reports -> {
+        this.results = new ResultWriter(journal, workers, runs::size, reports -> {
             reports.forEach(this::written);
             onResults.run();
         });
@@ -74,7 +72,9 @@ final class ActiveRuns {
     }
 
     private Collection<OutputFile> files() {
-        return runs.values().stream().map(ActiveRun::file).toList();
+        return runs.values().stream()
+                .flatMap(run -> run.printed().onDisk().stream())
+                .toList();
     }
 
     Optional<ActiveRun> find(RunKey key) {
@@ -89,9 +89,8 @@ final class ActiveRuns {
     ActiveRun add(AcceptedRun accepted) {
         boolean outlivesNode =
                 executor(accepted.order()).filter(Executor::outlivesNode).isPresent();
-        ActiveRun run = new ActiveRun(accepted, settings, workers, clock, outlivesNode);
+        ActiveRun run = new ActiveRun(accepted, settings, workers, clock, outlivesNode, outputs::begun);
         runs.put(accepted.order().key(), run);
-        outputs.begun();
         return run;
     }
 
@@ -117,7 +116,9 @@ final class ActiveRuns {
                     fail(run, "never started: " + missing.get());
                     return;
                 }
-                makeDirectory(run);
+                if (run.outlivesNode() || order.keep().isPresent()) {
+                    run.directory(); // the output must outlast the node, or the result
+                }
                 follow(run, executor.get().start(run));
             }
         } catch (RuntimeException e) { // a plug-in's fault is its own
@@ -138,12 +139,12 @@ final class ActiveRuns {
     void adopt(AcceptedRun accepted) {
         RunOrder order = accepted.order();
         ActiveRun run = add(accepted);
+        run.directory(); // with what it printed before
         Optional<Executor> executor = executor(order);
         if (executor.isEmpty()) {
             fail(run, missing(order));
             return;
         }
-        makeDirectory(run);
         Optional<Run> found = executor.get().adopt(run);
         LOG.log(
                 Level.INFO,
@@ -158,14 +159,6 @@ final class ActiveRuns {
         return order.executor().isEmpty()
                 ? "No executor defined, nothing to do"
                 : "Specified executor is not present: " + order.executor();
-    }
-
-    private static void makeDirectory(ActiveRun run) {
-        try {
-            PrivateFiles.folder(run.directory());
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot make " + run.directory() + ": " + e.getMessage(), e);
-        }
     }
 
     // ---- how it ends
@@ -188,7 +181,7 @@ final class ActiveRuns {
 
     private void ended(ActiveRun run, RunResult result) {
         RunOrder order = run.order();
-        run.printed();
+        run.endOutput();
         outputs.ended(run);
         results.add(() -> new RunReport(
                 order.id(),
@@ -199,15 +192,15 @@ final class ActiveRuns {
                 result.finishedAt(),
                 order.secrets().masked(result.error()),
                 tail(run), // before lost(): reading may fail too
-                run.file().lost()));
+                run.printed().lost()));
     }
 
     private OutputTail tail(ActiveRun run) {
         try {
-            return run.file().tail(settings.outputLimit());
+            return run.printed().tail(settings.outputLimit());
         } catch (UncheckedIOException e) {
             LOG.log(Level.WARNING, "output lost execution=" + run.order().id(), e);
-            run.file().lost("it could not be read: " + e.getMessage());
+            run.printed().lost("it could not be read: " + e.getMessage());
             return OutputTail.EMPTY;
         }
     }

@@ -73,16 +73,26 @@ final class OutputFile implements RunContext.OutputSink {
 
     /** What is missing and why, in one line; empty if only what exceeds the limit is missing. */
     synchronized String lost() {
-        Set<String> all = new LinkedHashSet<>(troubles);
-        if (unwritten > 0) {
-            all.add(unwritten + " bytes are missing");
-        }
+        Set<String> all = troubles();
         long size = size();
         if (freed(size) > size - max && freed > 0) {
             all.add("only the last " + (size - freed) + " of " + size + " bytes are kept, as the disk "
                     + (holesFail ? "can make no holes in files" : "was nearly full"));
         }
         return String.join("; ", all);
+    }
+
+    /** As {@link #lost()}, for an output that has no file. */
+    synchronized String unwritten() {
+        return String.join("; ", troubles());
+    }
+
+    private Set<String> troubles() {
+        Set<String> all = new LinkedHashSet<>(troubles);
+        if (unwritten > 0) {
+            all.add(unwritten + " bytes are missing");
+        }
+        return all;
     }
 
     long size() {

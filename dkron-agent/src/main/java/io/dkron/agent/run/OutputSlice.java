@@ -1,5 +1,6 @@
 package io.dkron.agent.run;
 
+import java.util.Arrays;
 import java.util.Objects;
 
 /**
@@ -24,5 +25,12 @@ public record OutputSlice(long from, byte[] bytes, long size, boolean ended, Str
     /** The same part, of a run that ended with this error. */
     OutputSlice endedBy(String reason) {
         return new OutputSlice(from, bytes, size, true, reason);
+    }
+
+    /** A part of an output that is in memory as a whole. Negative offsets count from the end. */
+    static OutputSlice of(byte[] whole, long from, int limit, boolean ended) {
+        int start = (int) Math.min(whole.length, from < 0 ? Math.max(0, whole.length + from) : from);
+        int end = start + Math.min(limit, whole.length - start);
+        return new OutputSlice(start, Arrays.copyOfRange(whole, start, end), whole.length, ended);
     }
 }

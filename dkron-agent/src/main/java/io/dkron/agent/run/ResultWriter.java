@@ -10,30 +10,43 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Writes results to the journal. Results that come while a batch is written go into the next one together. A batch that
- * cannot be written is tried again every second; no result is dropped. Safe for many threads.
+ * Writes results to the journal. Results that come while a batch is written go into the next one together. While many runs
+ * are open, a batch waits a moment for more, since each one costs forced writes here and a commit at the leader. A batch
+ * that cannot be written is tried again every second; no result is dropped. Safe for many threads.
  */
 final class ResultWriter {
     private static final Logger LOG = System.getLogger(ResultWriter.class.getName());
-    private static final int MOST = 64;
+    private static final int MOST = 1_000;
+    private static final int MOST_BYTES = 2 << 20; // of outputs
+    private static final int MANY_OPEN = 16;
+    private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final Journal journal;
     private final ScheduledExecutorService workers;
+    private final IntSupplier open;
     private final Consumer<List<RunReport>> written;
     private final Deque<Supplier<RunReport>> waiting = new ArrayDeque<>();
     private boolean writing;
-    private long changes;
+    private boolean behind; // the last batch was full
 
-    ResultWriter(Journal journal, ScheduledExecutorService workers, Consumer<List<RunReport>> written) {
+    private long changes;
+    private long lastWrite = System.nanoTime() - WINDOW_NANOS;
+
+    /** @param open how many runs have no result in the journal */
+    ResultWriter(
+            Journal journal, ScheduledExecutorService workers, IntSupplier open, Consumer<List<RunReport>> written) {
         this.journal = journal;
         this.workers = workers;
+        this.open = open;
         this.written = written;
     }
 
@@ -53,44 +66,73 @@ final class ResultWriter {
     }
 
     private void drain() {
-        List<Supplier<RunReport>> batch = take();
-        while (!batch.isEmpty()) {
-            if (!write(batch)) {
+        while (hasMore()) {
+            if (postponed() || !write(take())) {
                 return;
             }
-            batch = take();
         }
     }
 
-    private synchronized List<Supplier<RunReport>> take() {
-        List<Supplier<RunReport>> batch = new ArrayList<>();
-        while (batch.size() < MOST && !waiting.isEmpty()) {
-            batch.add(waiting.poll());
+    /** Whether writing goes on later, since more results are likely to come until then. */
+    private synchronized boolean postponed() {
+        long left = lastWrite + WINDOW_NANOS - System.nanoTime();
+        if (left <= 0 || behind || open.getAsInt() - waiting.size() < MANY_OPEN) {
+            return false;
         }
-        writing = !batch.isEmpty();
+        try {
+            workers.schedule(this::drain, left, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false; // the node stops
+        }
+    }
+
+    private synchronized boolean hasMore() {
+        writing = !waiting.isEmpty();
         notifyAll();
+        return writing;
+    }
+
+    private synchronized Optional<Supplier<RunReport>> next() {
+        behind = !waiting.isEmpty();
+        return Optional.ofNullable(waiting.poll());
+    }
+
+    /** The next batch. Outputs are read only now, so that waiting results take little memory. */
+    private List<RunReport> take() {
+        List<RunReport> batch = new ArrayList<>();
+        long bytes = 0;
+        while (batch.size() < MOST && bytes < MOST_BYTES) {
+            Optional<RunReport> report = next().map(Supplier::get);
+            if (report.isEmpty()) {
+                break;
+            }
+            batch.add(report.get());
+            bytes += report.get().output().bytes().length;
+        }
         return batch;
     }
 
-    private boolean write(List<Supplier<RunReport>> batch) {
+    private boolean write(List<RunReport> reports) {
         try {
-            List<RunReport> reports = batch.stream().map(Supplier::get).toList();
             journal.finish(reports);
             written.accept(reports);
             synchronized (this) {
                 changes++;
+                lastWrite = System.nanoTime();
                 notifyAll();
             }
             return true;
         } catch (JournalException e) {
             LOG.log(Level.ERROR, "results not written, retrying in a second", e);
-            return retry(batch);
+            return retry(reports);
         }
     }
 
-    private synchronized boolean retry(List<Supplier<RunReport>> batch) {
+    private synchronized boolean retry(List<RunReport> batch) {
         for (int i = batch.size() - 1; i >= 0; i--) {
-            waiting.addFirst(batch.get(i));
+            RunReport report = batch.get(i);
+            waiting.addFirst(() -> report);
         }
         try {
             workers.schedule(this::drain, 1, TimeUnit.SECONDS);

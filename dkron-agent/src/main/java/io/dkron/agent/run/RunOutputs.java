@@ -108,12 +108,12 @@ final class RunOutputs {
 
     /** A run ended; its result is not in the journal yet. */
     void ended(ActiveRun run) {
-        limiter.ifPresent(l -> l.ended(run.file()));
+        run.printed().onDisk().ifPresent(file -> limiter.ifPresent(l -> l.ended(file)));
     }
 
     /** The result of a run is in the journal. */
     void reported(ActiveRun run, RunReport report) {
-        ended.ended(run.directory(), run.file(), metadata(run.accepted(), report));
+        run.printed().onDisk().ifPresent(file -> ended.ended(run.directory(), file, metadata(run.accepted(), report)));
     }
 
     /**
@@ -149,14 +149,19 @@ final class RunOutputs {
     /** A part of the output of a run that ended; see {@link Agent#output}. */
     Optional<OutputSlice> read(RunKey key, long from, int limit) {
         return archive.read(key, from, limit)
-                .or(() -> journal.unreported(key).map(run -> readUnreported(run, from, limit)))
+                .or(() -> journal.unreported(key).flatMap(run -> readUnreported(run, from, limit)))
                 .or(() -> ended.read(key, from, limit));
     }
 
-    private OutputSlice readUnreported(AcceptedRun run, long from, int limit) {
-        return new OutputFile(ActiveRun.directory(settings, run), settings.outputMax())
-                .read(from, limit, true)
-                .endedBy(journal.result(run.order().key()).map(RunReport::error).orElse(""));
+    private Optional<OutputSlice> readUnreported(AcceptedRun run, long from, int limit) {
+        OutputFile file = new OutputFile(ActiveRun.directory(settings, run), settings.outputMax());
+        return journal.result(run.order().key()).map(report -> {
+            boolean inResult = file.size() == 0 && !report.output().truncated();
+            OutputSlice part = inResult
+                    ? OutputSlice.of(report.output().bytes(), from, limit, true)
+                    : file.read(from, limit, true);
+            return part.endedBy(report.error());
+        });
     }
 
     // ---- now and then

@@ -213,9 +213,7 @@ public final class Runner implements Agent {
 
     @Override
     public Optional<OutputSlice> output(RunKey key, long from, int limit) {
-        return active.find(key)
-                .map(run -> run.file().read(from, limit, false))
-                .or(() -> outputs.read(key, from, limit));
+        return active.find(key).map(run -> run.printed().read(from, limit)).or(() -> outputs.read(key, from, limit));
     }
 
     /** How many runs are open. */

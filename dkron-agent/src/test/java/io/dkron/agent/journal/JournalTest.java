@@ -273,4 +273,18 @@ class JournalTest {
             assertThatThrownBy(this::open).isInstanceOf(JournalException.class).hasMessageContaining("in use");
         }
     }
+
+    @Test
+    void compactingKeepsMoreResultsThanItCopiesAtOnce() throws IOException {
+        try (Journal journal = open()) {
+            for (int i = 1; i <= 12; i++) {
+                journal.accept(List.of(order(i)));
+                journal.finish(List.of(report(i, new byte[250_000 + i])));
+            }
+            journal.compact();
+            for (int i = 1; i <= 12; i++) {
+                assertThat(journal.result(key(i))).contains(report(i, new byte[250_000 + i]));
+            }
+        }
+    }
 }
