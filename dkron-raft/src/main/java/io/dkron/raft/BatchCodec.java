@@ -2,6 +2,7 @@ package io.dkron.raft;
 
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
+import io.dkron.core.store.Keys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -21,12 +22,16 @@ final class BatchCodec {
     private static final int FORM = 1;
     private static final int COMMITTED = 0;
     private static final int REFUSED = 1;
+    private static final int USUAL_KEYS = 96; // bytes of a write beside its value
 
     private BatchCodec() {}
 
     /** @throws IllegalArgumentException if a store would not accept a key */
     static byte[] write(Batch batch) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+        int about = batch.writes().values().stream()
+                .mapToInt(value -> USUAL_KEYS + (value.isPresent() ? value.get().length : 0))
+                .sum();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(about);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(FORM);
             number(out, batch.expected().size());
@@ -110,11 +115,7 @@ final class BatchCodec {
     }
 
     private static void key(DataOutputStream out, String key) throws IOException {
-        if (key.isEmpty()
-                || key.indexOf('\0') >= 0
-                || !StandardCharsets.UTF_8.newEncoder().canEncode(key)) {
-            throw new IllegalArgumentException("a key is non-empty text without NUL, not \"" + key + "\"");
-        }
+        Keys.check(key);
         byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
         number(out, bytes.length);
         out.write(bytes);

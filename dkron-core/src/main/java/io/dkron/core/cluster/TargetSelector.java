@@ -2,6 +2,7 @@ package io.dkron.core.cluster;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,8 @@ import java.util.random.RandomGenerator;
  * one limits the number of members, which are then chosen at random. Pure, except for the random source.
  */
 public final class TargetSelector {
+    private static final Comparator<Member> BY_NAME = Comparator.comparing(Member::name);
+
     private TargetSelector() {}
 
     /**
@@ -38,7 +41,7 @@ public final class TargetSelector {
             pool.set(i, chosen);
         }
         List<Member> chosen = new ArrayList<>(pool.subList(0, count));
-        chosen.sort(Comparator.comparing(Member::name));
+        chosen.sort(BY_NAME);
         return List.copyOf(chosen);
     }
 
@@ -70,17 +73,24 @@ public final class TargetSelector {
 
     private static List<Member> matching(
             SortedMap<String, String> tags, Collection<Member> members, String region, Predicate<Member> wanted) {
-        return members.stream()
-                .filter(wanted)
-                .filter(m -> region.isEmpty() || region.equals(m.tags().getOrDefault("region", region)))
-                .filter(m -> carries(m, tags))
-                .sorted(Comparator.comparing(Member::name))
-                .toList();
+        List<Member> found = new ArrayList<>(members.size());
+        for (Member member : members) {
+            boolean inRegion = region.isEmpty() || region.equals(member.tags().getOrDefault("region", region));
+            if (wanted.test(member) && inRegion && carries(member, tags)) {
+                found.add(member);
+            }
+        }
+        found.sort(BY_NAME);
+        return Collections.unmodifiableList(found);
     }
 
     private static boolean carries(Member member, Map<String, String> tags) {
-        return tags.entrySet().stream()
-                .allMatch(t -> value(t.getValue()).equals(member.tags().get(t.getKey())));
+        for (Map.Entry<String, String> tag : tags.entrySet()) {
+            if (!value(tag.getValue()).equals(member.tags().get(tag.getKey()))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static String value(String tag) {

@@ -55,7 +55,7 @@ public record EngineSettings(
                 Duration.ofSeconds(60),
                 Duration.ofSeconds(30),
                 256_000,
-                4_000,
+                500,
                 4 << 20,
                 Long.MAX_VALUE,
                 NoticeRules.NONE);

@@ -1,7 +1,6 @@
 package io.dkron.core.job;
 
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Estimates how much of a server's heap a job needs, rather too high than too low. A test compares the estimate with
@@ -27,18 +26,15 @@ public final class Footprint {
 
     /** The estimate for a job with this definition, in bytes. */
     public static long of(JobDefinition job) {
-        long texts = Stream.of(
-                        job.name().value(),
-                        job.displayName(),
-                        job.timezone(),
-                        job.schedule(),
-                        job.owner(),
-                        job.ownerEmail(),
-                        job.executor(),
-                        job.timeout(),
-                        job.lostAfter())
-                .mapToLong(Footprint::text)
-                .sum();
+        long texts = text(job.name().value())
+                + text(job.displayName())
+                + text(job.timezone())
+                + text(job.schedule())
+                + text(job.owner())
+                + text(job.ownerEmail())
+                + text(job.executor())
+                + text(job.timeout())
+                + text(job.lostAfter());
         texts += map(job.tags()) + map(job.metadata()) + map(job.executorConfig());
         for (Map.Entry<String, ? extends Map<String, String>> processor :
                 job.processors().entrySet()) {

@@ -19,20 +19,31 @@ public final class JsonOut implements AutoCloseable {
     private static final String ZERO_TIME = Rfc3339.format(Rfc3339.ZERO);
 
     private final JsonGenerator json;
-    private final StringBuilder time = new StringBuilder(32);
+    private final byte[] time = new byte[Rfc3339.MOST_BYTES];
 
     JsonOut(JsonGenerator json) {
         this.json = json;
     }
 
+    // Steps capture nothing: code of the first compiler creates a capturing lambda by a slow call into the JVM.
+
     /** One call of the generator. */
     private interface Step {
-        void run() throws IOException;
+        void run(JsonGenerator json) throws IOException;
+    }
+
+    /** One call of the generator with a value. */
+    private interface ValueStep<T> {
+        void run(JsonGenerator json, T value) throws IOException;
     }
 
     private JsonOut step(Step step) {
+        return step((generator, it) -> it.run(generator), step);
+    }
+
+    private <T> JsonOut step(ValueStep<T> step, T value) {
         try {
-            step.run();
+            step.run(json, value);
             return this;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -40,87 +51,75 @@ public final class JsonOut implements AutoCloseable {
     }
 
     public JsonOut startObject() {
-        return step(json::writeStartObject);
+        return step(JsonGenerator::writeStartObject);
     }
 
     public JsonOut endObject() {
-        return step(json::writeEndObject);
+        return step(JsonGenerator::writeEndObject);
     }
 
     public JsonOut startArray() {
-        return step(json::writeStartArray);
+        return step(JsonGenerator::writeStartArray);
     }
 
     public JsonOut endArray() {
-        return step(json::writeEndArray);
+        return step(JsonGenerator::writeEndArray);
     }
 
     public JsonOut name(String name) {
-        return step(() -> json.writeFieldName(name));
+        return step(JsonGenerator::writeFieldName, name);
     }
 
     public JsonOut text(String value) {
-        return step(() -> json.writeString(value));
+        return step(JsonGenerator::writeString, value);
     }
 
     public JsonOut number(long value) {
-        return step(() -> json.writeNumber(value));
+        return step((generator, it) -> generator.writeNumber(it.longValue()), value);
     }
 
     /** Bytes as a base64 string. */
     public JsonOut base64(byte[] value) {
-        return step(() -> json.writeBinary(value));
+        return step(JsonGenerator::writeBinary, value);
     }
 
     /** Writes text that is already compact, valid JSON. */
     public JsonOut raw(String compact) {
-        return step(() -> json.writeRawValue(compact));
+        return step(JsonGenerator::writeRawValue, compact);
     }
 
     public JsonOut text(String name, String value) {
-        return step(() -> {
-            json.writeFieldName(name);
-            json.writeString(value);
-        });
+        return name(name).text(value);
     }
 
     public JsonOut number(String name, long value) {
-        return step(() -> {
-            json.writeFieldName(name);
-            json.writeNumber(value);
-        });
+        return name(name).number(value);
     }
 
     /** A number without a needless fraction: {@code 2}, {@code 0.2}. */
     public JsonOut number(String name, double value) {
-        return step(() -> {
-            json.writeFieldName(name);
-            if (value == Math.rint(value) && Math.abs(value) < 1e15) {
-                json.writeNumber((long) value);
-            } else {
-                json.writeNumber(BigDecimal.valueOf(value).toPlainString());
-            }
-        });
+        boolean whole = value == Math.rint(value) && Math.abs(value) < 1e15;
+        return whole
+                ? number(name, (long) value)
+                : name(name).raw(BigDecimal.valueOf(value).toPlainString());
     }
 
     public JsonOut bool(String name, boolean value) {
-        return step(() -> {
-            json.writeFieldName(name);
-            json.writeBoolean(value);
-        });
+        return name(name).step(JsonGenerator::writeBoolean, value);
     }
 
     public JsonOut nothing(String name) {
-        return step(() -> {
-            json.writeFieldName(name);
-            json.writeNull();
-        });
+        return name(name).step(JsonGenerator::writeNull);
     }
 
     public JsonOut time(String name, Instant value) {
-        time.setLength(0);
-        Rfc3339.append(time, value);
-        return text(name, time.toString());
+        name(name);
+        try {
+            json.writeRawUTF8String(time, 0, Rfc3339.write(value, time));
+            return this;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The instant, or {@code null}. */
@@ -179,6 +178,6 @@ public final class JsonOut implements AutoCloseable {
     /** Writes the buffered text to the stream, which stays open. */
     @Override
     public void close() {
-        step(json::close);
+        step(JsonGenerator::close);
     }
 }

@@ -2,6 +2,7 @@ package io.dkron.core.store;
 
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -15,6 +16,19 @@ public final class Keys {
     /** @param keyspace prefix of all keys, without surrounding slashes; the setting {@code keyspace} */
     public Keys(String keyspace) {
         this.keyspace = Objects.requireNonNull(keyspace, "keyspace");
+    }
+
+    /** @throws IllegalArgumentException if no store takes this key: it is empty, or has NUL or half a surrogate pair */
+    public static void check(String key) {
+        boolean plain = true;
+        for (char c : key.toCharArray()) {
+            plain &= c != 0 && c < Character.MIN_SURROGATE;
+        }
+        boolean text = plain
+                || (key.indexOf('\0') < 0 && StandardCharsets.UTF_8.newEncoder().canEncode(key));
+        if (key.isEmpty() || !text) {
+            throw new IllegalArgumentException("a key is non-empty text without NUL, not \"" + key + "\"");
+        }
     }
 
     /** Prefix of all keys. */

@@ -18,7 +18,7 @@ public record Layout(Keys keys, Codec<Job> jobs, ExecutionCodec executions) {
 
     /** The same layout for a process that reads its own commits: see {@link RecentlyWritten}. */
     public Layout forLeaders() {
-        return new Layout(keys, new RecentlyWritten<>(jobs), executions);
+        return new Layout(keys, RecentlyWritten.by(jobs), RecentlyWritten.by(executions));
     }
 
     public JobRepository jobs(Store store) {

@@ -1,5 +1,6 @@
 package io.dkron.core.time;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.YearMonth;
@@ -18,6 +19,10 @@ public final class Rfc3339 {
     /** Go's zero time, {@code 0001-01-01T00:00:00Z}; means "none" in fields that cannot be null. */
     public static final Instant ZERO = Instant.ofEpochSecond(-62_135_596_800L);
 
+    /** The length of the longest text that is written. */
+    public static final int MOST_BYTES = 30;
+
+    private static final byte[] LONGEST_FORM = "0000-00-00T00:00:00.000000000Z".getBytes(StandardCharsets.US_ASCII);
     private static final long MIN_SECOND = -62_167_219_200L; // 0000-01-01T00:00:00Z
     private static final long MAX_SECOND = 253_402_300_799L; // 9999-12-31T23:59:59Z
     private static final int DATE_AND_TIME = "2006-01-02T15:04:05".length();
@@ -97,11 +102,17 @@ public final class Rfc3339 {
      * @throws IllegalArgumentException outside the years 0000 to 9999
      */
     public static String format(Instant instant) {
-        return append(new StringBuilder(30), instant).toString();
+        byte[] text = new byte[MOST_BYTES];
+        return new String(text, 0, write(instant, text), StandardCharsets.US_ASCII);
     }
 
-    /** As {@link #format}, at the end of {@code out}, which is returned. */
-    public static StringBuilder append(StringBuilder out, Instant instant) {
+    /**
+     * As {@link #format}, in ASCII.
+     *
+     * @param out of {@link #MOST_BYTES} or more
+     * @return how many bytes were written, from its start
+     */
+    public static int write(Instant instant, byte[] out) {
         long epochSecond = instant.getEpochSecond();
         if (epochSecond < MIN_SECOND || epochSecond > MAX_SECOND) {
             throw new IllegalArgumentException("the year must be 0000 to 9999: " + instant);
@@ -109,13 +120,17 @@ public final class Rfc3339 {
         LocalDate date = LocalDate.ofEpochDay(Math.floorDiv(epochSecond, SECONDS_PER_DAY));
         int second = Math.floorMod(epochSecond, SECONDS_PER_DAY);
         int year = date.getYear();
-        two(two(out, year / 100), year % 100).append('-');
-        two(out, date.getMonthValue()).append('-');
-        two(out, date.getDayOfMonth()).append('T');
-        two(out, second / 3600).append(':');
-        two(out, second / 60 % 60).append(':');
-        two(out, second % 60);
-        return fraction(out, instant.getNano()).append('Z');
+        int nanos = instant.getNano();
+        System.arraycopy(LONGEST_FORM, 0, out, 0, MOST_BYTES);
+        four(out, 0, year);
+        two(out, 5, date.getMonthValue());
+        two(out, 8, date.getDayOfMonth());
+        two(out, 11, second / 3600);
+        two(out, 14, second / 60 % 60);
+        two(out, 17, second % 60);
+        int end = nanos == 0 ? DATE_AND_TIME : fraction(out, nanos);
+        out[end] = 'Z';
+        return end + 1;
     }
 
     private static Optional<Instant> within(long epochSecond, int nanos) {
@@ -190,20 +205,28 @@ public final class Rfc3339 {
         return text.charAt(at) - '0';
     }
 
-    private static StringBuilder two(StringBuilder out, int value) {
-        return out.append((char) ('0' + value / 10)).append((char) ('0' + value % 10));
+    private static void two(byte[] out, int at, int value) {
+        int tens = value / 10;
+        out[at] = (byte) ('0' + tens);
+        out[at + 1] = (byte) ('0' + value - 10 * tens);
     }
 
-    private static StringBuilder fraction(StringBuilder out, int nanos) {
-        if (nanos == 0) {
-            return out;
+    private static void four(byte[] out, int at, int value) {
+        int hundreds = value / 100;
+        two(out, at, hundreds);
+        two(out, at + 2, value - 100 * hundreds);
+    }
+
+    /** @return where it ends, without trailing zeros */
+    private static int fraction(byte[] out, int nanos) {
+        int at = DATE_AND_TIME + 1;
+        out[at] = (byte) ('0' + nanos / 100_000_000);
+        four(out, at + 1, nanos / 10_000 % 10_000);
+        four(out, at + 5, nanos % 10_000);
+        int end = at + NANO_DIGITS;
+        while (out[end - 1] == '0') {
+            end--;
         }
-        out.append('.');
-        int rest = nanos;
-        for (int unit = 100_000_000; rest > 0; unit /= 10) {
-            out.append((char) ('0' + rest / unit));
-            rest %= unit;
-        }
-        return out;
+        return end;
     }
 }

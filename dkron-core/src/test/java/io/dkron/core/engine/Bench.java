@@ -277,4 +277,22 @@ public final class Bench {
     static JobDefinition.Builder manual(String name) {
         return JobDefinition.named(name).schedule("@manually").executor("shell");
     }
+
+    /** The same settings with about so many writes in a batch. */
+    static EngineSettings batching(EngineSettings usual, int writes) {
+        return new EngineSettings(
+                usual.node(),
+                usual.region(),
+                usual.executionsKept(),
+                usual.misfireGrace(),
+                usual.onTime(),
+                usual.dispatchFor(),
+                usual.lostAfter(),
+                usual.processFor(),
+                usual.outputLimit(),
+                writes,
+                usual.batchBytes(),
+                usual.jobsHeap(),
+                usual.notices());
+    }
 }

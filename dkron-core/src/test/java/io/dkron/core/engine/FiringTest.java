@@ -286,4 +286,27 @@ class FiringTest {
         assertThat(bench.executions("a")).hasSize(1);
         assertThat(bench.executions("a").get(0).scheduledAt()).contains(Instant.parse("2026-03-01T10:00:30Z"));
     }
+
+    @Test
+    void moreFiringsThanMayWaitForTheStoreAskForNoTickAndAllRunOnceItAnswers() {
+        bench.settings = Bench.batching(bench.settings, 4);
+        bench.restart(Reason.DOWN);
+        for (int i = 0; i < 50; i++) {
+            bench.save(Bench.every("job" + i, 10));
+        }
+        bench.holdCommits = true;
+        bench.pass(Duration.ofSeconds(10));
+        for (int i = 0; i < 3; i++) { // until a batch is in flight, one is prepared, and the queue is full
+            bench.effects.clear();
+            bench.pass(Duration.ZERO);
+        }
+        assertThat(bench.effects)
+                .noneMatch(e -> e instanceof Effect.WakeAt wake && !wake.at().isAfter(bench.now));
+        assertThat(bench.held).hasSize(1);
+        assertThat(bench.orders).isEmpty();
+
+        bench.releaseCommits();
+
+        assertThat(bench.orders).extracting(RunOrder::job).hasSize(50).doesNotHaveDuplicates();
+    }
 }

@@ -67,6 +67,9 @@ final class SimulatedCluster {
     final List<SimulatedAgent> agents = new ArrayList<>();
     final EngineSettings settings = settings("any");
     final Sabotage sabotage;
+    /** So that few jobs are enough to have full batches wait. */
+    private final boolean smallBatches;
+
     boolean jobsFail = true;
     boolean stopAtDispatch;
     Duration runsTake = Duration.ZERO; // at least
@@ -87,6 +90,7 @@ final class SimulatedCluster {
         network = new SimulatedNetwork(simulation);
         history = new HistoryChecker(layout, timetables, store, this::shouldBeWaitedFor, this::wasThere);
         this.sabotage = sabotage;
+        smallBatches = sabotage == Sabotage.NONE && seed % 7 == 3;
         for (int i = 1; i <= serverCount + agentCount; i++) {
             boolean server = i <= serverCount;
             SimulatedNode node = new SimulatedNode(simulation, (server ? "server" : "agent") + i, server);
@@ -123,9 +127,10 @@ final class SimulatedCluster {
     }
 
     EngineSettings settings(String name) {
-        return EngineSettings.of(name)
+        EngineSettings usual = EngineSettings.of(name)
                 .keeping(60)
                 .telling(NoticeRules.NONE.on(EnumSet.of(Channel.PRE_WEBHOOK, Channel.WEBHOOK)));
+        return smallBatches ? Bench.batching(usual, 4) : usual;
     }
 
     /** A receiver of messages refuses one now and then, but takes it the third time. */

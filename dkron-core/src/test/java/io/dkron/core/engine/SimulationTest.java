@@ -45,7 +45,7 @@ class SimulationTest {
         int asked = Integer.getInteger("dkron.simulation.seeds", 0);
         // The usual run tries the same courses each time; new ones are for the runs that ask for a number of them.
         long first = one.orElseGet(() -> asked > 0 ? System.nanoTime() & 0xffffffL : 1);
-        int count = one.isPresent() ? 1 : asked > 0 ? asked : ServerProcess.quickRun() ? USUAL / 6 : USUAL;
+        int count = one.isPresent() ? 1 : asked > 0 ? asked : courses();
         Queue<String> violations = new ConcurrentLinkedQueue<>();
         long[] sums = LongStream.range(first, first + count)
                 .parallel()
@@ -60,6 +60,13 @@ class SimulationTest {
                 sums[10], sums[11]);
         assertThat(violations).isEmpty();
         assertThat(sums[0]).isPositive();
+    }
+
+    private static int courses() {
+        if (ServerProcess.longRuns()) {
+            return 10 * USUAL;
+        }
+        return ServerProcess.quickRun() ? USUAL / 6 : USUAL;
     }
 
     /** Lives through one seed, tells what went wrong, and counts. */

@@ -130,4 +130,14 @@ class ExecutionRepositoryTest {
         assertThat(others.find(JOB, whole.id(), 10).orElseThrow().output().bytes())
                 .hasSize(11);
     }
+
+    @Test
+    void aLeaderGetsItsOwnExecutionBackOnlyUnderTheSameId() {
+        ExecutionCodec codec = layout.forLeaders().executions();
+        Execution written = put(FIRST, 10);
+        ExecutionId other = new ExecutionId(FIRST + 1, "other");
+
+        assertThat(codec.read(written.id(), codec.write(written).clone())).isSameAs(written);
+        assertThat(codec.read(other, codec.write(written)).id()).isEqualTo(other);
+    }
 }

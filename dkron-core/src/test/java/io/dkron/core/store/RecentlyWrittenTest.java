@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class RecentlyWrittenTest {
     private final AtomicInteger decoded = new AtomicInteger();
-    private final RecentlyWritten<String> codec = new RecentlyWritten<>(new Codec<>() {
+    private final Codec<String> codec = RecentlyWritten.by(new Codec<>() {
         @Override
         public byte[] write(String value) {
             return value.getBytes(StandardCharsets.UTF_8);
@@ -33,14 +33,14 @@ class RecentlyWrittenTest {
 
     @Test
     void otherBytesAreDecodedEvenIfTheirHashIsTheSame() {
-        codec.write("Aa");
-        assertThat(codec.read("BB".getBytes(StandardCharsets.UTF_8))).isEqualTo("BB");
+        codec.write("ejllgbhgl"); // both have the same CRC32C
+        assertThat(codec.read("xykusouwg".getBytes(StandardCharsets.UTF_8))).isEqualTo("xykusouwg");
         assertThat(decoded).hasValue(1);
     }
 
     @Test
-    void twoMegabytesAreRememberedHoweverFewValuesTheyAre() {
-        String large = "x".repeat(900_000);
+    void fourMegabytesAreRememberedHoweverFewValuesTheyAre() {
+        String large = "x".repeat(1_800_000);
         for (int i = 0; i < 4; i++) {
             codec.write(i + large);
             codec.write(i + large); // the same again takes no more
@@ -49,8 +49,8 @@ class RecentlyWrittenTest {
             assertThat(codec.read((i + large).getBytes(StandardCharsets.UTF_8))).isEqualTo(i + large);
         }
         assertThat(decoded).as("the two oldest").hasValue(2);
-        codec.write("y".repeat(3 << 20));
-        assertThat(codec.read("y".repeat(3 << 20).getBytes(StandardCharsets.UTF_8)))
+        codec.write("y".repeat(5 << 20));
+        assertThat(codec.read("y".repeat(5 << 20).getBytes(StandardCharsets.UTF_8)))
                 .startsWith("y");
         assertThat(decoded).as("one that is too large alone").hasValue(3);
     }

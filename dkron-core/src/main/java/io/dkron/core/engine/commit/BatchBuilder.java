@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Fills one batch with whole steps while they fit. Of a step that is too large for any batch, it takes as many parts as
@@ -27,6 +28,7 @@ final class BatchBuilder {
     private final List<Effect> held = new ArrayList<>();
     private final List<RequestRecord> requests = new ArrayList<>();
     private final Map<UnitOfWork.Write, byte[]> bytes = new IdentityHashMap<>();
+    private final Function<UnitOfWork.Write, byte[]> encoding = this::encode;
     private Optional<byte[]> rest = Optional.empty();
     private boolean empty = true;
     private int weight;
@@ -128,14 +130,16 @@ final class BatchBuilder {
 
     /** The value as it is stored; none for a delete. Written once, however often it is asked for. */
     byte[] bytes(UnitOfWork.Write write) {
-        return bytes.computeIfAbsent(write, w -> {
-            if (w instanceof UnitOfWork.PutJob put) {
-                return layout.jobs().write(put.job());
-            } else if (w instanceof UnitOfWork.PutExecution put) {
-                return layout.executions().write(put.execution());
-            }
-            return w instanceof UnitOfWork.PutBytes put ? put.bytes() : new byte[0];
-        });
+        return bytes.computeIfAbsent(write, encoding);
+    }
+
+    private byte[] encode(UnitOfWork.Write write) {
+        if (write instanceof UnitOfWork.PutJob put) {
+            return layout.jobs().write(put.job());
+        } else if (write instanceof UnitOfWork.PutExecution put) {
+            return layout.executions().write(put.execution());
+        }
+        return write instanceof UnitOfWork.PutBytes put ? put.bytes() : new byte[0];
     }
 
     Map<String, UnitOfWork.Write> writes() {

@@ -43,6 +43,8 @@ public final class CommitQueue implements Writes {
     private record Flight(long sequence, LeaderRecord fence, Map<String, UnitOfWork.Write> writes, List<Effect> held) {}
 
     private static final int DELETES = 16;
+    /** Batches that may wait before firings do: those of one instant should all be ahead of their results. */
+    private static final int BATCHES_AHEAD = 8;
 
     private final Layout layout;
     private final Limits limits;
@@ -59,6 +61,7 @@ public final class CommitQueue implements Writes {
     private List<RemainingWork> enclosing = List.of();
     private boolean inParts; // the store holds a record of remaining work
     private Optional<Flight> flight = Optional.empty();
+    private Optional<BatchBuilder> prepared = Optional.empty(); // between the flight and the queue
     private LeaderRecord fence;
     private long fenceVersion;
     private long position;
@@ -170,7 +173,7 @@ public final class CommitQueue implements Writes {
 
     /** Writes the leader record, unless a batch is on its way that does. */
     public void beat() {
-        if (queue.isEmpty() && parts.isEmpty() && flight.isEmpty()) {
+        if (queue.isEmpty() && parts.isEmpty() && prepared.isEmpty() && flight.isEmpty()) {
             unit.fence();
         }
     }
@@ -190,6 +193,8 @@ public final class CommitQueue implements Writes {
             last.held().addAll(unit.held());
         } else if (!queue.isEmpty()) {
             queue.getLast().held().addAll(unit.held());
+        } else if (prepared.isPresent()) {
+            prepared.get().held().addAll(unit.held());
         } else if (flight.isPresent()) {
             flight.get().held().addAll(unit.held());
         } else {
@@ -219,7 +224,7 @@ public final class CommitQueue implements Writes {
 
     @Override
     public boolean full() {
-        return queued >= settings.batchWrites();
+        return queued >= (long) BATCHES_AHEAD * settings.batchWrites();
     }
 
     /** What may be performed now: effects that wait for nothing, and the next batch if none is in flight. */
@@ -227,16 +232,18 @@ public final class CommitQueue implements Writes {
         List<Effect> effects =
                 new ArrayList<>(CallMerger.merged(free, fence.fence(), now.plus(settings.dispatchFor())));
         free.clear();
-        if (flight.isEmpty() && !queue.isEmpty()) {
+        if (flight.isEmpty() && (prepared.isPresent() || !queue.isEmpty())) {
             effects.add(commit(sequence, now));
+        } else if (prepared.isEmpty() && queued >= settings.batchWrites()) {
+            prepared = Optional.of(nextBatch()); // it can take no more, so it is encoded while the store works
         }
         return effects;
     }
 
     private Effect commit(long sequence, Instant now) {
         LeaderRecord next = fence.next(now);
-        BatchBuilder builder = new BatchBuilder(layout, limits);
-        fill(builder);
+        BatchBuilder builder = prepared.orElseGet(this::nextBatch);
+        prepared = Optional.empty();
         Map<String, UnitOfWork.Write> writes = builder.writes();
         remember(builder.requests(), false, next, writes);
         remember(builder.requests(), true, next, writes);
@@ -252,21 +259,17 @@ public final class CommitQueue implements Writes {
         return new Effect.Commit(sequence, batch(next, builder));
     }
 
+    private BatchBuilder nextBatch() {
+        BatchBuilder builder = new BatchBuilder(layout, limits);
+        fill(builder);
+        builder.writes().values().forEach(builder::bytes);
+        return builder;
+    }
+
     private void fill(BatchBuilder builder) {
         while (!queue.isEmpty()) {
             List<UnitOfWork> step = firstStep();
-            boolean many = !builder.isEmpty()
-                    && (builder.size()
-                                            + step.stream()
-                                                    .mapToInt(u -> u.writes().size())
-                                                    .sum()
-                                    > settings.batchWrites()
-                            || builder.weight()
-                                            + step.stream()
-                                                    .mapToInt(UnitOfWork::weight)
-                                                    .sum()
-                                    > settings.batchBytes());
-            if (many) {
+            if (!builder.isEmpty() && isTooMuch(builder, step)) {
                 return;
             }
             boolean whole = builder.take(step);
@@ -281,6 +284,16 @@ public final class CommitQueue implements Writes {
                 return;
             }
         }
+    }
+
+    private boolean isTooMuch(BatchBuilder builder, List<UnitOfWork> step) {
+        long writes = builder.size();
+        long weight = builder.weight();
+        for (UnitOfWork part : step) {
+            writes += part.writes().size();
+            weight += part.weight();
+        }
+        return writes > settings.batchWrites() || weight > settings.batchBytes();
     }
 
     /** The parts of the first step that waits. */

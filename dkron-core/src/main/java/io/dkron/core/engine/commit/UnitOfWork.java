@@ -114,6 +114,10 @@ final class UnitOfWork {
     }
 
     int weight() {
-        return writes.values().stream().mapToInt(Write::weight).sum();
+        int sum = 0;
+        for (Write write : writes.values()) {
+            sum += write.weight();
+        }
+        return sum;
     }
 }

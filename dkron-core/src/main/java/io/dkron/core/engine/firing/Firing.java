@@ -55,6 +55,11 @@ public final class Firing {
         }
     }
 
+    /** When {@link #fire} has something to do. Empty while it waits for the store, whose answer wakes the engine. */
+    public Optional<Instant> next() {
+        return stopped || writes.full() ? Optional.empty() : jobs.nextDue();
+    }
+
     /** Decides on all instants of this job that are due by now, before its schedule changes. */
     public void upTo(JobEntry entry, Instant now) {
         if (entry.state().next().filter(n -> !n.isAfter(now)).isPresent()) {

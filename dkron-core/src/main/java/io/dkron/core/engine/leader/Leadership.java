@@ -268,7 +268,7 @@ final class Leadership {
 
     /** When the next action is due. */
     Optional<Instant> wakeAt() {
-        return earliest(earliest(jobs.nextDue(), timers.first()), memory.nextExpiry());
+        return earliest(earliest(firing.next(), timers.first()), memory.nextExpiry());
     }
 
     private static Optional<Instant> earliest(Optional<Instant> a, Optional<Instant> b) {

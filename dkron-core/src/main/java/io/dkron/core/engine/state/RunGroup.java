@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** All executions of one firing or manual run, while one of them runs, waits or is lost. Ended ones have no output here. */
 public final class RunGroup {
@@ -51,12 +52,21 @@ public final class RunGroup {
 
     /** Every execution has a result, though that of a lost one may change. */
     public boolean ended() {
-        return executions.values().stream().allMatch(e -> e.state().ended());
+        return all(ExecutionState::ended);
     }
 
     /** No execution can change any more, or still run. */
     public boolean settled() {
-        return executions.values().stream().allMatch(e -> e.state().settled());
+        return all(ExecutionState::settled);
+    }
+
+    private boolean all(Predicate<ExecutionState> wanted) {
+        for (Execution execution : executions.values()) {
+            if (!wanted.test(execution.state())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether an execution was cancelled: then no dependents run. */
