@@ -5,6 +5,7 @@ import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Health;
+import io.dkron.core.store.Keys;
 import io.dkron.core.store.LocalStore;
 import io.dkron.core.store.Page;
 import io.dkron.core.store.StoreClient;
@@ -12,7 +13,6 @@ import io.dkron.core.store.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
 
     @Override
     public Optional<Entry> get(String key) {
-        checkKey(key);
+        Keys.check(key);
         return file.reading(f -> f.get(key)).map(value -> new Entry(key, value.bytes(), value.version()));
     }
 
@@ -364,16 +364,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
     }
 
     private static void checkKeys(Batch batch) {
-        batch.expected().keySet().forEach(EmbeddedStore::checkKey);
-        batch.writes().keySet().forEach(EmbeddedStore::checkKey);
-    }
-
-    private static void checkKey(String key) {
-        boolean text = !key.isEmpty()
-                && key.indexOf('\0') < 0
-                && StandardCharsets.UTF_8.newEncoder().canEncode(key);
-        if (!text) {
-            throw new IllegalArgumentException("a key is non-empty text without NUL, not \"" + key + "\"");
-        }
+        batch.expected().keySet().forEach(Keys::check);
+        batch.writes().keySet().forEach(Keys::check);
     }
 }

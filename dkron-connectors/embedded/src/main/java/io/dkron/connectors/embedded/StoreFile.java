@@ -39,10 +39,12 @@ final class StoreFile implements AutoCloseable {
     private static final int COMPACT_STEP = 4 << 20;
     /** Minimum number of bytes written between two compactions. */
     private static final long COMPACT_AFTER = 2L << 20;
+    /** The same after a commit that was not forced. */
+    private static final long COMPACT_UNFORCED_AFTER = 128L << 20;
     /** What a put writes besides its value: the page that contains it. */
     private static final int PAGE = 4096;
     /** Chunks with less live data than this are rewritten, in percent. */
-    private static final int MIN_FILL = 75;
+    private static final int MIN_FILL = 50;
 
     private final MVStore store;
     private final MVMap<String, StoredValue> data;
@@ -277,7 +279,10 @@ final class StoreFile implements AutoCloseable {
      */
     void compactSome(boolean force) {
         RandomAccessStore file = (RandomAccessStore) store.getFileStore();
-        if (file.size() < SMALL_FILE || writtenSinceCompaction < Math.max(COMPACT_AFTER, file.size() / 32)) {
+        // Between forces no space comes free and the file only looks emptier, so the same pages would move again and
+        // again.
+        long after = Math.max(force ? COMPACT_AFTER : COMPACT_UNFORCED_AFTER, file.size() / 32);
+        if (file.size() < SMALL_FILE || writtenSinceCompaction < after) {
             return;
         }
         writtenSinceCompaction = 0;
