@@ -138,13 +138,14 @@ final class ServerReadiness implements Readiness {
         Instant limit = clock.instant().minus(IN_WORK);
         List<Member> members = cluster.peers().all().stream().map(Peer::outlook).toList();
         List<Instant> overdue = new ArrayList<>();
-        for (CatalogJob known : model.jobs().all()) {
+        boolean anyAway = members.stream().anyMatch(Member::away);
+        for (CatalogJob known : model.jobs().unordered()) {
             Job job = known.job();
-            job.state()
-                    .next()
-                    .filter(next -> next.isBefore(limit))
-                    .filter(next -> !TargetSelector.allAway(job.definition().tags(), members, region))
-                    .ifPresent(overdue::add);
+            Instant next = job.state().next().orElse(Instant.MAX);
+            if (next.isBefore(limit)
+                    && !(anyAway && TargetSelector.allAway(job.definition().tags(), members, region))) {
+                overdue.add(next);
+            }
         }
         return overdue;
     }

@@ -34,8 +34,8 @@ record Offers(List<Installed> executors, List<Installed> processors) {
     /** Warnings about processors that are not installed, and about an executor whose name looks like a typo. */
     List<String> doubts(JobDefinition job) {
         List<String> doubts = new ArrayList<>();
-        String hint = Slip.hint(job.executor(), names(executors));
-        if (!hasExecutor(job.executor()) && !hint.isEmpty()) {
+        String hint = hasExecutor(job.executor()) ? "" : Slip.hint(job.executor(), names(executors));
+        if (!hint.isEmpty()) {
             doubts.add("executor " + job.executor() + hint);
         }
         job.processors().keySet().stream()

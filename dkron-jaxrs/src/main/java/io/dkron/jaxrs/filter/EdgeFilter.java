@@ -18,6 +18,7 @@ import io.dkron.server.access.Identification;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.Consistency;
 import io.dkron.server.service.Deadlines;
+import io.dkron.server.service.JobService;
 import io.dkron.server.service.LaggingAnswers;
 import io.dkron.server.service.NotLoadedException;
 import jakarta.enterprise.inject.Instance;
@@ -65,6 +66,9 @@ public class EdgeFilter implements Filter {
     @Inject
     private Instance<AccessService> access;
 
+    @Inject
+    private Instance<JobService> jobs;
+
     private volatile Optional<Edge> edge = Optional.empty();
 
     /** Values that are constant once the server is up. */
@@ -76,12 +80,14 @@ public class EdgeFilter implements Filter {
             long maxRestore,
             Consistency consistency,
             Callers callers,
+            JobReads reads,
             Call.Server server) {
         static Edge of(
                 Settings settings,
                 String node,
                 Consistency consistency,
                 Authentication authentication,
+                JobService jobs,
                 Call.Server server) {
             List<String> hosts = new ArrayList<>(settings.list(Setting.HTTP_HOSTS));
             hosts.add(node);
@@ -96,6 +102,7 @@ public class EdgeFilter implements Filter {
                     settings.bytes(Setting.HTTP_MAX_RESTORE),
                     consistency,
                     new Callers(authentication, ClientCertificates.of(settings)),
+                    new JobReads(jobs),
                     server);
         }
     }
@@ -108,6 +115,7 @@ public class EdgeFilter implements Filter {
                     cluster.get().self().name(),
                     consistency.get(),
                     access.get().authentication(),
+                    jobs.get(),
                     new Call.Server(lagging.get(), deadlines.get())));
             edge = known;
         }
@@ -168,6 +176,9 @@ public class EdgeFilter implements Filter {
         }
         if (call.changes() && edge.server().deadlines().next().isEmpty()) {
             refuse(response, call, ProblemType.TOO_LATE, ProblemType.STOOD_STILL);
+            return;
+        }
+        if (edge.reads().answer(call, response)) {
             return;
         }
         boolean body = !isRestore(request) && BodyPlaces.isNeeded(passed);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -20,6 +21,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class JobCatalog {
     private final ConcurrentSkipListMap<JobName, CatalogJob> jobs = new ConcurrentSkipListMap<>();
 
+    /** The same jobs, for look-ups, which are slow in the ordered map. */
+    private final Map<JobName, CatalogJob> index = new ConcurrentHashMap<>();
     /** Dependents by parent, in the order in which they were added; used by the changing thread only. */
     private final Map<JobName, Set<JobName>> children = new HashMap<>();
 
@@ -38,12 +41,17 @@ public final class JobCatalog {
 
     /** The job of that name. A map look-up. */
     public Optional<CatalogJob> find(JobName name) {
-        return Optional.ofNullable(jobs.get(name));
+        return Optional.ofNullable(index.get(name));
     }
 
     /** All jobs by name; a live view. */
     public Collection<CatalogJob> all() {
         return jobs.values();
+    }
+
+    /** All jobs in any order, which is faster; a live view. */
+    public Collection<CatalogJob> unordered() {
+        return index.values();
     }
 
     public int size() {
@@ -57,6 +65,14 @@ public final class JobCatalog {
 
     /** The jobs that match the query. */
     public JobPage list(JobQuery query) {
+        if (query.isPlain() && query.end() < size) { // a page costs nothing for the jobs behind it
+            return new JobPage(
+                    size,
+                    jobs.values().stream()
+                            .limit(query.end())
+                            .skip(query.start())
+                            .toList());
+        }
         if (query.isPlain()) {
             return page(new ArrayList<>(jobs.values()), query);
         }
@@ -82,6 +98,7 @@ public final class JobCatalog {
         jobs.values().removeIf(known -> {
             boolean gone = !byName.containsKey(known.job().name());
             if (gone) {
+                index.remove(known.job().name());
                 footprint -= known.footprint();
                 known.replaced();
             }
@@ -93,7 +110,7 @@ public final class JobCatalog {
 
     /** Takes a new or changed job. */
     void put(Job job) {
-        CatalogJob before = jobs.get(job.name());
+        CatalogJob before = index.get(job.name());
         Optional<JobName> old =
                 before == null ? Optional.empty() : before.job().definition().parent();
         Optional<JobName> parent = job.definition().parent();
@@ -112,6 +129,7 @@ public final class JobCatalog {
     /** Removes a job. */
     void remove(JobName name) {
         CatalogJob before = jobs.remove(name);
+        index.remove(name);
         if (before != null) {
             footprint -= before.footprint();
             before.replaced();
@@ -134,6 +152,7 @@ public final class JobCatalog {
 
     private void store(Job job) {
         CatalogJob stored = new CatalogJob(job, List.copyOf(children.getOrDefault(job.name(), Set.of())), room);
+        index.put(job.name(), stored);
         CatalogJob before = jobs.put(job.name(), stored);
         footprint += stored.footprint();
         if (before != null) {

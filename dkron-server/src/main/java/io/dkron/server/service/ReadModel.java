@@ -372,11 +372,11 @@ public final class ReadModel implements BatchListener {
      * its end.
      */
     private void keep(JobName job, List<ExecutionId> live) {
-        unended.of(job).stream()
-                .map(Execution::id)
-                .filter(id -> !live.contains(id))
-                .toList()
-                .forEach(id -> ended(job, id));
+        for (Execution execution : unended.of(job)) {
+            if (!live.contains(execution.id())) {
+                ended(job, execution.id());
+            }
+        }
     }
 
     private void ended(JobName job, ExecutionId id) {
