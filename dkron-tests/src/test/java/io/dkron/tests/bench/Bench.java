@@ -70,7 +70,7 @@ public final class Bench {
         clear("fill-");
     }
 
-    private static String job(String name, String schedule) {
+    static String job(String name, String schedule) {
         return "{\"name\":\"" + name + "\",\"schedule\":\"" + schedule
                 + "\",\"executor\":\"shell\",\"executor_config\":{\"command\":\"true\"}}";
     }
@@ -158,7 +158,7 @@ public final class Bench {
         }
     }
 
-    private static List<String> awaitLines(Path file, int count) throws IOException {
+    static List<String> awaitLines(Path file, int count) throws IOException {
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         List<String> lines = Files.readAllLines(file);
         while (lines.size() < count && System.nanoTime() < limit) {
@@ -169,14 +169,8 @@ public final class Bench {
     }
 
     private static String quantiles(List<Double> values) {
-        double[] sorted =
-                values.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-        if (sorted.length == 0) {
-            return "nothing";
-        }
-        return String.format(
-                "p50 %.1f p99 %.1f max %.1f ms",
-                sorted[(sorted.length - 1) / 2], sorted[(int) (0.99 * (sorted.length - 1))], sorted[sorted.length - 1]);
+        Samples all = new Samples(values);
+        return String.format("p50 %.1f p99 %.1f max %.1f ms", all.median(), all.quantile(0.99), all.quantile(1));
     }
 
     /** N jobs {@code @every 1s} of {@code true}, for some seconds; then every firing in the window is accounted for. */
@@ -190,11 +184,11 @@ public final class Bench {
                 (wire, n) -> wire.send("POST", "/v1/jobs", job(prefix + n, "@every 1s"))
                                 .status()
                         == 201);
-        long cpuBefore = busyJiffies() - ownJiffies();
+        double cpuBefore = ProcessorTime.ofOthers();
         Instant from = Instant.now().plusSeconds(2);
         Instant to = from.plusSeconds(seconds);
         sleepUntil(to);
-        long cpu = busyJiffies() - ownJiffies() - cpuBefore;
+        double cpu = ProcessorTime.ofOthers() - cpuBefore;
         Load.run(
                 server,
                 8,
@@ -217,7 +211,7 @@ public final class Bench {
                 quantiles(seen.finished)));
         out.line(String.format(
                 "dispatch N=%d: last command of a second started after %s; %d bare fork+exec on one thread %.0f ms; CPU a run %.2f ms",
-                jobs, quantiles(seen.lastStarts), jobs, bare, cpu * 10.0 / runsInWindow));
+                jobs, quantiles(seen.lastStarts), jobs, bare, cpu * 1e3 / runsInWindow));
         clear(prefix);
     }
 
@@ -297,19 +291,6 @@ public final class Bench {
         return Duration.between(from, to).toNanos() / 1e6;
     }
 
-    /** Busy time of the whole machine in hundredths of a second. */
-    private static long busyJiffies() throws IOException {
-        String[] cpu = Files.readAllLines(Path.of("/proc/stat")).get(0).trim().split("\\s+");
-        return Long.parseLong(cpu[1]) + Long.parseLong(cpu[2]) + Long.parseLong(cpu[3]) + Long.parseLong(cpu[7]);
-    }
-
-    /** Of it, this process's own. */
-    private static long ownJiffies() throws IOException {
-        String stat = Files.readString(Path.of("/proc/self/stat"));
-        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-        return Long.parseLong(fields[11]) + Long.parseLong(fields[12]);
-    }
-
     private void clear(String prefix) throws IOException, InterruptedException {
         List<String> names = new ArrayList<>();
         try (Wire wire = new Wire(server)) {
@@ -339,7 +320,7 @@ public final class Bench {
                     if (wire.send("GET", "/v1/jobs", "").status() == 200) {
                         out.line(String.format(
                                 "start to first answer: %.2f s, resident %d MB",
-                                (System.nanoTime() - before) / 1e9, resident(process.pid())));
+                                (System.nanoTime() - before) / 1e9, Memory.resident(process.pid())));
                         return;
                     }
                 } catch (IOException e) {
@@ -351,13 +332,5 @@ public final class Bench {
             process.destroy();
             process.waitFor();
         }
-    }
-
-    private static long resident(long pid) throws IOException {
-        return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
-                .filter(l -> l.startsWith("VmRSS:"))
-                .mapToLong(l -> Long.parseLong(l.replaceAll("\\D+", "")) / 1024)
-                .findFirst()
-                .orElse(0);
     }
 }

@@ -23,7 +23,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Measures clusters that it starts itself, three servers on loopback: {@code failover ROUNDS}, {@code writes},
- * {@code dispatch}, {@code idle}, {@code noop SECONDS}, {@code agents N}, or {@code all}. Figures are printed as they are.
+ * {@code dispatch}, {@code idle}, {@code noop SECONDS}, {@code agents N}, or {@code all} of these; {@code growth};
+ * {@code http JOBS SERVERS SECONDS}. Figures are printed as they are.
  */
 public final class ClusterBench {
     private final Path base;
@@ -34,8 +35,9 @@ public final class ClusterBench {
 
     /** See the class. */
     public static void main(String[] args) throws Exception {
-        if (args.length < 1) {
-            System.err.println("usage: ClusterBench all|failover ROUNDS|writes|dispatch|idle|noop SECONDS|agents N");
+        if (args.length < 1 || (args[0].equals("http") && args.length != 4)) {
+            System.err.println("usage: ClusterBench all|failover ROUNDS|writes|dispatch|idle|noop SECONDS|agents N"
+                    + "|growth|http JOBS SERVERS SECONDS");
             System.exit(2);
         }
         ClusterBench bench = new ClusterBench(Files.createTempDirectory("dkron-bench"));
@@ -55,6 +57,9 @@ public final class ClusterBench {
             case "idle" -> bench.idle();
             case "noop" -> bench.noop(number == 0 ? 60 : number);
             case "agents" -> bench.agents(number == 0 ? 100 : number);
+            case "growth" -> GrowthBench.run(bench.base);
+            case "http" ->
+                new HttpJobsBench(number, Integer.parseInt(args[3])).run(bench.base, Integer.parseInt(args[2]));
             default -> throw new IllegalArgumentException("unknown benchmark " + args[0]);
         }
         System.exit(0); // clients of the JDK keep threads
@@ -70,7 +75,7 @@ public final class ClusterBench {
     }
 
     private static double median(List<Double> values) {
-        return values.isEmpty() ? Double.NaN : values.stream().sorted().toList().get((values.size() - 1) / 2);
+        return new Samples(values).median();
     }
 
     private static String spread(List<Double> values) {

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What processes have used of the processors, as Linux counts it. */
@@ -39,5 +40,14 @@ final class ProcessorTime {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Seconds of the whole machine without this process: counts also processes that have left their parents. */
+    static double ofOthers() throws IOException {
+        String[] all = Files.readAllLines(Path.of("/proc/stat")).get(0).trim().split("\\s+");
+        long busy = IntStream.of(1, 2, 3, 7)
+                .mapToLong(column -> Long.parseLong(all[column]))
+                .sum();
+        return (busy - ticks(ProcessHandle.current())) / TICKS_PER_SECOND;
     }
 }

@@ -1,0 +1,124 @@
+package io.dkron.tests.bench;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpServer;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Cluster;
+import io.dkron.tests.support.ManyJobs;
+import io.dkron.tests.support.Node;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Many jobs that call a web server every five seconds, all at once. That web server counts and times the calls. */
+final class HttpJobsBench {
+    private static final int PERIOD = 5; // seconds
+    private static final byte[] ANSWER = "{\"ok\":true}".getBytes(StandardCharsets.UTF_8);
+
+    private final int jobs;
+    private final int rounds;
+    private final Queue<Long> calls = new ConcurrentLinkedQueue<>(); // milliseconds since 1970, ascending
+
+    HttpJobsBench(int jobs, int seconds) {
+        this.jobs = jobs;
+        this.rounds = Math.max(1, seconds / PERIOD);
+    }
+
+    void run(Path base, int servers) throws IOException {
+        System.setProperty("sun.net.httpserver.nodelay", "true");
+        System.setProperty("sun.net.httpserver.maxIdleConnections", Integer.toString(2 * jobs));
+        HttpServer site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), jobs);
+        site.createContext("/", call -> {
+            try (call) {
+                calls.add(System.currentTimeMillis());
+                call.sendResponseHeaders(200, ANSWER.length);
+                call.getResponseBody().write(ANSWER);
+            }
+        });
+        site.start();
+        try (Cluster cluster = Cluster.of(base, servers, 0, Optional.empty()).start()) {
+            Instant from = Instant.ofEpochSecond((Instant.now().getEpochSecond() / PERIOD + 3) * PERIOD);
+            ManyJobs.stored(
+                    cluster.leader().url(), "call", jobs, job(site.getAddress().getPort(), from));
+            watch(cluster.leader(), from);
+            account(cluster.leader().api(), from);
+        } finally {
+            site.stop(0);
+        }
+    }
+
+    private ObjectNode job(int port, Instant from) {
+        ObjectNode job = Api.JSON
+                .createObjectNode()
+                .put("schedule", "*/" + PERIOD + " * * * * *")
+                .put("executor", "http")
+                .put("starts_at", from.minusSeconds(1).toString())
+                .put("expires_at", from.plusSeconds((long) rounds * PERIOD - 1).toString());
+        job.putObject("tags").put("dkron_server", "true:1");
+        job.putObject("executor_config").put("method", "GET").put("url", "http://127.0.0.1:" + port + "/");
+        return job;
+    }
+
+    private void watch(Node leader, Instant from) {
+        Api api = leader.api();
+        List<Double> answers = new ArrayList<>();
+        List<Long> memory = new ArrayList<>();
+        Clock.sleepUntil(from);
+        for (int fifth = 1; fifth <= 5; fifth++) {
+            Instant until = from.plus(Duration.ofSeconds((long) rounds * PERIOD)
+                    .multipliedBy(fifth)
+                    .dividedBy(5));
+            while (Instant.now().isBefore(until)) {
+                long before = System.nanoTime();
+                api.job("call-0");
+                answers.add((System.nanoTime() - before) / 1e6);
+                Clock.sleepUntil(Instant.now().plusMillis(200));
+            }
+            memory.add(Memory.resident(leader.pid()));
+        }
+        Samples all = new Samples(answers);
+        System.out.printf(
+                Locale.ROOT,
+                "a job is read in p50 %.1f, p99 %.0f ms; the leader's memory after each fifth of the time: %s MB%n",
+                all.median(),
+                all.quantile(0.99),
+                memory);
+    }
+
+    private void account(Api api, Instant from) {
+        Clock.sleepUntil(Instant.now().plusSeconds(PERIOD)); // for the last results
+        List<Double> late = new ArrayList<>();
+        for (long at : calls) {
+            int round = late.size() / jobs;
+            late.add(at - from.toEpochMilli() - round * PERIOD * 1e3);
+        }
+        Samples all = new Samples(late);
+        JsonNode stored = api.get("/v1/jobs").json();
+        System.out.printf(
+                Locale.ROOT,
+                "%,d calls due, %,d arrived, late by p50 %.0f, p99 %.0f, max %.0f ms; recorded: %,d successes, %,d errors, %,d missed%n",
+                (long) jobs * rounds,
+                late.size(),
+                all.median(),
+                all.quantile(0.99),
+                all.quantile(1),
+                sum(stored, "success_count"),
+                sum(stored, "error_count"),
+                sum(stored, "missed_count"));
+    }
+
+    private static long sum(JsonNode jobs, String field) {
+        return jobs.findValues(field).stream().mapToLong(JsonNode::asLong).sum();
+    }
+}
