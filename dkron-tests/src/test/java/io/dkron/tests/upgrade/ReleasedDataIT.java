@@ -1,6 +1,7 @@
 package io.dkron.tests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dkron.tests.support.Api;
@@ -13,12 +14,14 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -77,6 +80,33 @@ class ReleasedDataIT {
             assertThat(jobs(server, "Bearer dkron_LEF0KUAhxskY_QpzbQtB0Rk6drsHjqxDTjesqDXqyu0"))
                     .containsExactly("billing-1");
             assertThat(jobs(server, "Basic YW5uYTpjb3JyZWN0IGhvcnNl")).hasSize(2); // anna:correct horse
+        }
+    }
+
+    /** Format 3 has the last use of tokens, beside secrets and the history of changes. */
+    @Test
+    void secretsHistoryAndUsesOfTokensAreKept() throws IOException {
+        unpack("format-3", "one", base.resolve("data"));
+        String[] admin = {"Authorization", "Bearer dkron_x2SsRkUffbFqDL2zxMpzzbcVxUCqYtz6LAxwTIOAoGM"};
+        try (DkronProcess server =
+                DkronProcess.in(base).named("one").with("--audit-kept=876000h").start()) {
+            Function<String, JsonNode> get =
+                    path -> server.api().send("GET", path, new byte[0], admin).json();
+            assertThat(by("name", get.apply("/v1/tokens"))
+                            .get("used")
+                            .path("last_used_at")
+                            .asText())
+                    .isEqualTo("2026-12-25T06:00:00Z");
+            assertThat(get.apply("/v1/jobs/opener/revisions")
+                            .at("/0/changes/0/before")
+                            .asText())
+                    .isEqualTo("anna");
+            assertThat(server.api().post("/v1/jobs/opener", "", admin).status()).isIn(200, 202);
+            await("the job to print its secret in capitals")
+                    .atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(
+                                    get.apply("/v1/jobs/opener/executions").findValuesAsText("output"))
+                            .containsExactly("OPEN SESAME"));
         }
     }
 
