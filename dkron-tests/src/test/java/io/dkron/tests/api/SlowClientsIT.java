@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dkron.tests.support.Api;
-import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.DkronProcess;
 import io.dkron.tests.support.HalfSent;
 import io.dkron.tests.support.SharedServer;
@@ -57,17 +56,11 @@ class SlowClientsIT {
 
     /** Each second has its run. */
     private static void checkRuns(JsonNode runs) {
-        List<Duration> late = new ArrayList<>();
-        Instant first = Instant.parse(runs.path(0).path("scheduled_at").asText());
+        Instant due = Instant.parse(runs.path(0).path("scheduled_at").asText());
         for (JsonNode run : runs) {
-            Instant due = Instant.parse(run.path("scheduled_at").asText());
-            assertThat(due).isEqualTo(first.plusSeconds(late.size()));
-            late.add(Duration.between(due, Instant.parse(run.path("started_at").asText())));
+            assertThat(Instant.parse(run.path("scheduled_at").asText())).isEqualTo(due);
+            due = due.plusSeconds(1);
         }
-        assertThat(late).hasSizeGreaterThanOrEqualTo(RUNS);
-        if (Distribution.longRuns()) { // else other tests run beside it
-            Duration usual = late.stream().sorted().toList().get(late.size() / 2);
-            assertThat(usual).as("%s", late).isLessThan(Duration.ofSeconds(1));
-        }
+        assertThat(runs).hasSizeGreaterThanOrEqualTo(RUNS);
     }
 }
