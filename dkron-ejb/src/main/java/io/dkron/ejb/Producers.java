@@ -7,6 +7,7 @@ import io.dkron.server.backup.Restores;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.secret.SecretService;
+import io.dkron.server.service.ClientWriters;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.Consistency;
 import io.dkron.server.service.Deadlines;
@@ -107,5 +108,10 @@ public class Producers {
     @Produces
     AfterStop afterStop() {
         return node.afterStop();
+    }
+
+    @Produces
+    ClientWriters writers() {
+        return node.server().writers();
     }
 }

@@ -13,7 +13,6 @@ import io.dkron.server.service.NotLoadedException;
 import io.dkron.server.service.Readiness;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Resource;
-import jakarta.enterprise.concurrent.ManagedExecutorService;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -36,9 +35,6 @@ public class ServerNode {
     private static final Logger LOG = System.getLogger(ServerNode.class.getName());
 
     /** Its threads come from the pool that serves requests. */
-    @Resource
-    private ManagedExecutorService requests;
-
     @Resource
     private ManagedThreadFactory threads;
 
@@ -93,7 +89,7 @@ public class ServerNode {
             settings.warnings().forEach(warning -> LOG.log(Level.WARNING, "{0}", warning));
         }
         try {
-            ServerFactory opened = new ServerFactory(settings, new Container(requests, threads, stores), this::fatal);
+            ServerFactory opened = new ServerFactory(settings, new Container(threads, stores), this::fatal);
             factory = Optional.of(opened);
             ServerFactory.Made made = opened.make();
             made.server().start();

@@ -2,19 +2,17 @@ package io.dkron.server;
 
 import io.dkron.core.store.StoreConnectionFactory;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 
 /**
  * What a server gets from the container that it runs in.
  *
- * @param requests the pool on which requests run; slow clients may hold all of its threads
- * @param threads creates threads that do not come from that pool
+ * @param threads creates threads that do not come from the pool for requests
  * @param stores connects to the store
  */
-public record Container(Executor requests, ThreadFactory threads, StoreConnectionFactory stores) {
+public record Container(ThreadFactory threads, StoreConnectionFactory stores) {
     public Container {
-        Objects.requireNonNull(requests, "requests");
+
         Objects.requireNonNull(threads, "threads");
         Objects.requireNonNull(stores, "stores");
     }

@@ -73,6 +73,12 @@ final class EngineThreads extends EndlessExecutor {
         synchronized (this) {
             waiting.add(new Waiting(work, now));
         }
+        admit();
+    }
+
+    /** Begins the waiting work that may have a thread by now. */
+    void admit() {
+        long now = nanoTime.getAsLong();
         for (Optional<Runnable> next = admitted(now); next.isPresent(); next = admitted(now)) {
             begin(next.get());
         }

@@ -24,6 +24,7 @@ import io.dkron.server.rpc.MemberOutputs;
 import io.dkron.server.rpc.OperatorService;
 import io.dkron.server.rpc.PeerChannels;
 import io.dkron.server.rpc.RemoteRoute;
+import io.dkron.server.service.ClientWriters;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.ClusterService.LeaveAnswer;
 import io.dkron.server.service.Consistency;
@@ -278,6 +279,10 @@ public final class Server {
 
     public LaggingAnswers lagging() {
         return lagging;
+    }
+
+    public ClientWriters writers() {
+        return new ClientWriters(parts.answers());
     }
 
     public LiveHub live() {

@@ -34,6 +34,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -75,7 +76,7 @@ public final class ServerFactory implements AutoCloseable {
         EngineThreads workers = new EngineThreads(container.threads(), System::nanoTime);
         EngineTimer later = new EngineTimer(container.threads(), workers);
         opened.add("timer", later::shutdownNow);
-        AnswerThreads answers = AnswerThreads.of(container.requests());
+        Executor answers = AnswerThreads.of(container.threads(), later);
         RpcClients clients = new RpcClients(workers, security);
         opened.add("RPC connections", clients);
         Timers limits = new Timers(container.threads(), answers);

@@ -3,6 +3,7 @@ package io.dkron.jaxrs.live;
 import io.dkron.server.AfterStop;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.access.Identification;
+import io.dkron.server.service.ClientWriters;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Resource;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Sends a heartbeat on every open stream each 15 s, so that proxies keep it open and clients notice a dead one. Closes
@@ -23,6 +25,7 @@ public class Beats {
     private static final int SECONDS = 15;
 
     private final Map<Stream, Identification> streams = new ConcurrentHashMap<>();
+    private final AtomicBoolean beating = new AtomicBoolean();
 
     @Resource
     private ManagedScheduledExecutorService later;
@@ -32,6 +35,9 @@ public class Beats {
 
     @Inject
     private AccessService access;
+
+    @Inject
+    private ClientWriters writers;
 
     private ScheduledFuture<?> beat;
     private Runnable accounts;
@@ -48,14 +54,8 @@ public class Beats {
     @PostConstruct
     void start() {
         beat = later.scheduleWithFixedDelay(
-                () -> {
-                    check(); // a session or a token may have expired
-                    streams.keySet().removeIf(stream -> !stream.beat());
-                },
-                SECONDS,
-                SECONDS,
-                TimeUnit.SECONDS);
-        accounts = access.onChange(() -> later.execute(this::check));
+                () -> writers.threads().execute(this::beat), SECONDS, SECONDS, TimeUnit.SECONDS);
+        accounts = access.onChange(() -> writers.threads().execute(this::check));
         afterStop.add(this::stop);
     }
 
@@ -71,7 +71,18 @@ public class Beats {
         if (stopped) {
             stream.close();
         } else {
-            later.execute(pump);
+            writers.threads().execute(pump);
+        }
+    }
+
+    private void beat() {
+        if (beating.compareAndSet(false, true)) { // else a slow client holds up the last one
+            try {
+                check(); // a session or a token may have expired
+                streams.keySet().removeIf(stream -> !stream.beat());
+            } finally {
+                beating.set(false);
+            }
         }
     }
 

@@ -146,13 +146,11 @@ class RepeatedChangesIT {
 
     @Test
     void aProblemNamesTheRequestThatItIsOf() {
-        List<String> paths = java.util.stream.IntStream.range(0, 400)
-                .mapToObj(i -> "/v1/jobs/none-" + i + "/toggle")
-                .toList();
-        List<Answer> answers =
-                paths.parallelStream().map(path -> api.post(path, "")).toList();
-        assertThat(answers)
-                .extracting(answer -> answer.json().path("instance").asText())
-                .isEqualTo(paths);
+        int requests = Boolean.getBoolean("dkron.tests.long") ? 50_000 : 400; // one of 10,000 was once an empty 200
+        java.util.stream.IntStream.range(0, requests).parallel().forEach(i -> {
+            String path = "/v1/jobs/none-" + i + "/toggle";
+            Answer answer = api.post(path, "");
+            assertThat(answer.json().path("instance").asText()).as("%s", answer).isEqualTo(path);
+        });
     }
 }
