@@ -106,6 +106,11 @@ public final class Rfc3339 {
         return new String(text, 0, write(instant, text), StandardCharsets.US_ASCII);
     }
 
+    /** As {@link #format}, at the end of {@code out}, which is returned. */
+    public static StringBuilder append(StringBuilder out, Instant instant) {
+        return out.append(format(instant));
+    }
+
     /**
      * As {@link #format}, in ASCII.
      *
