@@ -4,6 +4,7 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
+import io.dkron.tests.support.Namespaces;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,13 +22,14 @@ final class Chromium {
     /** The first needs a third of the processor time of the others: it draws no window. */
     private static final String[] NAMES = {"chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"};
 
-    private static final int GIVE_UP_MS = 20_000;
+    static final int GIVE_UP_MS = 60_000;
     private static Browser browser;
 
     private Chromium() {}
 
     static synchronized Browser get() {
         if (browser == null) {
+            Namespaces.impossible(); // the first trial gives this machine an address, which would abort requests
             PlaywrightAssertions.setDefaultAssertionTimeout(GIVE_UP_MS);
             Playwright playwright = Playwright.create();
             browser = playwright

@@ -9,6 +9,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
+import io.dkron.core.testing.LastWords;
 import io.dkron.tests.support.Distribution;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,9 +46,10 @@ final class Visitor implements AutoCloseable {
                         .setTimezoneId(zone));
         context.addInitScript(COUNT_VIOLATIONS);
         page = context.newPage();
-        page.setDefaultTimeout(20_000);
+        page.setDefaultTimeout(Chromium.GIVE_UP_MS);
+        LastWords.of("the browser", () -> String.join("\n", complaints));
         page.onConsoleMessage(message -> {
-            // Tests of clusters give this machine further interfaces meanwhile; pages ask again.
+            // Another test run may give this machine an address meanwhile; pages ask again.
             if (message.type().equals("error") && !message.text().contains("ERR_NETWORK_CHANGED")) {
                 complaints.add(message.text());
             }

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Namespaces implements AutoCloseable {
     private static final AtomicInteger COUNTER = new AtomicInteger();
+    private static String ownAddress = "";
 
     private final String id = "dk" + ProcessHandle.current().pid() + "x" + COUNTER.getAndIncrement();
     private final String bridge = id + "b";
@@ -48,7 +49,7 @@ public final class Namespaces implements AutoCloseable {
             String other = network + last;
             ip("-n", namespace, "addr", "flush", "dev", "eth0", "scope", "global");
             ip("-n", namespace, "addr", "add", other + "/24", "dev", "eth0");
-            ip("-n", namespace, "route", "replace", "default", "via", network + "254");
+            ip("-n", namespace, "route", "replace", "default", "via", ownAddress(), "dev", "eth0", "onlink");
             address = other;
         }
 
@@ -112,9 +113,35 @@ public final class Namespaces implements AutoCloseable {
     private Namespaces() {
         network = freeNetwork();
         sweep();
-        ip("link", "add", bridge, "type", "bridge");
-        ip("link", "set", bridge, "up");
-        ip("addr", "add", network + "254/24", "dev", bridge);
+        String own = ownAddress();
+        addBridge(bridge);
+        ip("route", "add", network + "0/24", "dev", bridge, "src", own);
+    }
+
+    /**
+     * The address of this machine in all networks of this test process. It gets no other later: at each change of its
+     * addresses Chromium aborts all requests, those for scripts too.
+     */
+    private static synchronized String ownAddress() {
+        if (ownAddress.isEmpty()) {
+            String holder = "dk" + ProcessHandle.current().pid() + "x" + COUNTER.getAndIncrement() + "b";
+            String address = freeNetwork() + "254";
+            addBridge(holder);
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> Command.attempt("ip", "link", "del", holder)));
+            ip("addr", "add", address + "/32", "dev", holder);
+            ownAddress = address;
+        }
+        return ownAddress;
+    }
+
+    private static void addBridge(String name) {
+        ip("link", "add", name, "type", "bridge");
+        upWithoutAddress(name);
+    }
+
+    private static void upWithoutAddress(String link) {
+        Command.attempt("ip", "link", "set", link, "addrgenmode", "none"); // fails where there is no IPv6
+        ip("link", "set", link, "up");
     }
 
     /** A network without machines yet. */
@@ -144,7 +171,8 @@ public final class Namespaces implements AutoCloseable {
         Host host = new Host(namespace, link, "");
         hosts.add(host);
         ip("link", "add", link, "type", "veth", "peer", "name", "eth0", "netns", namespace);
-        ip("link", "set", link, "master", bridge, "up");
+        ip("link", "set", link, "master", bridge);
+        upWithoutAddress(link);
         ip("-n", namespace, "link", "set", "eth0", "up");
         ip("-n", namespace, "link", "set", "lo", "up");
         host.readdress(number);

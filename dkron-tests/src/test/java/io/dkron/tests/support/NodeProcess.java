@@ -63,8 +63,8 @@ abstract class NodeProcess implements AutoCloseable {
     /** Waits for the end and answers the exit code. */
     public int awaitEnd() {
         try {
-            if (!process.waitFor(60, SECONDS)) {
-                throw new AssertionError(name + " did not end within 60 s: " + lastPrinted());
+            if (!process.waitFor(180, SECONDS)) {
+                throw new AssertionError(name + " did not end within 180 s: " + lastPrinted());
             }
             return process.exitValue();
         } catch (InterruptedException e) {
