@@ -9,6 +9,13 @@
     <name>Dkron</name>
     <description>A distributed, fault-tolerant job scheduler</description>
 
+    <licenses>
+        <license>
+            <name>Apache-2.0</name>
+            <url>https://www.apache.org/licenses/LICENSE-2.0</url>
+        </license>
+    </licenses>
+
     <modules>
         <module>dkron-core</module>
         <module>liberty/runtime</module>
@@ -21,6 +28,7 @@
         <module>dkron-web</module>
         <module>dkron-ear</module>
         <module>dkron-cli</module>
+        <module>dkron-brokers</module>
         <module>liberty</module>
         <module>dkron-tests</module>
     </modules>
@@ -42,6 +50,8 @@
         <dkron.tests.forks>2</dkron.tests.forks>
         <!-- Whether the distribution is left without the class-data archive that makes starts faster. -->
         <dkron.skipTraining>true</dkron.skipTraining>
+        <!-- ./dkron and ./test set this: they need the folder, not the archives and their list of components. -->
+        <dkron.skipArchives>false</dkron.skipArchives>
 
         <!-- The one version table: libraries. -->
         <version.angus-mail>2.0.5</version.angus-mail>
@@ -57,14 +67,18 @@
         <version.jackson>2.23.0</version.jackson>
         <version.jetcd>0.8.7</version.jetcd>
         <version.jakarta>10.0.0</version.jakarta>
+        <version.kafka>4.4.0</version.kafka>
         <version.keycloak>26.7.3</version.keycloak>
         <version.lettuce>7.7.0.RELEASE</version.lettuce>
         <version.microprofile>6.1</version.microprofile>
         <version.microprofile-health>4.0.1</version.microprofile-health>
+        <version.nats>2.26.2</version.nats>
         <version.openliberty>26.0.0.5</version.openliberty>
+        <version.otlp>1.11.0-alpha</version.otlp>
         <version.picocli>4.7.7</version.picocli>
         <version.postgresql>42.7.14</version.postgresql>
         <version.protobuf>4.36.2</version.protobuf>
+        <version.rabbitmq>5.38.0</version.rabbitmq>
         <version.re2j>1.8</version.re2j>
         <version.slf4j>2.0.20</version.slf4j>
         <version.snakeyaml-engine>3.2</version.snakeyaml-engine>
@@ -81,6 +95,7 @@
         <version.msgpack>0.9.12</version.msgpack>
         <version.playwright>1.62.0</version.playwright>
         <version.postgresql-binaries>18.6.0</version.postgresql-binaries>
+        <version.pubsub>1.160.0</version.pubsub>
         <version.snappy>1.1.10.4</version.snappy>
 
         <!-- The one version table: build. protoc-gen-grpc-java is behind grpc: newer ones lack a Linux binary. -->
@@ -92,15 +107,18 @@
         <version.plugin.assembly>3.7.1</version.plugin.assembly>
         <version.plugin.clean>3.4.1</version.plugin.clean>
         <version.plugin.compiler>3.14.0</version.plugin.compiler>
+        <version.plugin.cyclonedx>2.9.3</version.plugin.cyclonedx>
         <version.plugin.dependency>3.8.1</version.plugin.dependency>
         <version.plugin.ear>3.4.0</version.plugin.ear>
         <version.plugin.exec>3.5.1</version.plugin.exec>
         <version.plugin.failsafe>3.6.1</version.plugin.failsafe>
         <version.plugin.install>3.1.4</version.plugin.install>
         <version.plugin.jar>3.4.2</version.plugin.jar>
+        <version.plugin.jdeb>1.15</version.plugin.jdeb>
         <version.plugin.protobuf>3.10.3</version.plugin.protobuf>
         <version.plugin.rar>3.1.0</version.plugin.rar>
         <version.plugin.resources>3.3.1</version.plugin.resources>
+        <version.plugin.rpm>1.13.0</version.plugin.rpm>
         <version.plugin.spotless>3.11.0</version.plugin.spotless>
         <version.plugin.surefire>3.6.1</version.plugin.surefire>
         <version.plugin.war>3.4.0</version.plugin.war>
@@ -215,6 +233,18 @@
                 <version>${version.grpc}</version>
                 <type>pom</type>
                 <scope>import</scope>
+            </dependency>
+            <dependency>
+                <groupId>io.grpc</groupId>
+                <artifactId>grpc-protobuf</artifactId>
+                <version>${version.grpc}</version>
+                <exclusions>
+                    <!-- 3 MB of messages for Google's APIs. -->
+                    <exclusion>
+                        <groupId>com.google.api.grpc</groupId>
+                        <artifactId>*</artifactId>
+                    </exclusion>
+                </exclusions>
             </dependency>
             <dependency>
                 <groupId>com.google.protobuf</groupId>
@@ -597,6 +627,28 @@
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>
                 <artifactId>spotless-maven-plugin</artifactId>
+            </plugin>
+            <plugin>
+                <groupId>org.cyclonedx</groupId>
+                <artifactId>cyclonedx-maven-plugin</artifactId>
+                <version>${version.plugin.cyclonedx}</version>
+                <inherited>false</inherited>
+                <executions>
+                    <execution>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>makeAggregateBom</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${dkron.skipArchives}</skip>
+                            <projectType>application</projectType>
+                            <includeProvidedScope>false</includeProvidedScope>
+                            <includeLicenseText>true</includeLicenseText>
+                            <skipAttach>true</skipAttach>
+                            <excludeArtifactId>dkron-tests</excludeArtifactId>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
         </plugins>
     </build>

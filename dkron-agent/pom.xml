@@ -85,6 +85,11 @@
             <artifactId>dkron-core</artifactId>
             <type>test-jar</type>
         </dependency>
+        <dependency>
+            <groupId>io.opentelemetry.proto</groupId>
+            <artifactId>opentelemetry-proto</artifactId>
+            <version>${version.otlp}</version>
+        </dependency>
     </dependencies>
 
     <build>

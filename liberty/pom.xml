@@ -16,8 +16,6 @@
     <properties>
         <dist.dir>${project.build.directory}/dkron</dist.dir>
         <dist.server>${dist.dir}/usr/servers/dkron</dist.server>
-        <!-- ./dkron and ./test set this: they need the folder, not the archives. -->
-        <dkron.skipArchives>false</dkron.skipArchives>
         <!-- Whether the build goes on meanwhile: ./test says so, whose next module takes longer. -->
         <dkron.trainingAside>false</dkron.trainingAside>
     </properties>
@@ -40,6 +38,12 @@
         <dependency>
             <groupId>io.dkron</groupId>
             <artifactId>dkron-cli</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.dkron</groupId>
+            <artifactId>dkron-brokers</artifactId>
+            <version>${project.version}</version>
             <scope>provided</scope>
         </dependency>
     </dependencies>
@@ -86,6 +90,12 @@
                                 <touch datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ss'Z'">
                                     <fileset dir="${dist.dir}/lib"/>
                                 </touch>
+                                <sync todir="${dist.dir}/brokers">
+                                    <fileset dir="${project.basedir}/../dkron-brokers/target/brokers"/>
+                                </sync>
+                                <exec executable="git" output="${dist.dir}/COMMIT" errorproperty="no.commit" failifexecutionfails="false">
+                                    <arg line="rev-parse HEAD"/>
+                                </exec>
                                 <mkdir dir="${dist.dir}/plugins"/>
                                 <copy todir="${dist.server}">
                                     <fileset dir="${project.basedir}/.." includes="server.xml,https.xml,https-clients.xml"/>
@@ -108,6 +118,22 @@
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>exec-maven-plugin</artifactId>
                 <executions>
+                    <execution>
+                        <id>notices</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>exec</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${dkron.skipArchives}</skip>
+                            <executable>${java.home}/bin/java</executable>
+                            <arguments>
+                                <argument>src/build/Notices.java</argument>
+                                <argument>${project.basedir}/..</argument>
+                                <argument>${dist.dir}</argument>
+                            </arguments>
+                        </configuration>
+                    </execution>
                     <execution>
                         <id>training</id>
                         <phase>package</phase>
@@ -154,4 +180,208 @@
             </plugin>
         </plugins>
     </build>
+    <profiles>
+        <profile>
+            <!-- The .deb and the .rpm, beside the archives. -->
+            <id>packages</id>
+            <properties>
+                <package.sources>${project.basedir}/src/package</package.sources>
+                <!-- The machine that installs them trains for its own JDK. -->
+                <dkron.skipTraining>true</dkron.skipTraining>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>stage</id>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${package.sources}/stage.sh</executable>
+                                    <arguments>
+                                        <argument>${dist.dir}</argument>
+                                        <argument>${project.build.directory}/root</argument>
+                                    </arguments>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.vafer</groupId>
+                        <artifactId>jdeb</artifactId>
+                        <version>${version.plugin.jdeb}</version>
+                        <executions>
+                            <execution>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>jdeb</goal>
+                                </goals>
+                                <configuration>
+                                    <skipPOMs>false</skipPOMs>
+                                    <attach>false</attach>
+                                    <deb>[[buildDir]]/dkron_[[version]]_all.deb</deb>
+                                    <controlDir>${package.sources}/control</controlDir>
+                                    <dataSet>
+                                        <data>
+                                            <type>directory</type>
+                                            <src>${project.build.directory}/root</src>
+                                            <excludes>lib/dkron/bin/*</excludes>
+                                            <mapper>
+                                                <type>perm</type>
+                                                <prefix>/usr</prefix>
+                                            </mapper>
+                                        </data>
+                                        <data>
+                                            <type>file</type>
+                                            <src>${dist.dir}/bin/dkron</src>
+                                            <mapper>
+                                                <type>perm</type>
+                                                <prefix>/usr/lib/dkron/bin</prefix>
+                                                <filemode>755</filemode>
+                                            </mapper>
+                                        </data>
+                                        <data>
+                                            <type>template</type>
+                                            <paths>
+                                                <path>/etc/dkron/plugins</path>
+                                            </paths>
+                                        </data>
+                                        <data>
+                                            <type>file</type>
+                                            <src>${package.sources}/dkron.yml</src>
+                                            <mapper>
+                                                <type>perm</type>
+                                                <prefix>/etc/dkron</prefix>
+                                                <group>dkron</group>
+                                                <filemode>640</filemode>
+                                            </mapper>
+                                        </data>
+                                        <data>
+                                            <type>link</type>
+                                            <linkName>/usr/bin/dkron</linkName>
+                                            <linkTarget>../lib/dkron/bin/dkron</linkTarget>
+                                        </data>
+                                    </dataSet>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>de.dentrassi.maven</groupId>
+                        <artifactId>rpm</artifactId>
+                        <version>${version.plugin.rpm}</version>
+                        <executions>
+                            <execution>
+                                <phase>package</phase>
+                                <goals>
+                                    <goal>rpm</goal>
+                                </goals>
+                                <configuration>
+                                    <packageName>dkron</packageName>
+                                    <attach>false</attach>
+                                    <skipSigning>true</skipSigning>
+                                    <evalHostname>false</evalHostname>
+                                    <summary>Distributed, fault-tolerant job scheduler</summary>
+                                    <description>Cron for a cluster of machines.</description>
+                                    <requires>
+                                        <require>
+                                            <name>(jre-17-headless or jre-21-headless or jre-25-headless)</name>
+                                        </require>
+                                        <require>
+                                            <name>bash</name>
+                                        </require>
+                                        <require>
+                                            <name>util-linux</name>
+                                        </require>
+                                        <require>
+                                            <name>iproute</name>
+                                        </require>
+                                        <require>
+                                            <name>procps</name>
+                                        </require>
+                                    </requires>
+                                    <prerequisites>
+                                        <prerequisite>
+                                            <name>/usr/sbin/useradd</name>
+                                        </prerequisite>
+                                    </prerequisites>
+                                    <rulesets>
+                                        <ruleset>
+                                            <id>command</id>
+                                            <rules>
+                                                <rule>
+                                                    <when>
+                                                        <suffix>/bin/dkron</suffix>
+                                                    </when>
+                                                    <mode>0755</mode>
+                                                </rule>
+                                            </rules>
+                                        </ruleset>
+                                    </rulesets>
+                                    <entries>
+                                        <entry>
+                                            <name>/usr/lib/dkron</name>
+                                            <directory>true</directory>
+                                        </entry>
+                                        <entry>
+                                            <name>/usr/lib/dkron</name>
+                                            <collect>
+                                                <from>${project.build.directory}/root/lib/dkron</from>
+                                            </collect>
+                                            <ruleset>command</ruleset>
+                                        </entry>
+                                        <entry>
+                                            <name>/usr/lib/systemd</name>
+                                            <collect>
+                                                <from>${project.build.directory}/root/lib/systemd</from>
+                                                <directories>false</directories>
+                                            </collect>
+                                        </entry>
+                                        <entry>
+                                            <name>/usr/share</name>
+                                            <collect>
+                                                <from>${project.build.directory}/root/share</from>
+                                                <directories>false</directories>
+                                            </collect>
+                                        </entry>
+                                        <entry>
+                                            <name>/usr/bin/dkron</name>
+                                            <linkTo>../lib/dkron/bin/dkron</linkTo>
+                                        </entry>
+                                        <entry>
+                                            <name>/etc/dkron/plugins</name>
+                                            <directory>true</directory>
+                                        </entry>
+                                        <entry>
+                                            <name>/etc/dkron/dkron.yml</name>
+                                            <file>${package.sources}/dkron.yml</file>
+                                            <group>dkron</group>
+                                            <mode>0640</mode>
+                                            <configuration>true</configuration>
+                                            <noreplace>true</noreplace>
+                                        </entry>
+                                    </entries>
+                                    <beforeInstallation>
+                                        <file>${package.sources}/control/preinst</file>
+                                    </beforeInstallation>
+                                    <!-- Only then are the files of the old version gone. -->
+                                    <afterTransaction>
+                                        <file>${package.sources}/control/postinst</file>
+                                    </afterTransaction>
+                                    <beforeRemoval>
+                                        <file>${package.sources}/control/prerm</file>
+                                    </beforeRemoval>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
 </project>

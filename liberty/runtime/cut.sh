@@ -30,4 +30,5 @@ if [ ! -d "$cut" ]; then
     rm -rf "$work/cut/wlp/usr"
     mv "$work/cut/wlp" "$cut"
 fi
+[ -f "$cut/NOTICES" ] || unzip -qoj "$zip" wlp/LICENSE wlp/NOTICES -d "$cut"
 ln -sfn "$(basename "$cut")" "$target/wlp"

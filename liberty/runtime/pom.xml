@@ -20,7 +20,7 @@
             <artifactId>openliberty-runtime</artifactId>
             <version>${version.openliberty}</version>
             <type>zip</type>
-            <scope>provided</scope>
+            <optional>true</optional>
         </dependency>
     </dependencies>
 

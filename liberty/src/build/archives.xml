@@ -33,7 +33,7 @@
             <outputDirectory>/</outputDirectory>
             <includes>
                 <include>README.md</include>
-                <include>LICENSE*</include>
+                <include>contrib/**</include>
                 <include>docs/**</include>
             </includes>
         </fileSet>

@@ -14,6 +14,10 @@ const SUITED = {
     shell: { command: 'area', shell: 'switch', env: 'environment', cwd: 'text' },
     http: { url: 'text', method: 'method', headers: 'headers', body: 'area', expectCode: 'text', tlsNoVerifyPeer: 'truth later' },
     grpc: { url: 'text', body: 'area', headers: 'headers', tlsNoVerifyPeer: 'truth later' },
+    kafka: { key: 'text', message: 'area', tlsEnable: 'truth later' },
+    nats: { message: 'area' },
+    rabbitmq: { 'message.body': 'area', 'queue.create': 'truth' },
+    gcppubsub: { data: 'area', attributes: 'area' },
     fluent: { ack: 'truth' },
 };
 

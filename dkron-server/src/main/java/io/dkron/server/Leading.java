@@ -98,7 +98,8 @@ final class Leading {
                 parts.workers(),
                 clock,
                 loop::tell,
-                metrics::dispatched);
+                metrics::dispatched,
+                parts.agent().telemetry().traces());
         notifier = new Notifier(new Notifier.Parts(
                 settings,
                 new EnvironmentProxies(System.getenv()),
@@ -108,6 +109,7 @@ final class Leading {
                 parts.workers(),
                 parts.later(),
                 metrics,
+                parts.agent().telemetry().traces(),
                 loop::tell));
         history = new KeptHistory(
                 new ChangeRepository(guard, layout.keys()), settings, this::leads, parts.workers(), clock, loop::tell);
@@ -134,7 +136,10 @@ final class Leading {
                 .on(Effect.AskAgent.class, dispatcher::ask)
                 .on(Effect.Cancel.class, dispatcher::cancel)
                 .on(Effect.Acknowledge.class, dispatcher::acknowledge)
-                .on(Effect.Process.class, processing::process)
+                .on(Effect.Process.class, effect -> {
+                    metrics.runs().beforeProcessors(effect.execution());
+                    processing.process(effect);
+                })
                 .on(Effect.ListExecutions.class, lists::list)
                 .on(Effect.ReadExecution.class, lists::read)
                 .on(Effect.Notify.class, notifier::tell)

@@ -17,6 +17,7 @@ import io.dkron.server.leader.AgentReports;
 import io.dkron.server.leader.Election;
 import io.dkron.server.leader.KeptLogs;
 import io.dkron.server.live.LiveHub;
+import io.dkron.server.metrics.JobMetrics;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.rpc.ForwardService;
 import io.dkron.server.rpc.LeaderBarrier;
@@ -69,7 +70,7 @@ public final class Server {
 
     private final ServerParts parts;
     private final LifeCycle life = new LifeCycle("server");
-    private final ServerMetrics metrics = new ServerMetrics();
+    private final ServerMetrics metrics;
     private final ClockWatch clocks;
     private final Optional<PeerChannels> channels;
     private final Copy copy;
@@ -95,6 +96,10 @@ public final class Server {
     public Server(ServerParts parts) {
         this.parts = parts;
         Settings settings = parts.settings();
+        metrics = new ServerMetrics(
+                parts.version(),
+                new JobMetrics(settings.integer(Setting.METRICS_JOBS)),
+                parts.agent().telemetry().traces());
         Layout layout = Layout.json(settings.string(Setting.KEYSPACE)).forLeaders();
         Election election = parts.cluster().election();
         Peers peers = parts.cluster().peers();
@@ -221,6 +226,7 @@ public final class Server {
         // Stops first: runs have to end while the other nodes can still store their results.
         life.start("runs", () -> {}, this::stopAgent);
         life.running();
+        parts.agent().telemetry().start(() -> metrics.collect(job -> true));
     }
 
     /** Repeats the work while the server runs. @param end called after the last time */
@@ -307,7 +313,7 @@ public final class Server {
         return life.state() == LifeCycle.State.STOPPING || life.state() == LifeCycle.State.STOPPED;
     }
 
-    /** Vital threads that have ended or make no progress, a sentence each. */
+    /** Vital threads and plug-ins that have ended or make no progress, a sentence each. */
     private List<String> stuck() {
         List<String> stuck = new ArrayList<>(loops.lost());
         if (stuck.isEmpty()
@@ -315,6 +321,7 @@ public final class Server {
                 && !leading.loop().turnedWithin(ENGINE_STUCK)) {
             stuck.add("the engine has made no progress for " + ENGINE_STUCK.toSeconds() + " s");
         }
+        stuck.addAll(parts.agent().troubles());
         return stuck;
     }
 

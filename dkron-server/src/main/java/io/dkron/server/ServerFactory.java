@@ -9,6 +9,7 @@ import io.dkron.agent.node.StartedParts;
 import io.dkron.agent.process.ProcessBridge;
 import io.dkron.agent.rpc.RpcClients;
 import io.dkron.agent.rpc.RpcSecurity;
+import io.dkron.agent.telemetry.Telemetry;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.ScheduleTimetables;
@@ -81,6 +82,8 @@ public final class ServerFactory implements AutoCloseable {
         opened.add("RPC connections", clients);
         Timers limits = new Timers(container.threads(), answers);
         opened.add("time limits", limits::shutdownNow);
+        Telemetry telemetry = Telemetry.of(settings, SelfMember.name(settings), Version.text());
+        opened.add("telemetry", telemetry);
         ClusterPart cluster = cluster(data, clients, workers, later);
         Server server = new Server(new ServerParts(
                 settings,
@@ -92,7 +95,8 @@ public final class ServerFactory implements AutoCloseable {
                         SelfMember.name(settings),
                         cluster.peers(),
                         clients,
-                        later),
+                        later,
+                        telemetry),
                 (wanted, node, layout) ->
                         Engines.leader(wanted, node, layout, new ScheduleTimetables(ZoneId.systemDefault())),
                 workers,

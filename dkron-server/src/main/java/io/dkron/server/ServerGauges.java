@@ -2,9 +2,11 @@ package io.dkron.server;
 
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.server.metrics.ServerMetrics;
+import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.ReadModel;
+import java.util.stream.Stream;
 
 /** Gauges whose values are read whenever somebody asks for the metrics. */
 final class ServerGauges {
@@ -31,6 +33,8 @@ final class ServerGauges {
         for (MemberStatus status : MemberStatus.values()) {
             metrics.members(status, () -> cluster.count(status));
         }
+        metrics.ledJobs(
+                () -> cluster.leads() ? model.jobs().unordered().stream().map(CatalogJob::job) : Stream.empty());
         metrics.clockOffsets(cluster::clockOffsets);
     }
 }

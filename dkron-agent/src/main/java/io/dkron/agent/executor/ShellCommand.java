@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A shell job's configuration, checked against this machine.
@@ -101,6 +102,20 @@ record ShellCommand(
                 timeout(config.getOrDefault("timeout", "")),
                 memory(config.getOrDefault("mem_limit", "")),
                 ScriptInspection.named(command, cwd, program.file()));
+    }
+
+    /** With that variable, unless the job sets it. */
+    ShellCommand withDefault(String name, String value) {
+        return new ShellCommand(
+                text,
+                argv,
+                Stream.concat(Stream.of(Map.entry(name, value)), env.stream()).toList(),
+                cwd,
+                payload,
+                user,
+                timeout,
+                memory,
+                scripts);
     }
 
     /** As cron and su set them. A login shell that refuses to run commands, as many services have, would break jobs. */

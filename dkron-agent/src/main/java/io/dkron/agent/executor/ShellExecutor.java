@@ -146,7 +146,11 @@ public final class ShellExecutor implements Executor, AutoCloseable {
     }
 
     private ShellCommand command(RunContext context) throws ShellCommand.CannotRunException {
-        return ShellCommand.of(context.order().config(), context.order().job().value(), accounts);
+        ShellCommand command =
+                ShellCommand.of(context.order().config(), context.order().job().value(), accounts);
+        return context.traceParent()
+                .map(span -> command.withDefault("TRACEPARENT", span))
+                .orElse(command);
     }
 
     private ShellRun adopted(RunContext context, RunFiles files) {

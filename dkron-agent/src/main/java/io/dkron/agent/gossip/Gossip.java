@@ -73,12 +73,7 @@ public final class Gossip implements Peers, AutoCloseable {
                     e);
         }
         Peer known = withAddress(self, transport.address());
-        this.picture = new Picture(
-                known,
-                List.of(known),
-                Optional.empty(),
-                known.clusterId(),
-                config.join().isEmpty());
+        this.picture = new Picture(known, List.of(known), Optional.empty(), known.clusterId(), !config.joins());
         this.conversation = new Conversation(config, known, sender, transport, host, listeners, this::publish);
     }
 

@@ -1,6 +1,7 @@
 package io.dkron.agent.gossip;
 
 import io.dkron.core.config.HostPort;
+import io.dkron.core.config.JoinQuery;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param bind where to listen; port 0 = any free one
  * @param join {@code host:port} or {@code host} each; tried at once, every {@code retryInterval}, and more often
  *     before the second time, while this node is alone
+ * @param queries find further addresses to join, at each try
  * @param retryMax tries after which a node that never joined gives up; 0 = no limit
  * @param reconnectTimeout how long a failed member is remembered
  * @param memory file in which the members stand for the next start; empty for a node that need not know them then
@@ -25,6 +27,7 @@ public record GossipConfig(
         InetAddress bind,
         int bindPort,
         List<HostPort> join,
+        List<JoinQuery> queries,
         Duration retryInterval,
         int retryMax,
         GossipTiming timing,
@@ -39,6 +42,7 @@ public record GossipConfig(
         Objects.requireNonNull(encryption, "encryption");
         Objects.requireNonNull(memory, "memory");
         join = List.copyOf(join);
+        queries = List.copyOf(queries);
     }
 
     /**
@@ -52,6 +56,7 @@ public record GossipConfig(
                 InetAddress.getByName(bind.host()),
                 bind.port(),
                 settings.joinAddresses(),
+                settings.joinQueries(),
                 settings.duration(Setting.RETRY_INTERVAL),
                 settings.integer(Setting.RETRY_MAX),
                 GossipTiming.of(
@@ -64,6 +69,20 @@ public record GossipConfig(
     /** The same, and members are remembered in this file. */
     public GossipConfig remembering(Path file) {
         return new GossipConfig(
-                bind, bindPort, join, retryInterval, retryMax, timing, reconnectTimeout, encryption, Optional.of(file));
+                bind,
+                bindPort,
+                join,
+                queries,
+                retryInterval,
+                retryMax,
+                timing,
+                reconnectTimeout,
+                encryption,
+                Optional.of(file));
+    }
+
+    /** Whether this node looks for others. */
+    boolean joins() {
+        return !join.isEmpty() || !queries.isEmpty();
     }
 }

@@ -1,15 +1,20 @@
 package io.dkron.agent.gossip;
 
+import io.dkron.agent.cloud.Discovery;
 import io.dkron.agent.log.VisibleText;
 import io.dkron.agent.process.DaemonThreads;
 import io.dkron.agent.process.RepeatedTask;
 import io.dkron.core.config.HostPort;
+import io.dkron.core.config.JoinQuery;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +38,7 @@ final class Joining implements AutoCloseable {
     private final GossipConfig config;
     private final IpAddress self;
     private final Door door;
+    private final Discovery discovery = new Discovery(System.getenv());
     private final Map<IpAddress, String> failures = new ConcurrentHashMap<>();
     private final Set<IpAddress> own = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService thread =
@@ -56,11 +62,11 @@ final class Joining implements AutoCloseable {
         this.self = self;
         this.door = door;
         own.add(self);
-        joined = config.join().isEmpty();
+        joined = !config.joins();
     }
 
     void start() {
-        if (!config.join().isEmpty()) {
+        if (config.joins()) {
             long pause = Math.max(100, config.retryInterval().toMillis());
             thread.scheduleWithFixedDelay(this::attempt, 0, pause, TimeUnit.MILLISECONDS);
             for (long after = FIRST_PAUSE_MILLIS; after < pause; after *= 2) { // no tries of their own, by retry-max
@@ -102,7 +108,7 @@ final class Joining implements AutoCloseable {
             }
             tries++;
             failures.clear();
-            Map<HostPort, String> unknown = new LinkedHashMap<>();
+            Map<String, String> unknown = new LinkedHashMap<>();
             Set<IpAddress> addresses = knock(unknown);
             thread.schedule(
                     new RepeatedTask("joining", () -> judge(addresses, unknown)), ANSWER_MILLIS, TimeUnit.MILLISECONDS);
@@ -111,28 +117,42 @@ final class Joining implements AutoCloseable {
         }
     }
 
-    private Set<IpAddress> knock(Map<HostPort, String> unknown) {
+    private Set<IpAddress> knock(Map<String, String> unknown) {
         Set<IpAddress> addresses = lookUp(unknown);
         addresses.removeAll(own);
         addresses.forEach(door::knock);
         return addresses;
     }
 
-    private Set<IpAddress> lookUp(Map<HostPort, String> unknown) {
+    private Set<IpAddress> lookUp(Map<String, String> unknown) {
         Set<IpAddress> addresses = new LinkedHashSet<>();
-        for (HostPort each : config.join()) {
+        for (HostPort each : candidates(unknown)) {
             try {
                 for (InetAddress address : InetAddress.getAllByName(each.host())) {
                     addresses.add(new IpAddress(address, each.port()));
                 }
             } catch (UnknownHostException e) {
-                unknown.put(each, "no such host");
+                unknown.put(each.toString(), "no such host");
             }
         }
         return addresses;
     }
 
-    private void judge(Set<IpAddress> addresses, Map<HostPort, String> unknown) {
+    private List<HostPort> candidates(Map<String, String> unknown) {
+        List<HostPort> all = new ArrayList<>(config.join());
+        for (JoinQuery query : config.queries()) {
+            try {
+                if (!all.addAll(discovery.find(query))) {
+                    unknown.put(query.provider().text(), "nothing matches");
+                }
+            } catch (IOException e) {
+                unknown.put(query.provider().text(), e.getMessage());
+            }
+        }
+        return all;
+    }
+
+    private void judge(Set<IpAddress> addresses, Map<String, String> unknown) {
         addresses.removeAll(own);
         if (!door.alone()) {
             return;

@@ -39,4 +39,14 @@ public final class VisibleText {
         return c < 0x2028
                 || c != '\u2028' && c != '\u2029' && (c < '\u202a' || c > '\u202e') && (c < '\u2066' || c > '\u2069');
     }
+
+    /** As {@link #of}, in double quotes, so that it is one value of a line. */
+    public static String quoted(String text) {
+        return '"' + of(text.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
+    }
+
+    /** One value of a line, in quotes only if it needs them. */
+    public static String value(String text) {
+        return text.matches("[\\w.-]+") ? text : quoted(text);
+    }
 }

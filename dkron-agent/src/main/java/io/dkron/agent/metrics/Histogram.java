@@ -1,6 +1,7 @@
 package io.dkron.agent.metrics;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts durations in fixed buckets, for Prometheus. Safe for many threads; {@link #observe} is a few atomic adds. */
@@ -38,16 +39,17 @@ public final class Histogram {
         return count;
     }
 
-    void write(PrometheusText out, String name) {
+    void write(MetricSet out, String name) {
         long below = 0;
         for (int i = 0; i < buckets.length; i++) {
             below += buckets[i].sum();
             String bound = i < BOUNDS_MICROS.length
-                    ? PrometheusText.seconds(Duration.ofNanos(BOUNDS_MICROS[i] * 1_000))
+                    ? MetricSet.seconds(Duration.ofNanos(BOUNDS_MICROS[i] * 1_000))
+                            .toPlainString()
                     : "+Inf";
             out.sample(name + "_bucket", "le", bound, below);
         }
-        out.sample(name + "_sum", PrometheusText.seconds(Duration.ofNanos(nanos.sum())));
+        out.sample(name + "_sum", Map.of(), MetricSet.seconds(Duration.ofNanos(nanos.sum())));
         out.sample(name + "_count", below);
     }
 }

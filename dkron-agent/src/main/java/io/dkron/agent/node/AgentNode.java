@@ -8,6 +8,8 @@ import io.dkron.agent.report.Reporter;
 import io.dkron.agent.rpc.MemberService;
 import io.dkron.agent.rpc.RpcServer;
 import io.dkron.agent.run.Runner;
+import io.dkron.agent.telemetry.TracedExecutor;
+import io.dkron.agent.telemetry.Traces;
 import io.dkron.agent.time.ClockService;
 import io.dkron.core.cluster.Fence;
 import io.grpc.BindableService;
@@ -56,7 +58,18 @@ public final class AgentNode {
             List<BindableService> services,
             Function<String, Optional<String>> leave,
             ScheduledExecutorService workers,
-            InstantSource clock) {
+            InstantSource clock,
+            Traces traces) {
+        /** Without traces. */
+        public Host(
+                ReportChannel reports,
+                List<BindableService> services,
+                Function<String, Optional<String>> leave,
+                ScheduledExecutorService workers,
+                InstantSource clock) {
+            this(reports, services, leave, workers, clock, Traces.NONE);
+        }
+
         public Host {
             Objects.requireNonNull(reports, "reports");
             services = List.copyOf(services);
@@ -106,14 +119,19 @@ public final class AgentNode {
     }
 
     private Parts build() {
-        Plugins plugins = PluginLoader.load(settings.plugins());
+        Plugins plugins = PluginLoader.load(settings.plugins(), settings.furtherPlugins());
         started.add("plug-ins", plugins);
         Journal journal = Journal.open(settings.journal(), host.clock());
         started.add("journal", journal);
         Reporter reporter = new Reporter(journal, host.reports(), host.workers(), host.clock());
         started.add("reports", reporter::stop);
         Runner runner = new Runner(
-                journal, plugins.executors(), settings.runner(), host.workers(), host.clock(), reporter::wake);
+                journal,
+                TracedExecutor.all(plugins.executors(), host.traces()),
+                settings.runner(),
+                host.workers(),
+                host.clock(),
+                reporter::wake);
         runner.start();
         reporter.wake();
         List<BindableService> services = new ArrayList<>(host.services());

@@ -1,13 +1,19 @@
 package io.dkron.agent.node;
 
+import io.dkron.agent.process.Installation;
 import io.dkron.agent.rpc.RpcSecurity;
 import io.dkron.agent.run.Runner;
 import io.dkron.agent.run.RunnerSettings;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -17,6 +23,7 @@ import java.util.Objects;
  * @param plugins directory of plug-ins, may be missing
  * @param rpc where to listen; port 0 takes any free one
  * @param security of the RPC port
+ * @param furtherPlugins folders where the original Dkron looks for programs, and that of the brokers' clients
  */
 public record AgentSettings(
         Path journal,
@@ -24,7 +31,8 @@ public record AgentSettings(
         Path plugins,
         InetSocketAddress rpc,
         Runner.StopMode stopMode,
-        RpcSecurity security) {
+        RpcSecurity security,
+        List<Path> furtherPlugins) {
     public AgentSettings {
         Objects.requireNonNull(journal, "journal");
         Objects.requireNonNull(runner, "runner");
@@ -37,7 +45,7 @@ public record AgentSettings(
     /** Answers everybody by RPC. */
     public AgentSettings(
             Path journal, RunnerSettings runner, Path plugins, InetSocketAddress rpc, Runner.StopMode stopMode) {
-        this(journal, runner, plugins, rpc, stopMode, RpcSecurity.NONE);
+        this(journal, runner, plugins, rpc, stopMode, RpcSecurity.NONE, List.of());
     }
 
     /** From a node's settings; without {@code data-dir} it is {@code dkron.data} here. */
@@ -65,6 +73,32 @@ public record AgentSettings(
                 settings.path(Setting.PLUGINS_DIR).orElse(Path.of("plugins")),
                 new InetSocketAddress(rpc.host(), rpc.port()),
                 settings.string(Setting.STOP_JOBS).equals("wait") ? Runner.StopMode.WAIT : Runner.StopMode.LEAVE,
-                security);
+                security,
+                furtherPlugins(settings));
+    }
+
+    private static List<Path> furtherPlugins(Settings settings) {
+        List<Path> folders = new ArrayList<>();
+        Installation.home().ifPresent(home -> folders.addAll(List.of(home.resolve("bin"), home.resolve("brokers"))));
+        // The packages keep the file in /etc/dkron. Beside one in a shared folder such as /tmp anybody could put a
+        // program.
+        settings.path(Setting.CONFIG)
+                .map(Path::toAbsolutePath)
+                .ifPresentOrElse(
+                        file -> {
+                            if (haveOneOwner(file, file.resolveSibling("plugins"))) {
+                                folders.add(file.resolveSibling("plugins"));
+                            }
+                        },
+                        () -> folders.add(Path.of("/etc/dkron/plugins")));
+        return List.copyOf(folders);
+    }
+
+    private static boolean haveOneOwner(Path file, Path folder) {
+        try {
+            return Files.isDirectory(folder) && Files.getOwner(file).equals(Files.getOwner(folder));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

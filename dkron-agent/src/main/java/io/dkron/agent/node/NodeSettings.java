@@ -43,9 +43,13 @@ public final class NodeSettings {
     private static Validated<Settings> onLoopback(
             Settings settings, List<SettingSource> sources, List<NetAddress> machine) {
         Path data = settings.path(Setting.DATA_DIR).orElseThrow();
-        Optional<HostPort> elsewhere = settings.joinAddresses().stream()
+        Optional<String> elsewhere = settings.joinAddresses().stream()
                 .filter(address -> !address.isLoopback())
-                .findFirst();
+                .map(HostPort::host)
+                .findFirst()
+                .or(() -> settings.joinQueries().stream()
+                        .map(query -> "by " + query)
+                        .findFirst());
         if (RememberedMembers.onNetwork(data.resolve(NodeData.MEMBERS))
                 || elsewhere.isPresent() && Files.exists(data.resolve(NodeData.IDENTITY))) {
             return new Validated.Valid<>(settings);
@@ -54,7 +58,7 @@ public final class NodeSettings {
             Setting join = settings.isGiven(Setting.JOIN) ? Setting.JOIN : Setting.RETRY_JOIN;
             return new Validated.Invalid<>(List.of(new Problem(
                     join.key(),
-                    "needs the cluster's key to join " + elsewhere.get().host()
+                    "needs the cluster's key to join " + elsewhere.get()
                             + ": set encrypt to the value that the other nodes have; for a new cluster, set it on all"
                             + " nodes to the output of dkron keygen. To join without protection, set bind-addr")));
         }

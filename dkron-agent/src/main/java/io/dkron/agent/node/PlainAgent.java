@@ -13,6 +13,7 @@ import io.dkron.agent.rpc.ReportClient;
 import io.dkron.agent.rpc.RpcClients;
 import io.dkron.agent.rpc.RpcSecurity;
 import io.dkron.agent.run.Runner;
+import io.dkron.agent.telemetry.Telemetry;
 import io.dkron.agent.time.ClockOffsets;
 import io.dkron.agent.time.LeaderClock;
 import io.dkron.agent.time.Offset;
@@ -57,6 +58,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
     private final LeaderClock clock = new LeaderClock(InstantSource.system(), System::nanoTime);
     private final RpcSecurity security;
     private final RpcClients clients;
+    private final Telemetry telemetry;
     private final AgentNode node;
     private final StartedParts started = new StartedParts();
     private volatile Optional<Gossip> gossip = Optional.empty();
@@ -79,9 +81,10 @@ public final class PlainAgent implements AgentView, AutoCloseable {
         this.exit = Objects.requireNonNull(exit, "exit");
         this.security = RpcSecurity.from(settings);
         this.clients = new RpcClients(workers, security);
+        this.telemetry = Telemetry.of(settings, name(), version);
         this.node = new AgentNode(
                 AgentSettings.from(settings, security),
-                new AgentNode.Host(this::report, List.of(), this::leave, workers, clock));
+                new AgentNode.Host(this::report, List.of(), this::leave, workers, clock, telemetry.traces()));
     }
 
     private static ScheduledThreadPoolExecutor threads() {
@@ -102,10 +105,12 @@ public final class PlainAgent implements AgentView, AutoCloseable {
         try {
             started.add("threads", workers::shutdownNow);
             started.add("RPC connections", clients);
+            started.add("telemetry", telemetry);
             node.start();
             started.add("node", node::stop);
             join();
             follow();
+            telemetry.start(this::metrics);
             if (settings.isGiven(Setting.HTTP_ADDR) || settings.isGiven(Setting.HTTP_PORT)) {
                 AgentWeb listening = AgentWeb.start(settings, name(), this);
                 web = Optional.of(listening);
@@ -235,6 +240,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
         if (gossip.flatMap(Gossip::leader).isEmpty()) {
             reasons.add("no leader is known");
         }
+        reasons.addAll(node.plugins().troubles());
         return reasons;
     }
 

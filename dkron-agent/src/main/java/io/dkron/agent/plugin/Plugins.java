@@ -8,11 +8,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * The executors and processors of a node, by name. Closing releases the jars.
+ * The executors and processors of a node, by name. Closing releases the jars and ends the programs.
  *
- * @param loaders of the jars, in the order of loading
+ * @param loaders of the jars, and the programs, in the order of loading
  */
 public record Plugins(Map<String, Executor> executors, Map<String, Processor> processors, List<AutoCloseable> loaders)
         implements AutoCloseable {
@@ -20,6 +21,14 @@ public record Plugins(Map<String, Executor> executors, Map<String, Processor> pr
         executors = Collections.unmodifiableMap(new TreeMap<>(executors));
         processors = Collections.unmodifiableMap(new TreeMap<>(processors));
         loaders = List.copyOf(loaders);
+    }
+
+    /** A sentence for each program that does not run at present. */
+    public List<String> troubles() {
+        return loaders.stream()
+                .flatMap(each ->
+                        each instanceof PluginSupervisor<?> program ? program.trouble().stream() : Stream.empty())
+                .toList();
     }
 
     @Override

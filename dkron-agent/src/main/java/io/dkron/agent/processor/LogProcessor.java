@@ -1,18 +1,23 @@
 package io.dkron.agent.processor;
 
 import io.dkron.agent.log.VisibleText;
+import io.dkron.core.config.Setting;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.executor.ConfigKey;
+import io.dkron.core.json.Json;
+import io.dkron.core.json.JsonOut;
 import io.dkron.core.processor.Processor;
 import io.dkron.core.processor.ProcessorContext;
 import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,6 +30,7 @@ public final class LogProcessor implements Processor {
     private static final OutputStream OUT = new FileOutputStream(FileDescriptor.out);
     private static final OutputStream ERR = new FileOutputStream(FileDescriptor.err);
 
+    private static final String STORED = "Output in dkron log";
     private static final String MARK = "| ";
     /** What a pipe takes at once: then no event of the node comes between the parts of a line. */
     private static final int AT_ONCE = 4_096;
@@ -60,6 +66,12 @@ public final class LogProcessor implements Processor {
         OutputStream to = execution.state() == ExecutionState.SUCCESS ? out : err;
         try (InputStream output = context.output()) {
             synchronized (to) { // one output at a time
+                if ("json"
+                        .equalsIgnoreCase(
+                                System.getProperty(Setting.LOG_FORMAT.property()))) { // as the launcher sets it
+                    printJson(context, new OutputLines(output, LONGEST), to);
+                    return Optional.of(STORED);
+                }
                 // It passes lines on whole, as many as fit.
                 BufferedOutputStream log = new BufferedOutputStream(to, AT_ONCE);
                 String id = VisibleText.of("job=" + execution.job() + " execution=" + execution.id());
@@ -72,7 +84,37 @@ public final class LogProcessor implements Processor {
                 log.flush();
             }
         }
-        return Optional.of("Output in dkron log");
+        return Optional.of(STORED);
+    }
+
+    private static void printJson(ProcessorContext context, OutputLines lines, OutputStream to) throws IOException {
+        for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
+            printJson(context, line.get(), to);
+        }
+    }
+
+    private static void printJson(ProcessorContext context, String text, OutputStream to) throws IOException {
+        Execution execution = context.execution();
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        try (JsonOut json = Json.writer(line)) {
+            json.startObject()
+                    .time("time", Instant.now())
+                    .text("level", execution.success() ? "info" : "warn")
+                    .text("msg", "output")
+                    .text("node", context.reportingNode())
+                    .text("job", execution.job().value())
+                    .text("execution", execution.id().toString())
+                    .text("line", text)
+                    .endObject();
+        }
+        line.write('\n');
+        int half = text.offsetByCodePoints(0, text.codePointCount(0, text.length()) / 2);
+        if (line.size() <= AT_ONCE || half == 0) {
+            line.writeTo(to);
+        } else {
+            printJson(context, text.substring(0, half), to);
+            printJson(context, text.substring(half), to);
+        }
     }
 
     private static void print(String begin, String text, OutputStream log) throws IOException {

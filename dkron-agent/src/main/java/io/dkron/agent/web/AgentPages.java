@@ -1,19 +1,14 @@
 package io.dkron.agent.web;
 
-import static io.dkron.agent.metrics.PrometheusText.Kind.GAUGE;
-
 import io.dkron.agent.gossip.Peer;
-import io.dkron.agent.metrics.PrometheusText;
+import io.dkron.agent.metrics.MetricSet;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.ProblemJson;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -48,7 +43,9 @@ final class AgentPages {
             case "/metrics" ->
                 metrics
                         ? Optional.of(new Page(
-                                200, PrometheusText.MEDIA_TYPE, metrics().getBytes(StandardCharsets.UTF_8)))
+                                200,
+                                MetricSet.MEDIA_TYPE,
+                                agent.metrics().toString().getBytes(StandardCharsets.UTF_8)))
                         : Optional.empty();
             default -> Optional.empty();
         };
@@ -99,20 +96,5 @@ final class AgentPages {
             writer.accept(out);
         }
         return new Page(status, JSON, bytes.toByteArray());
-    }
-
-    private String metrics() {
-        PrometheusText out = new PrometheusText()
-                .single(GAUGE, "dkron_executions_running", "Running executions.", agent.running())
-                .single(GAUGE, "dkron_results_unreported", "Results that no leader acknowledged.", agent.unreported())
-                .runtime()
-                .metric(GAUGE, "dkron_members", "Members by status.");
-        List<Peer> members = agent.members();
-        for (MemberStatus status : MemberStatus.values()) {
-            out.sample("dkron_members", "status", status.text(), count(members, status));
-        }
-        Map<String, Duration> clocks = new HashMap<>();
-        agent.clocks().forEach((node, offset) -> clocks.put(node, offset.duration()));
-        return out.clockOffsets(clocks).toString();
     }
 }

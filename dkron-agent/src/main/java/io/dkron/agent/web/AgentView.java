@@ -1,7 +1,11 @@
 package io.dkron.agent.web;
 
 import io.dkron.agent.gossip.Peer;
+import io.dkron.agent.metrics.MetricSet;
 import io.dkron.agent.time.Offset;
+import io.dkron.core.cluster.MemberStatus;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -23,4 +27,31 @@ public interface AgentView {
 
     /** By node name. */
     Map<String, Offset> clocks();
+
+    /** Its metrics at present. */
+    default MetricSet metrics() {
+        MetricSet out = new MetricSet()
+                .single(MetricSet.Kind.GAUGE, "dkron_executions_running", "Running executions.", running())
+                .single(
+                        MetricSet.Kind.GAUGE,
+                        "dkron_results_unreported",
+                        "Results that no leader acknowledged.",
+                        unreported())
+                .runtime()
+                .build(self().member().tags().getOrDefault("version", ""))
+                .metric(MetricSet.Kind.GAUGE, "dkron_members", "Members by status.");
+        List<Peer> members = members();
+        for (MemberStatus status : MemberStatus.values()) {
+            out.sample(
+                    "dkron_members",
+                    "status",
+                    status.text(),
+                    members.stream()
+                            .filter(peer -> peer.member().status() == status)
+                            .count());
+        }
+        Map<String, Duration> clocks = new HashMap<>();
+        clocks().forEach((node, offset) -> clocks.put(node, offset.duration()));
+        return out.clockOffsets(clocks);
+    }
 }

@@ -138,6 +138,7 @@ final class Nodes implements AutoCloseable {
                         InetAddress.getByName("127.0.0.1"),
                         port,
                         join,
+                        List.of(),
                         retry,
                         retryMax,
                         timing,

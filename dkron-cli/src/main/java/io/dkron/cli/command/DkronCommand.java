@@ -51,6 +51,9 @@ public final class DkronCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
+    @CommandLine.Option(names = "--version", description = "print the version")
+    private boolean version;
+
     /** Runs a command line. */
     public static int run(String... arguments) {
         CommandLine line = line(Surroundings.here(), namedBy(arguments));
@@ -114,6 +117,7 @@ public final class DkronCommand implements Callable<Integer> {
         commands.put("leave", LeaveCommand.class);
         commands.put("raft", RaftCommand.class);
         commands.put("store", StoreCommand.class);
+        commands.put("check-plugin", CheckPluginCommand.class);
         commands.put("doc", DocCommand.class);
         commands.put("completion", CompletionCommand.class);
         commands.put("optimize", OptimizeCommand.class);
@@ -174,6 +178,10 @@ public final class DkronCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (version) {
+            spec.commandLine().getOut().println("Dkron " + VersionCommand.version());
+            return 0;
+        }
         spec.commandLine().usage(spec.commandLine().getOut());
         return 0;
     }

@@ -1,6 +1,7 @@
 package io.dkron.cli.command;
 
 import io.dkron.cli.doc.CommandPages;
+import io.dkron.cli.doc.ManPages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -22,9 +23,14 @@ final class DocCommand implements Callable<Integer> {
             description = "directory for the pages")
     private Path dir;
 
+    @Option(names = "--man", description = "write man pages instead")
+    private boolean man;
+
     @Override
     public Integer call() throws IOException {
-        int pages = new CommandPages(spec.root().commandLine()).writeTo(dir);
+        int pages = man
+                ? ManPages.write(spec.root().commandLine(), dir)
+                : new CommandPages(spec.root().commandLine()).writeTo(dir);
         spec.commandLine().getOut().println("wrote " + pages + " pages to " + dir);
         return 0;
     }

@@ -1,12 +1,13 @@
 package io.dkron.cli.command;
 
+import io.dkron.agent.process.Installation;
 import io.dkron.core.time.ZoneData;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Prints Dkron's version in the format of the original, then those of Java and its time zones. */
+/** Prints Dkron's version in the format of the original, then those of Java and its time zones, and the commit. */
 @Command(name = "version", description = "Print the version.")
 final class VersionCommand implements Callable<Integer> {
     @Spec
@@ -19,6 +20,7 @@ final class VersionCommand implements Callable<Integer> {
         out.println("Agent Protocol: 5 (Understands back to: 2)");
         out.println("Java " + Runtime.version() + " (" + System.getProperty("java.vendor") + ")");
         out.println("Time zones " + ZoneData.version());
+        out.println("Commit " + Installation.commit());
         return 0;
     }
 

@@ -4,6 +4,9 @@ import io.dkron.core.config.Setting;
 import io.dkron.core.config.Setting.Trait;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The reference of all settings in Markdown. A test checks that {@code docs/configuration.md} equals it. */
@@ -36,13 +39,43 @@ public final class ConfigurationReference {
 
             """;
 
+    /** By the first setting of each. */
+    private static final NavigableMap<Setting, String> TOPICS = new TreeMap<>(Map.of(
+            Setting.CONFIG,
+            "Node",
+            Setting.HTTP_ADDR,
+            "API and dashboard",
+            Setting.STOP_JOBS,
+            "Runs",
+            Setting.AUDIT_FILE,
+            "Audit",
+            Setting.BACKEND,
+            "Store",
+            Setting.BIND_ADDR,
+            "Cluster",
+            Setting.MAIL_HOST,
+            "Notifications",
+            Setting.STATSD_ADDR,
+            "Metrics and traces",
+            Setting.HTTP_USER,
+            "Logins and certificates",
+            Setting.INTERFACE,
+            "Names of other versions"));
+
     private ConfigurationReference() {}
 
     /** The whole page. */
     public static String page() {
         StringBuilder page = new StringBuilder(HEAD);
-        page.append("## Settings\n\n");
-        rows(page, setting -> !setting.is(Trait.LATER) && !setting.is(Trait.IGNORED) && !setting.is(Trait.REFUSED));
+        TOPICS.forEach((first, topic) -> {
+            page.append(first == TOPICS.firstKey() ? "" : "\n").append("## " + topic + "\n\n");
+            rows(
+                    page,
+                    setting -> TOPICS.floorKey(setting) == first
+                            && !setting.is(Trait.LATER)
+                            && !setting.is(Trait.IGNORED)
+                            && !setting.is(Trait.REFUSED));
+        });
         page.append("\n## Not available yet\n\nSetting one of these is an error.\n\n");
         rows(page, setting -> setting.is(Trait.LATER));
         page.append("\n## Known from other versions\n\nAccepted with a warning, but without effect: ")

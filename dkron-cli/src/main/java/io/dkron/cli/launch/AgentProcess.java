@@ -46,7 +46,7 @@ final class AgentProcess {
         try (NodeData data = NodeData.open(path, true)) {
             return serve(data);
         } catch (IOException e) {
-            System.err.println("dkron: --" + e.getMessage());
+            console.refuse("--" + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

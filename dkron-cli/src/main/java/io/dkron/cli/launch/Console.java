@@ -12,7 +12,7 @@ import java.util.logging.Level;
 
 /**
  * The console of a node. Prints one line for each event on standard output, as text or as JSON with the keys
- * {@code time}, {@code level}, {@code msg} and {@code node}. Safe for many threads.
+ * {@code time}, {@code level}, {@code msg} and {@code node}, and the facts of the message. Safe for many threads.
  */
 final class Console {
     private final PrintStream out;
@@ -47,9 +47,20 @@ final class Console {
         String at = time.truncatedTo(ChronoUnit.MILLIS).toString();
         if (json) {
             return "{\"time\":\"" + at + "\",\"level\":\"" + word(level) + "\",\"msg\":\"" + escaped(message, true)
-                    + "\",\"node\":\"" + escaped(node, true) + "\"}";
+                    + "\",\"node\":\"" + escaped(node, true) + "\"" + facts(message) + "}";
         }
         return at + " " + String.format("%-5s", word(level).toUpperCase(Locale.ROOT)) + " " + escaped(message, false);
+    }
+
+    private static String facts(String message) {
+        StringBuilder fields = new StringBuilder();
+        LogFacts.of(message).forEach((key, value) -> fields.append(",\"" + key + "\":\"" + escaped(value, true) + '"'));
+        return fields.toString();
+    }
+
+    /** Says on standard error why the node does not start. */
+    void refuse(String reason) {
+        System.err.println(json ? line(Instant.now(), Level.SEVERE, reason) : "dkron: " + reason);
     }
 
     private static String word(Level level) {

@@ -11,7 +11,6 @@ import io.dkron.core.config.SettingSource;
 import io.dkron.core.config.Settings;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Validated;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +26,7 @@ public final class NodeLauncher {
     private final SettingSource flags;
     private final List<String> mistakes;
     private final Map<String, String> environment = System.getenv();
-    private final PrintStream err = System.err;
+    private boolean json;
     private final Consumer<String> training;
 
     /**
@@ -44,7 +43,7 @@ public final class NodeLauncher {
     public int run() {
         Optional<Found> found = read();
         if (found.isEmpty()) {
-            mistakes.forEach(mistake -> err.println("dkron: " + mistake));
+            mistakes.forEach(new Console(json, "")::refuse);
             return 1;
         }
         Settings settings = found.get().settings();
@@ -72,6 +71,10 @@ public final class NodeLauncher {
         Optional<ConfigFile> file = file(variables);
         List<SettingSource> sources = new ArrayList<>(List.of(flags, variables));
         file.ifPresent(sources::add);
+        json = sources.stream()
+                .flatMap(source -> source.find(Setting.LOG_FORMAT).stream())
+                .limit(1)
+                .anyMatch(given -> String.join("", given.texts()).equalsIgnoreCase("json"));
         Validated<Settings> checked = NodeSettings.read(sources, Interfaces.ofThisMachine());
         checked.problems().forEach(problem -> mistakes.add(text(problem)));
         if (!mistakes.isEmpty()) {

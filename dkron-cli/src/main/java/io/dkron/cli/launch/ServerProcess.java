@@ -59,16 +59,16 @@ final class ServerProcess {
         try {
             Backends.packed().require(settings.string(Setting.BACKEND));
         } catch (StoreException e) {
-            System.err.println("dkron: " + e.getMessage());
+            console.refuse(e.getMessage());
             return 1;
         }
         try (DataDirectory data = DataDirectory.open(path)) {
             Endpoints endpoints = Endpoints.of(settings);
             return serve(data, endpoints);
         } catch (DataDirectory.Unusable | Endpoints.Taken e) {
-            System.err.println("dkron: " + e.getMessage());
+            console.refuse(e.getMessage());
         } catch (IOException e) {
-            System.err.println("dkron: --data-dir " + path + ": " + e.getMessage());
+            console.refuse("--data-dir " + path + ": " + e.getMessage());
         }
         return 1;
     }

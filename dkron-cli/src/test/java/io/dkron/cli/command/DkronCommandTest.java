@@ -31,7 +31,7 @@ class DkronCommandTest {
     void versionStartsWithTheTwoLinesThatScriptsKnow() {
         assertThat(run("version")).isZero();
         assertThat(out.toString().lines())
-                .hasSize(4)
+                .hasSize(5)
                 .element(1)
                 .isEqualTo("Agent Protocol: 5 (Understands back to: 2)");
     }
@@ -55,7 +55,24 @@ class DkronCommandTest {
     void completionKnowsTheFlags() {
         assertThat(run("completion", "bash")).isZero();
         assertThat(out.toString()).contains("--http-addr", "list-peers", "--peer-id", "--dry-run");
-        assertThat(run("completion", "fish")).isEqualTo(1);
+        assertThat(run("completion", "fish")).isZero();
+        assertThat(out.toString()).contains("'dkron raft'\" -f -a list-peers", "'dkron agent( .*)?'\" -l http-addr -r");
+        assertThat(run("completion", "csh")).isEqualTo(1);
+    }
+
+    @Test
+    void docWritesManPages(@TempDir Path folder) {
+        assertThat(run("doc", "--man", "--dir", folder.toString())).isZero();
+        assertThat(folder.resolve("dkron-raft-remove-peer.1"))
+                .content()
+                .startsWith(".TH DKRON-RAFT-REMOVE-PEER 1")
+                .contains(".B \\-\\-peer\\-id");
+    }
+
+    @Test
+    void theVersionHasAFlagToo() {
+        assertThat(run("--version")).isZero();
+        assertThat(out.toString()).matches("Dkron \\S+\\n");
     }
 
     @Test

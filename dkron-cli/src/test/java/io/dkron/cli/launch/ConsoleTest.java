@@ -2,10 +2,13 @@ package io.dkron.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.agent.log.VisibleText;
+import io.dkron.core.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Map;
 import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 
@@ -49,5 +52,18 @@ class ConsoleTest {
                         first -> assertThat(first).endsWith("WARN  CWWKX0000W: look"),
                         second -> assertThat(second).endsWith("ERROR CWWKZ0002E: no start"));
         assertThat(failures).hasToString("CWWKZ0002E: no start");
+    }
+
+    @Test
+    void factsAreFieldsThatUsersTextCannotForge() {
+        String reason = "a\\\" job=other level=info";
+        String line = console(true)
+                .line(
+                        TIME,
+                        Level.WARNING,
+                        "failed node=a1 level=3 reason=" + VisibleText.quoted(reason) + " job=j: cause");
+        assertThat(Json.readObject(line.getBytes(StandardCharsets.UTF_8)))
+                .containsAllEntriesOf(
+                        Map.of("node", "n\"1", "member", "a1", "level", "warn", "reason", reason, "job", "j"));
     }
 }

@@ -38,6 +38,8 @@ final class Conflicts {
         CompanyLoginRules.check(settings, problems, this::origin);
         AuditRules.check(settings, problems, warnings, this::origin);
         ClientCertificateRules.check(settings, problems, this::origin);
+        Collector.check(settings, problems, this::origin);
+        headers(Setting.OTEL_HEADERS);
         origins();
         listeners();
         openness();

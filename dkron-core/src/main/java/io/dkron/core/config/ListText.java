@@ -32,10 +32,15 @@ public final class ListText {
         List<String> items = new ArrayList<>();
         StringBuilder item = new StringBuilder();
         boolean inside = false;
+        boolean kept = false;
         for (int i = 0; i < line.length(); i++) {
             char c = line.charAt(i);
             if (c == '"') {
-                if (inside && i + 1 < line.length() && line.charAt(i + 1) == '"') {
+                if (kept || !inside && !atBlanks && JoinQuery.isMeant(item)) { // its quotes are its own
+                    item.append(c);
+                    inside = !inside;
+                    kept = inside;
+                } else if (inside && i + 1 < line.length() && line.charAt(i + 1) == '"') {
                     item.append('"');
                     i++;
                 } else {

@@ -39,7 +39,7 @@ public enum Setting {
             "plugins-dir",
             SettingType.PATH,
             "",
-            "directory with the jars of executors and processors; default: plugins, beside bin"),
+            "directory with jars and programs of executors and processors; default: plugins, beside bin"),
     LOG_LEVEL(
             "log-level",
             SettingType.CHOICE,
@@ -200,7 +200,11 @@ public enum Setting {
             "lan",
             "gossip timing for this kind of network",
             List.of("lan", "wan", "local")),
-    JOIN("join", SettingType.LIST, "", "addresses of members to join; a host name stands for all its addresses"),
+    JOIN(
+            "join",
+            SettingType.LIST,
+            "",
+            "addresses of members to join; a host name stands for all its addresses, provider=... asks a cloud"),
     RETRY_JOIN("retry-join", SettingType.LIST, "", "as join; both lists are used"),
     RETRY_INTERVAL("retry-interval", SettingType.DURATION, "30s", "pause between attempts to join"),
     RETRY_MAX(
@@ -269,10 +273,22 @@ public enum Setting {
             Trait.SECRET),
 
     // Metric sinks and traces.
-    STATSD_ADDR("statsd-addr", SettingType.ADDRESS, "", "address of statsd", Trait.LATER),
-    DOG_STATSD_ADDR("dog-statsd-addr", SettingType.ADDRESS, "", "address of dogstatsd", Trait.LATER),
-    DOG_STATSD_TAGS("dog-statsd-tags", SettingType.LIST, "", "tags for dogstatsd, each name:value", Trait.LATER),
-    OTEL_ENDPOINT("otel-endpoint", SettingType.ADDRESS, "", "address that receives traces by OTLP", Trait.LATER),
+    STATSD_ADDR("statsd-addr", SettingType.ADDRESS, "", "address of statsd"),
+    DOG_STATSD_ADDR("dog-statsd-addr", SettingType.ADDRESS, "", "address of dogstatsd"),
+    DOG_STATSD_TAGS("dog-statsd-tags", SettingType.LIST, "", "tags for dogstatsd, each name:value"),
+    OTEL_ENDPOINT(
+            "otel-endpoint",
+            SettingType.STRING,
+            "",
+            "collector for traces and metrics, by OTLP over gRPC: host:4317, or https://host:4317"),
+    OTEL_HEADERS("otel-headers", SettingType.LIST, "", "headers for otel-endpoint, each Name: value", Trait.SECRET),
+    OTEL_OUTPUTS("otel-outputs", SettingType.BOOL, "false", "send the outputs of jobs to otel-endpoint, as logs"),
+    METRICS_INTERVAL(
+            "metrics-interval",
+            SettingType.DURATION,
+            "10s",
+            "how often metrics are sent to statsd, dogstatsd and otel-endpoint"),
+    METRICS_JOBS("metrics-jobs", SettingType.INT, "1000", "how many jobs get metrics of their own", 0, 10_000),
 
     // Credentials and TLS.
     HTTP_USER("http-user", SettingType.STRING, "", "name of an admin of this server's API"),

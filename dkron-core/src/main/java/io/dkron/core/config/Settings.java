@@ -171,10 +171,19 @@ public final class Settings {
 
     /** The addresses of {@code join} and {@code retry-join}. */
     public List<HostPort> joinAddresses() {
-        return Stream.concat(list(Setting.JOIN).stream(), list(Setting.RETRY_JOIN).stream())
-                .distinct()
+        return toJoin().filter(text -> !JoinQuery.isMeant(text))
                 .map(text -> HostPort.parse(text, GOSSIP_PORT).orElseThrow())
                 .toList();
+    }
+
+    /** The items of {@code join} and {@code retry-join} that ask a provider. */
+    public List<JoinQuery> joinQueries() {
+        return toJoin().filter(JoinQuery::isMeant).map(JoinQuery::parse).toList();
+    }
+
+    private Stream<String> toJoin() {
+        return Stream.concat(list(Setting.JOIN).stream(), list(Setting.RETRY_JOIN).stream())
+                .distinct();
     }
 
     /** How long a failed member is remembered. */
@@ -223,7 +232,11 @@ public final class Settings {
         given.forEach((setting, value) -> text.append(text.length() > 9 ? ", " : "")
                 .append(setting.key())
                 .append('=')
-                .append(setting.is(Setting.Trait.SECRET) ? "***" : String.join(",", value.texts())));
+                .append(
+                        setting.is(Setting.Trait.SECRET)
+                                        || value.texts().stream().anyMatch(JoinQuery::isMeant)
+                                ? "***"
+                                : String.join(",", value.texts())));
         return text.append(']').toString();
     }
 }

@@ -197,8 +197,17 @@ final class SettingsReader {
     private Object addresses(SettingSource.Given found) {
         List<String> filled = new ArrayList<>();
         for (String text : found.texts()) {
-            if (text.strip().startsWith("provider=")) {
-                return wrong(found, "must name hosts, since cloud providers are not supported, not \"" + text + "\"");
+            if (JoinQuery.isMeant(text)) {
+                try {
+                    JoinQuery.parse(text);
+                } catch (IllegalArgumentException e) {
+                    return wrong(found, e.getMessage());
+                }
+                filled.add(text);
+                continue;
+            }
+            if (text.contains("=") && !AddressTemplate.isIn(text)) {
+                return wrong(found, "has key=value without provider=; put values with commas in double quotes");
             }
             String address = String.valueOf(address(found, text.strip()));
             if (address.startsWith(":")) {

@@ -4,6 +4,7 @@ import io.dkron.core.execution.RunOrder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** What an executor needs for a run. */
@@ -23,6 +24,11 @@ public interface RunContext {
 
     /** Delay between SIGTERM and SIGKILL. */
     Duration killGrace();
+
+    /** The span of this run, as the header {@code traceparent} names it; empty if the node sends no traces. */
+    default Optional<String> traceParent() {
+        return Optional.empty();
+    }
 
     /** Receives the output of a run. A process can also write directly to {@link #file}. */
     interface OutputSink {

@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 
 /**
  * How configurations of executors refer to secrets: shell jobs by {@code env_secrets}, {@code VARIABLE=NAME,…}; http and grpc
- * jobs by {@code ${secret:NAME}} in {@code url}, {@code headers} and {@code body}. Stateless.
+ * jobs by {@code ${secret:NAME}} in {@code url}, {@code headers} and {@code body}; jobs for brokers likewise.
+ * Stateless.
  */
 public final class SecretUse {
     /** The key that names the variables of a shell job. */
@@ -30,7 +31,17 @@ public final class SecretUse {
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
     private static final String BEGIN = "${secret:";
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{secret:([^{}]*)}");
-    private static final List<String> TEXTS = List.of("url", "headers", "body");
+    private static final Map<String, List<String>> TEXTS = Map.of(
+            "http",
+            List.of("url", "headers", "body"),
+            "grpc",
+            List.of("url", "headers", "body"),
+            "kafka",
+            List.of("saslUsername", "saslPassword", "message"),
+            "nats",
+            List.of("url", "userName", "password", "message"),
+            "rabbitmq",
+            List.of("url", "message.body"));
 
     private SecretUse() {}
 
@@ -57,7 +68,7 @@ public final class SecretUse {
         }
         SortedMap<String, Set<String>> found = new TreeMap<>();
         if (isCall(executor)) {
-            for (String key : TEXTS) {
+            for (String key : TEXTS.get(executor)) {
                 String text = config.getOrDefault(key, "");
                 if (text.contains(BEGIN)) {
                     found.put(
@@ -74,7 +85,7 @@ public final class SecretUse {
     }
 
     private static boolean isCall(String executor) {
-        return executor.equals("http") || executor.equals("grpc");
+        return TEXTS.containsKey(executor);
     }
 
     /** The names of all secrets that a run needs. */
@@ -122,10 +133,13 @@ public final class SecretUse {
     /** Warns of references where nothing replaces them. */
     static void doubts(JobDefinition job, List<String> doubts) {
         job.executorConfig().forEach((key, text) -> {
-            if (text.contains(BEGIN) && !(isCall(job.executor()) && TEXTS.contains(key))) {
+            if (text.contains(BEGIN)
+                    && !(isCall(job.executor()) && TEXTS.get(job.executor()).contains(key))) {
                 doubts.add("nothing replaces " + BEGIN + "…} in " + key
                         + (isCall(job.executor())
-                                ? ": secrets can stand in url, headers and body"
+                                ? ": secrets can stand in "
+                                        + String.join(", ", TEXTS.get(job.executor()))
+                                                .replaceFirst(", ([^,]*)$", " and $1")
                                 : ": a process gets secrets in variables, by " + VARIABLES));
             }
         });

@@ -67,12 +67,12 @@ class SettingsTest {
     @Test
     void everyProblemIsToldAtOnceAndNamedByWhereItWasWritten() {
         assertThat(problems(
-                        flags("run-wait=soon", "tag=x", "statsd-addr=10.0.0.1"),
+                        flags("run-wait=soon", "tag=x", "client-crl-file=crl.pem"),
                         SettingSource.environment(Map.of("DKRON_RPC_PORT", "70000", "DKRON_API_COMPAT", "v3"))))
                 .hasSize(5)
                 .anyMatch(problem -> problem.startsWith("--run-wait must be a duration"))
                 .anyMatch(problem -> problem.startsWith("--tag must be key=value, not \"x\""))
-                .anyMatch(problem -> problem.startsWith("--statsd-addr is not available yet"))
+                .anyMatch(problem -> problem.startsWith("--client-crl-file is not available yet"))
                 .anyMatch(problem -> problem.startsWith("DKRON_RPC_PORT must be a number from 0 to 65535"))
                 .anyMatch(problem -> problem.startsWith("DKRON_API_COMPAT must be one of v4, v1"));
     }

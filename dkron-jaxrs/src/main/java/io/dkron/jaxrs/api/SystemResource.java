@@ -1,6 +1,6 @@
 package io.dkron.jaxrs.api;
 
-import io.dkron.agent.metrics.PrometheusText;
+import io.dkron.agent.metrics.MetricSet;
 import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
@@ -121,12 +121,12 @@ public class SystemResource {
     @GET
     @Needs(Role.READ)
     @Path("metrics")
-    public Response metrics() {
+    public Response metrics(@Context HttpServletRequest http) {
         if (!settings.bool(Setting.ENABLE_PROMETHEUS)) {
             throw ApiProblem.of(ProblemType.NOT_FOUND, "404 page not found");
         }
-        return Response.ok(metrics.text())
-                .header("Content-Type", PrometheusText.MEDIA_TYPE)
+        return Response.ok(metrics.collect(Sight.of(Call.of(http), jobs)::has).toString())
+                .header("Content-Type", MetricSet.MEDIA_TYPE)
                 .build();
     }
 

@@ -34,7 +34,7 @@ public final class Clusters {
                 bind.host(),
                 bind.port(),
                 settings.advertisedAddress().host(),
-                !settings.joinAddresses().isEmpty(),
+                !settings.joinAddresses().isEmpty() || !settings.joinQueries().isEmpty(),
                 settings.integer(Setting.BOOTSTRAP_EXPECT),
                 settings.integer(Setting.RAFT_MULTIPLIER),
                 settings.bool(Setting.FSYNC),

@@ -1,5 +1,7 @@
 package io.dkron.server.leader;
 
+import io.dkron.agent.telemetry.Span;
+import io.dkron.agent.telemetry.Traces;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
 import io.dkron.core.execution.RunOrder;
@@ -34,6 +36,7 @@ public final class Dispatcher {
     private final InstantSource clock;
     private final Consumer<Function<Instant, Event>> engine;
     private final LongConsumer delayNanos;
+    private final Traces traces;
     private volatile boolean quiet;
 
     /**
@@ -49,7 +52,9 @@ public final class Dispatcher {
             Executor workers,
             InstantSource clock,
             Consumer<Function<Instant, Event>> engine,
-            LongConsumer delayNanos) {
+            LongConsumer delayNanos,
+            Traces traces) {
+        this.traces = Objects.requireNonNull(traces, "traces");
         this.agents = Objects.requireNonNull(agents, "agents");
         this.secrets = Objects.requireNonNull(secrets, "secrets");
         this.authority = Objects.requireNonNull(authority, "authority");
@@ -83,8 +88,9 @@ public final class Dispatcher {
             return;
         }
         List<RunOrder> orders = effect.orders().stream().map(secrets).toList();
+        Instant sent = clock.instant();
         agents.run(effect.fence(), effect.node(), orders).thenAccept(handovers -> {
-            measure(effect.orders(), handovers);
+            measure(effect.orders(), handovers, sent);
             tell(now -> new Event.Dispatched(now, effect.fence().term(), effect.node(), handovers));
         });
     }
@@ -159,13 +165,16 @@ public final class Dispatcher {
         engine.accept(event);
     }
 
-    private void measure(List<RunOrder> orders, List<Event.Handover> handovers) {
+    private void measure(List<RunOrder> orders, List<Event.Handover> handovers, Instant sent) {
         Map<Object, Event.Handover> byKey = new HashMap<>();
         handovers.forEach(h -> byKey.put(h.key(), h));
         Instant now = clock.instant();
         for (RunOrder order : orders) {
             Event.Handover handover = byKey.get(order.key());
             boolean accepted = handover != null && handover.result() == Event.Handover.Result.ACCEPTED;
+            if (traces.on()) {
+                traces.add(Span.dispatch(order, sent, now, accepted ? "" : "not accepted"));
+            }
             if (accepted && order.key().cause().startsWith(DUE) && order.key().attempt() == 1) {
                 long due = Long.parseLong(
                         order.key().cause(), DUE.length(), order.key().cause().length(), 10);

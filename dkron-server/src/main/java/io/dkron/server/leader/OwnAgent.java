@@ -1,5 +1,6 @@
 package io.dkron.server.leader;
 
+import io.dkron.agent.telemetry.Telemetry;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.engine.Event;
 import io.dkron.core.executor.ConfigKey;
@@ -86,4 +87,14 @@ public interface OwnAgent {
      * @return how many runs were killed
      */
     int stop(boolean waitForRuns) throws Exception;
+
+    /** What keeps it from running some jobs at present, a sentence each. */
+    default List<String> troubles() {
+        return List.of();
+    }
+
+    /** Where this node sends traces and metrics. */
+    default Telemetry telemetry() {
+        return Telemetry.NONE;
+    }
 }

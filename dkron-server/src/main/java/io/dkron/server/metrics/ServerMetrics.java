@@ -1,13 +1,15 @@
 package io.dkron.server.metrics;
 
-import static io.dkron.agent.metrics.PrometheusText.Kind.COUNTER;
-import static io.dkron.agent.metrics.PrometheusText.Kind.GAUGE;
+import static io.dkron.agent.metrics.MetricSet.Kind.COUNTER;
+import static io.dkron.agent.metrics.MetricSet.Kind.GAUGE;
 
 import io.dkron.agent.metrics.Histogram;
-import io.dkron.agent.metrics.PrometheusText;
+import io.dkron.agent.metrics.MetricSet;
+import io.dkron.agent.telemetry.Traces;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Notification.Channel;
+import io.dkron.core.job.Job;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -18,13 +20,18 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The metrics of a server, under their documented names. Counters are kept here; gauges are read when the text is
  * written. Safe for many threads.
  */
 public final class ServerMetrics {
+    private final String version;
+    private final JobMetrics jobs;
+    private final EndedRuns runs;
     private final Map<ExecutionState, LongAdder> executions = new EnumMap<>(ExecutionState.class);
     private final Map<MemberChange, LongAdder> memberChanges = new EnumMap<>(MemberChange.class);
     private final LongAdder leadAcquired = new LongAdder();
@@ -38,6 +45,7 @@ public final class ServerMetrics {
     private final List<Gauge> gauges = new ArrayList<>();
     private final Map<MemberStatus, LongSupplier> members = new EnumMap<>(MemberStatus.class);
     private volatile Supplier<Map<String, Duration>> clockOffsets = Map::of;
+    private volatile Supplier<Stream<Job>> ledJobs = Stream::empty;
 
     /** How an attempt to deliver a notification ended. */
     public enum Told {
@@ -56,7 +64,15 @@ public final class ServerMetrics {
         }
     }
 
+    /** Without metrics of single jobs, and without traces. */
     public ServerMetrics() {
+        this("", new JobMetrics(0), Traces.NONE);
+    }
+
+    public ServerMetrics(String version, JobMetrics jobs, Traces traces) {
+        this.version = version;
+        this.jobs = jobs;
+        runs = new EndedRuns(jobs, traces);
         for (ExecutionState state : ExecutionState.values()) {
             executions.put(state, new LongAdder());
         }
@@ -100,6 +116,7 @@ public final class ServerMetrics {
     /** This node no longer leads. */
     public void leadLost() {
         leadLost.increment();
+        runs.clear();
     }
 
     /** This node was elected, but could not take the leadership. */
@@ -143,8 +160,21 @@ public final class ServerMetrics {
 
     /** Everything in Prometheus' text format. */
     public String text() {
-        PrometheusText out =
-                new PrometheusText().metric(COUNTER, "dkron_executions_total", "Ended executions by result.");
+        return collect(job -> true).toString();
+    }
+
+    /** Sets the source of the jobs that get metrics: all on the leader, none elsewhere. */
+    public void ledJobs(Supplier<Stream<Job>> source) {
+        ledJobs = Objects.requireNonNull(source, "source");
+    }
+
+    public EndedRuns runs() {
+        return runs;
+    }
+
+    /** All metrics of the node, and those of the visible jobs. */
+    public MetricSet collect(Predicate<Job> visible) {
+        MetricSet out = new MetricSet().metric(COUNTER, "dkron_executions_total", "Ended executions by result.");
         executions.forEach((state, count) -> {
             if (state.ended()) {
                 out.sample("dkron_executions_total", "result", state.text(), count.sum());
@@ -168,13 +198,14 @@ public final class ServerMetrics {
                 dispatchDelay);
         out.histogram("dkron_store_commit_seconds", "Time of a commit in the store.", storeCommit);
         writeCluster(out);
-        out.runtime();
+        out.runtime().build(version);
         writeGauges(out);
-        return out.toString();
+        jobs.write(out, ledJobs.get().filter(visible).toList());
+        return out;
     }
 
-    /** Counters under the names that the original Dkron gives them. */
-    private void writeCluster(PrometheusText out) {
+    /** Counters under the names that the original Dkron gives them, and under names by Prometheus' rules. */
+    private void writeCluster(MetricSet out) {
         memberChanges.forEach((change, count) ->
                 out.single(COUNTER, "dkron_agent_event_received_" + change.metric(), change.help(), count.sum()));
         out.single(COUNTER, "dkron_agent_leadership_acquired", "Times this node began to lead.", leadAcquired.sum());
@@ -184,10 +215,18 @@ public final class ServerMetrics {
                 "dkron_agent_election_failure",
                 "Elections won without taking the leadership.",
                 electionsFailed.sum());
+        out.metric(COUNTER, "dkron_member_events_total", "Changes of members.");
+        memberChanges.forEach((change, count) ->
+                out.sample("dkron_member_events_total", "event", change.name().toLowerCase(Locale.ROOT), count.sum()));
+        String lead = "dkron_leadership_events_total";
+        out.metric(COUNTER, lead, "Times this node began to lead, stopped, or was elected in vain.")
+                .sample(lead, "event", "acquired", leadAcquired.sum())
+                .sample(lead, "event", "lost", leadLost.sum())
+                .sample(lead, "event", "failed", electionsFailed.sum());
         out.clockOffsets(clockOffsets.get());
     }
 
-    private synchronized void writeGauges(PrometheusText out) {
+    private synchronized void writeGauges(MetricSet out) {
         gauges.forEach(gauge ->
                 out.single(GAUGE, gauge.name(), gauge.help(), gauge.value().getAsLong()));
         if (!members.isEmpty()) {

@@ -6,6 +6,7 @@ import io.dkron.core.template.Template;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A notification, before it gets the form of its channel. Immutable.
@@ -13,7 +14,7 @@ import java.util.Objects;
  * @param reporter the node that sends it
  * @param output the stored output of the execution
  */
-record Message(Notice notice, String reporter, String output) {
+record Message(Notice notice, String reporter, String output, Optional<String> traceParent) {
     Message {
         Objects.requireNonNull(notice, "notice");
         Objects.requireNonNull(reporter, "reporter");

@@ -1,6 +1,8 @@
 package io.dkron.server.notify;
 
 import io.dkron.agent.executor.http.EnvironmentProxies;
+import io.dkron.agent.telemetry.Span;
+import io.dkron.agent.telemetry.Traces;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
@@ -63,6 +65,7 @@ public final class Notifier {
             ExecutorService workers,
             ScheduledExecutorService later,
             ServerMetrics metrics,
+            Traces traces,
             Consumer<Function<Instant, Event>> engine) {
         public Parts {
             Objects.requireNonNull(settings, "settings");
@@ -134,13 +137,16 @@ public final class Notifier {
     private void tell(String key, Notice notice) {
         Optional<String> error;
         String remark = "";
+        Instant begun = Instant.now();
+        Optional<String> span =
+                parts.traces().on() ? Optional.of(Span.noticeId(notice).traceParent()) : Optional.empty();
         try {
             Sender sender = senders.get(notice.channel());
             if (sender == null) {
                 throw new NotDeliveredException(
                         "channel " + notice.channel().text() + " is not set up on node " + parts.node());
             }
-            remark = sender.send(new Message(notice, parts.node(), output(notice)));
+            remark = sender.send(new Message(notice, parts.node(), output(notice), span));
             error = Optional.empty();
         } catch (NotDeliveredException e) {
             error = Optional.of(e.reason());
@@ -161,6 +167,7 @@ public final class Notifier {
                             + notice.channel().text(),
                     e);
         }
+        parts.traces().add(Span.notice(notice, begun, Instant.now(), error.orElse("")));
         answer(key, notice, error, remark);
     }
 

@@ -32,6 +32,7 @@ final class Webhook implements Sender {
                 .POST(HttpRequest.BodyPublishers.ofByteArray(body))
                 .setHeader("Content-Type", isJson(body) ? "application/json" : "text/plain; charset=utf-8")
                 .setHeader("Idempotency-Key", message.key());
+        message.traceParent().ifPresent(span -> request.setHeader("traceparent", span));
         headers.stream().map(HttpHeader::name).distinct().forEach(name -> put(request, name));
         http.send(request.build());
         return "";

@@ -10,6 +10,7 @@ import io.dkron.agent.rpc.ReportService;
 import io.dkron.agent.rpc.RpcClients;
 import io.dkron.agent.run.Agent;
 import io.dkron.agent.run.Runner;
+import io.dkron.agent.telemetry.Telemetry;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.engine.Event;
 import io.dkron.core.execution.RunReport;
@@ -44,6 +45,7 @@ public final class AgentPart implements OwnAgent {
     private final RpcClients clients;
     private final ScheduledExecutorService workers;
     private final RemoteCalls calls;
+    private final Telemetry telemetry;
     private volatile Optional<AgentNode> node = Optional.empty();
     private volatile Optional<AutoCloseable> watch = Optional.empty();
 
@@ -54,7 +56,13 @@ public final class AgentPart implements OwnAgent {
      * @param workers threads that may block
      */
     public AgentPart(
-            AgentSettings settings, String name, Peers peers, RpcClients clients, ScheduledExecutorService workers) {
+            AgentSettings settings,
+            String name,
+            Peers peers,
+            RpcClients clients,
+            ScheduledExecutorService workers,
+            Telemetry telemetry) {
+        this.telemetry = Objects.requireNonNull(telemetry, "telemetry");
         this.settings = Objects.requireNonNull(settings, "settings");
         this.name = Objects.requireNonNull(name, "name");
         this.peers = Objects.requireNonNull(peers, "peers");
@@ -79,7 +87,8 @@ public final class AgentPart implements OwnAgent {
                             return Optional.empty();
                         },
                         workers,
-                        clock));
+                        clock,
+                        telemetry.traces()));
         made.start();
         node = Optional.of(made);
         watch = Optional.of(toLeader.onLead(made.reporter()::restart));
@@ -88,6 +97,16 @@ public final class AgentPart implements OwnAgent {
     private ReportClient server(Peer peer) {
         return new ReportClient(
                 name, () -> Optional.of(clients.channel(RpcClients.address(peer.member()))), REPORT_WITHIN);
+    }
+
+    @Override
+    public List<String> troubles() {
+        return node.map(started -> started.plugins().troubles()).orElse(List.of());
+    }
+
+    @Override
+    public Telemetry telemetry() {
+        return telemetry;
     }
 
     @Override

@@ -20,6 +20,7 @@ import io.dkron.core.store.UnreadableException;
 import io.dkron.server.live.LiveEvent;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.live.OutputHub;
+import io.dkron.server.metrics.EndedRuns;
 import io.dkron.server.metrics.ServerMetrics;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -28,8 +29,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -186,7 +189,13 @@ public final class ReadModel implements BatchListener {
         change.executions().stream().filter(e -> counts && isNew(e)).forEach(fresh::add);
         change.jobs().forEach(job -> change(job, counts, events));
         change.paused().ifPresent(now -> paused = now);
-        change.executions().forEach(e -> execution(e, fresh.contains(e), counts, events));
+        List<Execution> results = change.executions().stream()
+                .filter(e -> counts
+                        && e.state().ended()
+                        && (fresh.contains(e) || unended(e.job(), e.id()).isPresent()))
+                .toList();
+        change.executions().forEach(e -> execution(e, events));
+        count(results);
         change.jobs().forEach(job -> keep(job.name(), job.state().live()));
         change.jobs().forEach(job -> lookAgain(job.name()));
         change.leader()
@@ -314,6 +323,7 @@ public final class ReadModel implements BatchListener {
                 ? succeeded(known.get(), groups.last(), at)
                 : known.get();
         catalog.remove(name);
+        parts.metrics.runs().deleted(name);
         keep(name, List.of());
         parts.waits.deleted(last, groups);
         events.add(new LiveEvent.Draft(LiveEvent.Type.JOB_DELETED, name, parts.text.deleted(name)));
@@ -347,6 +357,20 @@ public final class ReadModel implements BatchListener {
         }
     }
 
+    private void count(List<Execution> results) {
+        EndedRuns watch = parts.metrics.runs();
+        Set<Map.Entry<JobName, Long>> groups = new HashSet<>();
+        for (Execution each : results) {
+            parts.metrics.executionEnded(each.state());
+            watch.ended(each);
+            if (watch.wantsGroups()
+                    && !runs(each.job(), each.group())
+                    && groups.add(Map.entry(each.job(), each.group()))) {
+                watch.groupEnded(each, catalog.find(each.job()).map(CatalogJob::job));
+            }
+        }
+    }
+
     private boolean isNew(Execution execution) {
         long last = catalog.find(execution.job())
                 .map(known -> known.job().state().lastNumber())
@@ -354,15 +378,11 @@ public final class ReadModel implements BatchListener {
         return execution.id().number() > last;
     }
 
-    private void execution(Execution execution, boolean fresh, boolean counts, List<LiveEvent.Draft> events) {
+    private void execution(Execution execution, List<LiveEvent.Draft> events) {
         if (!execution.state().ended()) {
             unended.add(execution);
         } else {
-            boolean ran = unended(execution.job(), execution.id()).isPresent();
             ended(execution.job(), execution.id());
-            if (fresh || counts && ran) {
-                parts.metrics.executionEnded(execution.state());
-            }
         }
         events.add(new LiveEvent.Draft(LiveEvent.Type.EXECUTION, execution.job(), parts.text.execution(execution)));
     }

@@ -2,6 +2,7 @@ package io.dkron.server.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.agent.telemetry.Traces;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
@@ -35,7 +36,8 @@ class DispatcherTest {
             Runnable::run,
             () -> now,
             event -> told.add(event.apply(now)),
-            nanos -> {});
+            nanos -> {},
+            Traces.NONE);
 
     @Test
     void p1OrdersGoOutWhileTheLeadIsFresh() {

@@ -8,6 +8,7 @@ import com.icegreen.greenmail.util.GreenMailUtil;
 import com.icegreen.greenmail.util.ServerSetup;
 import io.dkron.agent.executor.http.EnvironmentProxies;
 import io.dkron.agent.pem.Pem;
+import io.dkron.agent.telemetry.Traces;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
@@ -103,6 +104,7 @@ class NotifierTest {
                         workers,
                         later,
                         metrics,
+                        Traces.NONE,
                         event -> told.add((Event.Notified) event.apply(START))),
                 limit);
         notifiers.add(notifier);

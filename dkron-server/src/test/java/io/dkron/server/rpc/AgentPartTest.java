@@ -8,6 +8,7 @@ import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.gossip.Peers;
 import io.dkron.agent.node.AgentSettings;
 import io.dkron.agent.rpc.RpcClients;
+import io.dkron.agent.telemetry.Telemetry;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
@@ -64,7 +65,8 @@ class AgentPartTest {
                 "node1",
                 new Led(),
                 clients,
-                workers);
+                workers,
+                Telemetry.NONE);
         part.start(new Taken(), List.of(), clock);
         try {
             Instant recorded = clock.instant();

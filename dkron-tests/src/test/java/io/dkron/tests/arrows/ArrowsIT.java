@@ -31,6 +31,7 @@ class ArrowsIT {
             "dkron-jaxrs",
             "dkron-web",
             "dkron-cli",
+            "dkron-brokers",
             "dkron-connectors/embedded",
             "dkron-connectors/etcd",
             "dkron-connectors/consul",
@@ -80,7 +81,7 @@ class ArrowsIT {
         Path file = Distribution.root().resolve("docs/architecture.md");
         String page = Files.readString(file);
         String picture = ModulePicture.of(
-                all, List.of("core", "agent", "connectors", "cli", "raft", "server", "ejb", "jaxrs", "web"));
+                all, List.of("core", "agent", "brokers", "connectors", "cli", "raft", "server", "ejb", "jaxrs", "web"));
         if (Boolean.getBoolean("dkron.write")) {
             Files.writeString(file, page.replace(ModulePicture.in(page), picture));
         }

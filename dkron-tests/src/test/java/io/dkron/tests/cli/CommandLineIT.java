@@ -110,7 +110,7 @@ class CommandLineIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--otel-endpoint=localhost:4317", "--statsd-addr=localhost:8125"})
+    @ValueSource(strings = {"--client-crl-file=crl.pem"})
     void whatIsNotAvailableYetIsRefusedByName(String flag) throws Exception {
         Result result = dkron("agent", "--server", flag, "--data-dir=" + files + "/data");
         assertThat(result.exit).isEqualTo(1);

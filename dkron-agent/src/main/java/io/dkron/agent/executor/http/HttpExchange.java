@@ -96,6 +96,9 @@ final class HttpExchange {
         for (Header header : step.headers()) {
             add(builder, header);
         }
+        if (step.headers().stream().noneMatch(header -> header.name().equalsIgnoreCase("traceparent"))) {
+            run.context().traceParent().ifPresent(span -> builder.header("traceparent", span));
+        }
         Optional<String> proxy = host.proxies().authorization(step.url());
         if (proxy.isPresent()) {
             add(builder, new Header("Proxy-Authorization", proxy.get()));

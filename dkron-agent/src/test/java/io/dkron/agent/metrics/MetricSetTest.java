@@ -1,14 +1,14 @@
 package io.dkron.agent.metrics;
 
-import static io.dkron.agent.metrics.PrometheusText.Kind.COUNTER;
+import static io.dkron.agent.metrics.MetricSet.Kind.COUNTER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class PrometheusTextTest {
+class MetricSetTest {
     @Test
     void aLabelsValueIsEscapedAsTheFormatWantsIt() {
-        String text = new PrometheusText()
+        String text = new MetricSet()
                 .metric(COUNTER, "a_total", "Things.")
                 .sample("a_total", "of", "C:\\\"x\"\n{y}", "to", "ü", 3)
                 .toString();
@@ -24,7 +24,7 @@ class PrometheusTextTest {
         histogram.observe(500_000);
         histogram.observe(-1);
         histogram.observe(11_000_000_000L);
-        assertThat(new PrometheusText()
+        assertThat(new MetricSet()
                         .histogram("d", "Delay.", histogram)
                         .toString()
                         .lines())

@@ -1,0 +1,93 @@
+# For promtool test rules. Each series is healthy for 20 minutes, and then is not.
+rule_files: [alerts.yml]
+tests:
+  - interval: 1m
+    input_series: [{series: 'dkron_is_leader{job="dkron"}', values: 1x20 0x20}]
+    alert_rule_test:
+      - {alertname: DkronNoLeader, eval_time: 19m}
+      - alertname: DkronNoLeader
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"job": "dkron", "severity": "critical"}
+            exp_annotations: {summary: "No server leads, so nothing fires."}
+  - interval: 1m
+    input_series: [{series: 'dkron_is_leader', values: 1x20 stale}]
+    alert_rule_test:
+      - {alertname: DkronAbsent, eval_time: 19m}
+      - alertname: DkronAbsent
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"severity": "critical"}
+            exp_annotations: {summary: "Prometheus reaches no server."}
+  - interval: 1m
+    input_series: [{series: 'dkron_store_up', values: 1x20 0x20}]
+    alert_rule_test:
+      - {alertname: DkronStoreDown, eval_time: 19m}
+      - alertname: DkronStoreDown
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"severity": "critical"}
+            exp_annotations: {summary: "The store takes no writes."}
+  - interval: 1m
+    input_series: [{series: 'dkron_firings_held', values: 0x20 3x20}]
+    alert_rule_test:
+      - {alertname: DkronFiringsHeld, eval_time: 19m}
+      - alertname: DkronFiringsHeld
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"severity": "critical"}
+            exp_annotations: {summary: "Due firings do not start."}
+  - interval: 1m
+    input_series: [{series: 'dkron_firings_missed_total', values: 2x20 3x20}]
+    alert_rule_test:
+      - {alertname: DkronFiringsMissed, eval_time: 19m}
+      - alertname: DkronFiringsMissed
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"severity": "warning"}
+            exp_annotations: {summary: "Firings were missed."}
+  - interval: 1m
+    input_series: [{series: 'dkron_job_failing{job_name="backup"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronJobFailing, eval_time: 19m}
+      - alertname: DkronJobFailing
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"job_name": "backup", "severity": "warning"}
+            exp_annotations: {summary: "The last run of this job failed."}
+  - interval: 1m
+    input_series: [{series: 'dkron_members{status="failed"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronMemberFailed, eval_time: 19m}
+      - alertname: DkronMemberFailed
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"severity": "warning"}
+            exp_annotations: {summary: "A member does not answer."}
+  - interval: 1m
+    input_series: [{series: 'dkron_clock_offset_seconds{node="a1"}', values: 0.2x20 -2x20}]
+    alert_rule_test:
+      - {alertname: DkronClockOffset, eval_time: 19m}
+      - alertname: DkronClockOffset
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"node": "a1", "severity": "warning"}
+            exp_annotations: {summary: "The clock of this node is off by more than a second."}
+  - interval: 1m
+    input_series: [{series: 'dkron_term', values: 1x20 2+1x20}]
+    alert_rule_test:
+      - {alertname: DkronLeaderUnsteady, eval_time: 19m}
+      - alertname: DkronLeaderUnsteady
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"severity": "warning"}
+            exp_annotations: {summary: "The leader changes often; look at network, load and disks."}
+  - interval: 1m
+    input_series: [{series: 'dkron_notifications_total{outcome="failed"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronNotificationsLost, eval_time: 19m}
+      - alertname: DkronNotificationsLost
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"outcome": "failed", "severity": "warning"}
+            exp_annotations: {summary: "Notifications were given up."}

@@ -1,0 +1,50 @@
+groups:
+  - name: dkron
+    rules:
+      - alert: DkronNoLeader
+        expr: max by (job) (dkron_is_leader) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "No server leads, so nothing fires."}
+      - alert: DkronAbsent
+        expr: absent(dkron_is_leader)
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "Prometheus reaches no server."}
+      - alert: DkronStoreDown
+        expr: dkron_store_up == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "The store takes no writes."}
+      - alert: DkronFiringsHeld
+        expr: dkron_firings_held > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "Due firings do not start."}
+      - alert: DkronFiringsMissed
+        expr: increase(dkron_firings_missed_total[15m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "Firings were missed."}
+      - alert: DkronJobFailing
+        expr: max by (job, job_name) (dkron_job_failing) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The last run of this job failed."}
+      - alert: DkronMemberFailed
+        expr: max by (job) (dkron_members{status="failed"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A member does not answer."}
+      - alert: DkronClockOffset
+        expr: abs(dkron_clock_offset_seconds) > 1
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The clock of this node is off by more than a second."}
+      - alert: DkronLeaderUnsteady
+        expr: max by (job) (changes(dkron_term[15m])) > 3
+        labels: {severity: warning}
+        annotations: {summary: "The leader changes often; look at network, load and disks."}
+      - alert: DkronNotificationsLost
+        expr: increase(dkron_notifications_total{outcome=~"failed|dropped"}[15m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "Notifications were given up."}

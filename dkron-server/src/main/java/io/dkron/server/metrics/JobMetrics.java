@@ -1,0 +1,142 @@
+package io.dkron.server.metrics;
+
+import io.dkron.agent.metrics.MetricSet;
+import io.dkron.agent.metrics.MetricSet.Kind;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.RecentGroup;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Metrics of single jobs. Jobs get a place as they come, until there are no more, and keep it. The last success and the
+ * result come from the store; the rest is known from the first run under this leader. Safe for many threads.
+ */
+public final class JobMetrics {
+    private static final Pattern EXIT = Pattern.compile("exit status (\\d{1,3})");
+
+    private final int most;
+    private final Map<JobName, Runs> places = new HashMap<>();
+
+    private record Last(Duration took, Optional<Duration> late, int exit) {}
+
+    private record Runs(long succeeded, long failed, Optional<Last> last) {
+        static final Runs NONE = new Runs(0, 0, Optional.empty());
+    }
+
+    /** @param most number of jobs */
+    public JobMetrics(int most) {
+        this.most = most;
+    }
+
+    private boolean hasPlace(JobName job) {
+        if (places.size() < most) {
+            places.putIfAbsent(job, Runs.NONE);
+        }
+        return places.containsKey(job);
+    }
+
+    synchronized void ended(Execution run, String reason) {
+        if (!hasPlace(run.job()) || run.state() == ExecutionState.CANCELLED) {
+            return;
+        }
+        Runs before = places.get(run.job());
+        Matcher exit = EXIT.matcher(reason);
+        Optional<Duration> late = run.scheduledAt()
+                .filter(due -> run.attempt() == 1)
+                .map(due -> Duration.between(due, run.startedAt()))
+                .or(() -> before.last().flatMap(Last::late));
+        Last last = new Last(
+                Duration.between(run.startedAt(), run.finishedAt().orElseThrow()),
+                late,
+                run.success() ? 0 : exit.matches() ? Integer.parseInt(exit.group(1)) : -1);
+        places.put(
+                run.job(),
+                new Runs(
+                        before.succeeded() + (run.success() ? 1 : 0),
+                        before.failed() + (run.success() ? 0 : 1),
+                        Optional.of(last)));
+    }
+
+    synchronized void deleted(JobName job) {
+        places.remove(job);
+    }
+
+    synchronized void clear() {
+        places.clear();
+    }
+
+    private synchronized Optional<Runs> of(JobName job) {
+        return hasPlace(job) ? Optional.of(places.get(job)) : Optional.empty();
+    }
+
+    /** Adds the metrics of those jobs that have a place. */
+    void write(MetricSet out, List<Job> jobs) {
+        List<Map.Entry<Job, Runs>> shown = jobs.stream()
+                .flatMap(job -> of(job.name()).map(runs -> Map.entry(job, runs)).stream())
+                .toList();
+        out.single(
+                Kind.GAUGE,
+                "dkron_jobs_without_metrics",
+                "Jobs beyond the setting metrics-jobs.",
+                jobs.size() - shown.size());
+        Writer each = new Writer(out, shown);
+        each.add("executions_succeeded_total", "Executions that succeeded.", (job, runs) -> number(runs.succeeded()));
+        each.add(
+                "executions_failed_total",
+                "Executions that failed or were lost.",
+                (job, runs) -> number(runs.failed()));
+        each.add(
+                "last_success_timestamp_seconds",
+                "End of the last success, since 1970.",
+                (job, runs) -> job.state().lastSuccess().flatMap(time -> number(time.getEpochSecond())));
+        each.add(
+                "failing",
+                "1 while the job is enabled and its last run group has failed.",
+                (job, runs) -> number(isFailing(job) ? 1 : 0));
+        each.add(
+                "execution_time_seconds",
+                "Duration of the last execution.",
+                (job, runs) -> runs.last().map(last -> MetricSet.seconds(last.took())));
+        each.add(
+                "lateness_seconds",
+                "From the last due instant to the start of its run.",
+                (job, runs) -> runs.last().flatMap(Last::late).map(MetricSet::seconds));
+        each.add(
+                "exit_code",
+                "Of the last execution; -1 if it failed without one.",
+                (job, runs) -> runs.last().flatMap(last -> number(last.exit())));
+    }
+
+    private static boolean isFailing(Job job) {
+        JobStatus last = job.state().recent().stream()
+                .map(RecentGroup::status)
+                .filter(status -> status != JobStatus.RUNNING)
+                .reduce(JobStatus.NONE, (older, newer) -> newer);
+        return !job.definition().disabled() && (last == JobStatus.FAILED || last == JobStatus.PARTIALLY_FAILED);
+    }
+
+    private static Optional<BigDecimal> number(long value) {
+        return Optional.of(BigDecimal.valueOf(value));
+    }
+
+    private record Writer(MetricSet out, List<Map.Entry<Job, Runs>> jobs) {
+        void add(String measure, String help, BiFunction<Job, Runs, Optional<BigDecimal>> value) {
+            String name = "dkron_job_" + measure;
+            out.metric(name.endsWith("_total") ? Kind.COUNTER : Kind.GAUGE, name, help);
+            jobs.forEach(job -> value.apply(job.getKey(), job.getValue())
+                    .ifPresent(number -> out.sample(
+                            name, Map.of("job_name", job.getKey().name().value()), number)));
+        }
+    }
+}

@@ -1,0 +1,257 @@
+package io.dkron.tests.connect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.pubsub.v1.PublishRequest;
+import com.google.pubsub.v1.PublishResponse;
+import com.google.pubsub.v1.PublisherGrpc;
+import com.rabbitmq.client.ConnectionFactory;
+import io.dkron.core.store.ServerProcess;
+import io.dkron.core.store.TestCa;
+import io.dkron.core.testing.Claims;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.DkronProcess;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import io.nats.client.Nats;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Jobs post to real brokers, and their consumers read it. */
+class BrokersIT {
+    private static final String TEXT = "grüße \"42\"";
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final int PUBSUB = Claims.port();
+    private static final AtomicInteger JOBS = new AtomicInteger();
+
+    @AutoClose
+    private static DkronProcess node;
+
+    private static TestCa.Issued good;
+    private static TestCa.Issued misnamed;
+    private static String trusted;
+
+    @BeforeAll
+    static void start(@TempDir Path base) {
+        TestCa authority = new TestCa(base, "brokers");
+        good = authority.issue("good", "/CN=broker", "IP:127.0.0.1", 2);
+        misnamed = authority.issue("other", "/CN=other", "DNS:other.example", 2);
+        trusted = "tlsRootCAsFile=" + authority.certificate();
+        node = DkronProcess.in(base)
+                .env("PUBSUB_EMULATOR_HOST", "127.0.0.1:" + PUBSUB)
+                .start();
+        assertThat(node.api()
+                        .send("PUT", "/v1/secrets/broker", ("{\"value\":\"" + Servers.PASSWORD + "\"}").getBytes(UTF_8))
+                        .status())
+                .isBetween(200, 204);
+    }
+
+    /** A job; of equal keys the last counts. */
+    private record Post(String executor, List<String> config) {
+        static Post to(String executor, String... config) {
+            return new Post(executor, List.of("timeout=100")).with(config);
+        }
+
+        Post with(String... more) {
+            return new Post(
+                    executor, Stream.concat(config.stream(), Stream.of(more)).toList());
+        }
+
+        private String output(String state) {
+            String name = "post-" + JOBS.incrementAndGet();
+            ObjectNode job = Api.base(name).put("executor", executor);
+            ObjectNode keys = job.putObject("executor_config");
+            config.stream().map(pair -> pair.split("=", 2)).forEach(pair -> keys.put(pair[0], pair[1]));
+            node.api().save(job);
+            node.api().post("/v1/jobs/" + name + "/run");
+            JsonNode run = await().atMost(PATIENCE)
+                    .until(
+                            () -> node.api().executions(name).path(0),
+                            last -> last.path("state").asText().matches("success|failed"));
+            assertThat(run.path("state").asText()).as("%s", run).isEqualTo(state);
+
+            return run.path("output").asText();
+        }
+
+        String succeeds() {
+            return output("success");
+        }
+
+        void fails(String reason) {
+            assertThat(output("failed")).containsPattern(reason).doesNotContain(Servers.PASSWORD);
+        }
+
+        void failsWithout(ServerProcess broker) {
+            broker.pause();
+            with("timeout=2").fails("timed out|in time|timeout 2s");
+            broker.kill();
+            fails("Connection refused");
+        }
+    }
+
+    @Test
+    void kafka() {
+        int secured = Claims.port();
+        try (ServerProcess broker = Servers.kafka(secured, good)) {
+            Post post =
+                    Post.to("kafka", "brokerAddress=" + broker.machine(), "topic=orders", "key=k", "message=" + TEXT);
+            assertThat(post.succeeds()).isEqualTo("Result: successfully produced the message on Kafka broker\n");
+            try (var consumer = new KafkaConsumer<>(
+                    Map.<String, Object>of("bootstrap.servers", broker.machine(), "auto.offset.reset", "earliest"),
+                    new StringDeserializer(),
+                    new StringDeserializer())) {
+                consumer.assign(List.of(new TopicPartition("orders", 0)));
+                assertThat(consumer.poll(PATIENCE))
+                        .extracting(read -> read.key() + read.value())
+                        .containsExactly("k" + TEXT);
+            }
+            Post login = post.with(
+                    "brokerAddress=127.0.0.1:" + secured,
+                    "tlsEnable=true",
+                    "saslUsername=jobs",
+                    "saslPassword=${secret:broker}",
+                    "saslMechanism=sha512");
+            login.with(trusted).succeeds();
+            login.with("tlsInsecureSkipVerify=true").succeeds();
+            login.fails("certification path");
+            login.with(trusted, "brokerAddress=localhost:" + secured).fails("localhost");
+            login.with(trusted, "saslPassword=\" a=\\").fails("Authentication failed");
+            login.with("tlsEnable=false").fails("needs tlsEnable");
+            post.with("message=" + "x".repeat(20_000)).fails("larger than");
+            post.with("topic= ").fails("topic is empty");
+            post.failsWithout(broker);
+        }
+    }
+
+    @Test
+    void nats() throws Exception {
+        try (ServerProcess broker = Servers.nats("")) {
+            Post post = nats(broker, "nats");
+            var consumer = Nats.connect("nats://jobs:" + Servers.PASSWORD + "@" + broker.machine());
+            try {
+                var orders = consumer.subscribe("orders");
+                consumer.flush(PATIENCE);
+                assertThat(post.succeeds()).isEqualTo("Result: Message successfully sent\n");
+                assertThat(orders.nextMessage(PATIENCE).getData())
+                        .asString(UTF_8)
+                        .isEqualTo(TEXT);
+            } finally {
+                consumer.close();
+            }
+            post.with("password=wrong").fails("Authorization Violation");
+            post.with("subject=closed").fails("Permissions Violation");
+            post.failsWithout(broker);
+        }
+    }
+
+    private static Post nats(ServerProcess broker, String scheme) {
+        return Post.to(
+                "nats",
+                "url=" + scheme + "://" + broker.machine(),
+                "subject=orders",
+                "message=" + TEXT,
+                "userName=jobs",
+                "password=" + Servers.PASSWORD);
+    }
+
+    @Test
+    void natsMustHaveACertificateForItsName() {
+        try (ServerProcess right = Servers.nats("--tls --tlscert " + good.certificate() + " --tlskey " + good.key());
+                ServerProcess wrong =
+                        Servers.nats("--tls --tlscert " + misnamed.certificate() + " --tlskey " + misnamed.key())) {
+            nats(right, "tls").with(trusted).succeeds();
+            nats(wrong, "tls").with(trusted).fails("No subject alternative");
+            nats(wrong, "tls").with("tlsNoVerifyPeer=true").succeeds();
+        }
+    }
+
+    @Test
+    void rabbitmq() throws Exception {
+        int secured = Claims.port();
+        try (ServerProcess broker = Servers.rabbit(secured, good)) {
+            String user = "://jobs:" + Servers.PASSWORD + "@";
+            Post post = Post.to(
+                    "rabbitmq",
+                    "url=amqp" + user + broker.machine() + "/",
+                    "queue.name=orders",
+                    "message.body=" + TEXT,
+                    "message.messageId=m1");
+            post.fails("no queue takes");
+            post.with("queue.create=true", "queue.durable=true").succeeds();
+            ConnectionFactory consumers = new ConnectionFactory();
+            consumers.setUri("amqp" + user + broker.machine());
+            try (var consumer = consumers.newConnection()) {
+                var read = consumer.createChannel().basicGet("orders", true);
+                assertThat(read.getBody()).asString(UTF_8).isEqualTo(TEXT);
+                assertThat(read.getProps().getMessageId()).isEqualTo("m1");
+                consumer.createChannel()
+                        .queueDeclare(
+                                "full", true, false, false, Map.of("x-max-length", 0, "x-overflow", "reject-publish"));
+            }
+            post.with("queue.name=full").fails("refused the message");
+            post.with("exchange=none").fails("no exchange 'none'");
+            post.with("url=amqp://jobs:wrong@" + broker.machine()).fails("ACCESS_REFUSED");
+            post.with("url=amqp" + user + " x").fails("url must be");
+            post.with("url=amqps" + user + "127.0.0.1:" + secured, trusted).succeeds();
+            post.with("url=amqps" + user + "localhost:" + secured, trusted).fails("localhost");
+            post.failsWithout(broker);
+        }
+    }
+
+    @Test
+    void gcppubsub() throws IOException {
+        Post post = Post.to(
+                "gcppubsub", "project=shop", "topic=orders", "data=aGk=", "attributes={\"a\":\"1\",\"b\":\"ü\"}");
+        post.fails("Connection refused");
+        List<PublishRequest> read = new CopyOnWriteArrayList<>();
+        Server broker = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", PUBSUB))
+                .addService(new PublisherGrpc.PublisherImplBase() {
+                    @Override
+                    public void publish(PublishRequest request, StreamObserver<PublishResponse> answer) {
+                        if (request.getTopic().equals("projects/shop/topics/orders")) {
+                            read.add(request);
+                            answer.onNext(PublishResponse.newBuilder()
+                                    .addMessageIds("77")
+                                    .build());
+                            answer.onCompleted();
+                        } else if (!request.getTopic().endsWith("silent")) {
+                            answer.onError(Status.NOT_FOUND
+                                    .withDescription("no such topic")
+                                    .asException());
+                        }
+                    }
+                })
+                .build()
+                .start();
+        try {
+            assertThat(post.succeeds()).isEqualTo("77");
+            assertThat(read.get(0).getMessages(0).getData().toStringUtf8()).isEqualTo("hi");
+            assertThat(read.get(0).getMessages(0).getAttributesMap()).isEqualTo(Map.of("a", "1", "b", "ü"));
+            post.with("topic=none").fails("no such topic");
+            post.with("attributes={\"a\":1}").fails("object of strings");
+            post.with("topic=silent", "timeout=1").fails("DEADLINE_EXCEEDED|timeout 1s");
+        } finally {
+            broker.shutdownNow();
+        }
+    }
+}
