@@ -1,0 +1,34 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Release.Name }}-server
+spec:
+  serviceName: {{ .Release.Name }}-peers
+  replicas: {{ .Values.server.replicas }}
+  podManagementPolicy: Parallel # none is ready before most are there
+  selector:
+    matchLabels:
+      {{- include "dkron.labels" (list . "server") | nindent 6 }}
+  template:
+    {{- include "dkron.pod" (list . "server") | nindent 4 }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.server.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.server.storage }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ .Release.Name }}-server
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      {{- include "dkron.labels" (list . "server") | nindent 6 }}

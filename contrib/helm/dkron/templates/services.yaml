@@ -1,0 +1,21 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}
+spec:
+  selector:
+    {{- include "dkron.labels" (list . "server") | nindent 4 }}
+  ports:
+    - {name: http, port: 8080}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ .Release.Name }}-peers
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # servers must find each other to become ready
+  selector:
+    {{- include "dkron.labels" (list . "server") | nindent 4 }}
+  ports:
+    - {name: gossip, port: 8946}

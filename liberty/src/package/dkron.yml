@@ -1,0 +1,21 @@
+# Settings of this node; man dkron-agent lists all. After a change: systemctl restart dkron.
+
+# A server stores jobs and serves API and dashboard. Remove the line on a node that only runs jobs.
+server: true
+data-dir: /var/lib/dkron
+
+# Jobs choose their nodes by tags.
+# tags:
+#   role: web
+
+# For a cluster: one key on all nodes (dkron keygen), and the servers. Only servers take bootstrap-expect.
+# encrypt: KEY
+# retry-join: [dkron1.example.com, dkron2.example.com, dkron3.example.com]
+# bootstrap-expect: 3
+
+# Only this machine reaches the API until a login is required. Then dkron access init prints the first token.
+# require-login: true
+# http-hosts: [dkron.example.com]
+
+# log-format: json
+# otel-endpoint: localhost:4317
