@@ -17,6 +17,7 @@ import javax.naming.directory.InitialDirContext;
 final class ServiceRecords {
     private ServiceRecords() {}
 
+    @SuppressWarnings("BanJNDI") // the name is no URL, and the provider for DNS gives only text
     static List<HostPort> addresses(JoinQuery query) throws IOException {
         String name = "_" + query.get("service").orElseThrow() + "._"
                 + query.get("proto").orElse("tcp") + "." + query.get("domain").orElseThrow();
