@@ -13,7 +13,8 @@ data-dir: /var/lib/dkron
 # retry-join: [dkron1.example.com, dkron2.example.com, dkron3.example.com]
 # bootstrap-expect: 3
 
-# Only this machine reaches the API until a login is required. Then dkron access init prints the first token.
+# Only this machine reaches the API until a login is required. This prints the first token:
+#     dkron access init --data-dir /var/lib/dkron
 # require-login: true
 # http-hosts: [dkron.example.com]
 

@@ -1,6 +1,7 @@
 package io.dkron.agent.journal;
 
 import io.dkron.agent.disk.PrivateFiles;
+import java.io.File;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -8,7 +9,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -30,7 +30,7 @@ final class JournalDirectory implements AutoCloseable {
     private static final long FREE_AT_LEAST = 64L << 20;
 
     private final Path path;
-    private final FileStore disk; // finding it reads the table of mounts
+    private final File disk; // a FileStore needs its mount point, which a chroot may hide
     private final FileChannel lock;
     private final JournalFile file;
     private long compactAt = COMPACT_ABOVE;
@@ -44,7 +44,7 @@ final class JournalDirectory implements AutoCloseable {
     JournalDirectory(Path path, JournalFile.Reader reader) throws IOException {
         this.path = path;
         PrivateFiles.folder(path);
-        this.disk = Files.getFileStore(path);
+        this.disk = path.toFile();
         this.lock = lock(path);
         Files.deleteIfExists(path.resolve("journal.new"));
         this.file = JournalFile.open(path.resolve("journal"), reader);

@@ -1,11 +1,8 @@
 package io.dkron.agent.run;
 
 import io.dkron.agent.disk.PrivateFiles;
+import java.io.File;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The free space of the disk that holds the outputs. Safe for many threads. */
@@ -18,22 +15,20 @@ interface OutputDisk {
 
     /** The disk of a directory that exists. */
     static OutputDisk of(Path directory) throws IOException {
-        return new Real(Files.getFileStore(directory), directory.resolve("probe"));
+        return new Real(directory.toRealPath().toFile(), directory.resolve("probe"));
     }
 
     /** A file system of this machine. */
-    record Real(FileStore store, Path probe) implements OutputDisk {
-        private static final Logger LOG = System.getLogger(OutputDisk.class.getName());
+    record Real(File folder, Path probe) implements OutputDisk {
+
         private static final int FEW = 1 << 16;
 
         @Override
         public long free() {
-            try {
-                return store.getUsableSpace();
-            } catch (IOException e) {
-                LOG.log(Level.DEBUG, "free space not known", e);
-                return Long.MAX_VALUE; // outputs still have their own bounds
-            }
+            long free = folder.getUsableSpace();
+            return free > 0 || folder.getTotalSpace() > 0
+                    ? free
+                    : Long.MAX_VALUE; // unknown; outputs still have their bounds
         }
 
         /** {@inheritDoc} Root may use some space that does not count as free, so this tries to write. */

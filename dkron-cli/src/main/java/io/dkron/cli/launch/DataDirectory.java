@@ -67,20 +67,12 @@ final class DataDirectory implements AutoCloseable {
         if (Files.isDirectory(path)) {
             return;
         }
-        if (Files.getFileStore(existing(path)).supportsFileAttributeView("posix")) {
+        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             Files.createDirectories(
                     path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         } else {
             Files.createDirectories(path);
         }
-    }
-
-    private static Path existing(Path path) {
-        Path each = path.toAbsolutePath();
-        while (!Files.exists(each) && each.getParent() != null) {
-            each = each.getParent();
-        }
-        return each;
     }
 
     private static FileLock tryLock(FileChannel channel) throws IOException {
