@@ -56,6 +56,7 @@
         <!-- The one version table: libraries. -->
         <version.angus-mail>2.0.5</version.angus-mail>
         <version.aws>2.57.8</version.aws>
+        <version.biweekly>0.6.8</version.biweekly>
         <version.cron-utils>9.2.1</version.cron-utils>
         <version.curator>5.9.0</version.curator>
         <version.flyway>13.12.0</version.flyway>

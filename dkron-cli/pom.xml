@@ -48,6 +48,10 @@
             <artifactId>dkron-core</artifactId>
             <type>test-jar</type>
         </dependency>
+        <dependency>
+            <groupId>com.cronutils</groupId>
+            <artifactId>cron-utils</artifactId>
+        </dependency>
     </dependencies>
 
     <build>

@@ -26,7 +26,7 @@
         <dependency>
             <groupId>com.cronutils</groupId>
             <artifactId>cron-utils</artifactId>
-            <!-- The cross-check of firing times; nothing that runs needs it. -->
+            <!-- The cross-check of firing times; the engine does not need it. -->
             <scope>test</scope>
         </dependency>
         <dependency>

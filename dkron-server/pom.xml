@@ -64,6 +64,11 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>net.sf.biweekly</groupId>
+            <artifactId>biweekly</artifactId>
+            <version>${version.biweekly}</version>
+        </dependency>
     </dependencies>
     <build>
         <resources>

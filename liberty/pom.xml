@@ -85,6 +85,7 @@
                                 <sync todir="${dist.dir}/lib">
                                     <fileset file="${io.dkron:dkron-cli:jar}"/>
                                     <fileset file="${info.picocli:picocli:jar}"/>
+                                    <fileset file="${com.cronutils:cron-utils:jar}"/>
                                 </sync>
                                 <!-- Built again, they are the same to the JVM: it drops the class-data archive if a time differs. -->
                                 <touch datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ss'Z'">

@@ -30,14 +30,15 @@ test('the draft is written by path, and never changed in place', () => {
 
 test('every field has a place in the form, with label and help', () => {
     const form = readFileSync(new URL('editor-form.js', ASSETS), 'utf8');
-    for (const field of Object.keys(DEFAULTS).filter((name) => !['executor_config', 'keep_logs'].includes(name))) {
+    const expectations = ['start_within', 'done_by', 'longest', 'unusual'].map((name) => `expect.${name}`);
+    for (const field of [...Object.keys(DEFAULTS).filter((name) => !['executor_config', 'keep_logs', 'expect'].includes(name)), ...expectations]) {
         assert.ok(`editor.f.${field}` in words && `editor.h.${field}` in words, field);
         assert.ok(field === 'processors' || form.includes(`'${field}'`), field);
     }
     for (const [, values] of form.matchAll(/#section\('([^']+)'/g)) {
         assert.ok(`editor.group.${values}` in words && `editor.group.${values}.help` in words, values);
     }
-    for (const preset of /PRESETS = \[(.*)\]/.exec(form)[1].matchAll(/'([^']+)'/g)) {
+    for (const preset of /PRESETS = \[(.*?)\]/s.exec(form)[1].matchAll(/'([^']+)'/g)) {
         assert.ok(`editor.preset.${preset[1].replaceAll(' ', '_')}` in words, preset[1]);
     }
     for (const [, field, values] of form.matchAll(/#choice\('(\w+)', \[([^\]]+)\]/g)) {

@@ -46,8 +46,8 @@ export function readPath(pathname) {
     if (noun === 'cluster') {
         return { page: 'members' };
     }
-    if (noun === 'access') {
-        return { page: 'access' };
+    if (['access', 'calendars', 'reports'].includes(noun)) {
+        return { page: noun };
     }
     if (noun === 'api') {
         return { page: 'reference' };

@@ -9,8 +9,10 @@ setWords(words, lang);
 const [{ startShell }, { readPath }, { startAccount }] = await Promise.all([import('./shell.js'), import('./address.js'), import('./account.js')]);
 await startAccount();
 startShell();
+(await import('./alerts.js')).startAlerts();
 
-const pages = { overview: './overview.js', jobs: './jobs.js', job: './job.js', run: './run.js', members: './members.js', access: './access.js', editor: './editor.js', reference: './reference.js' };
+const pages = { overview: './overview.js', jobs: './jobs.js', job: './job.js', run: './run.js', members: './members.js', access: './access.js', editor: './editor.js', reference: './reference.js',
+    calendars: './calendars.js', reports: './reports.js' };
 if (document.querySelector('.page')) {
     await import(pages[readPath(location.pathname).page]);
 }

@@ -61,6 +61,7 @@ export function definitionView(whole, schedule, secretKeys) {
         group('failure', [
             ['retries', job.retries > 0 ? retryWords(job) : muted('definition.noRetries')],
             ['timeout', job.timeout ? bdi(job.timeout) : muted('definition.noTimeout')],
+            job.expect ? ['expect', pairs(job.expect)] : null,
             job.lost_after ? ['lostAfter', bdi(job.lost_after)] : null,
             job.notify_on ? ['notifyOn', say(`definition.notify.${job.notify_on}`)] : null,
         ]),

@@ -6,6 +6,7 @@ export const DEFAULTS = {
     retries: 0, retry_delay: '', retry_max_delay: '60s', retry_backoff: 2, retry_jitter: 0.2, parent_job: '', concurrency: 'allow',
     misfire: 'once', misfire_limit: 100, misfire_grace: '', executor: '', executor_config: null, timeout: '', lost_after: '',
     processors: null, ephemeral: false, starts_at: null, expires_at: null, keep_logs: null, notify_on: 'always',
+    exclude: null, only: null, on_excluded: 'skip', every_weeks: 1, expect: null,
 };
 
 const COMPUTED = ['id', 'success_count', 'error_count', 'last_success', 'last_error', 'dependent_jobs', 'status', 'next',

@@ -65,6 +65,20 @@ export function textField(draft, path, { label, help, wide, number = false, init
     } });
 }
 
+/** A list of names, typed with commas between them; list: id of suggestions. */
+export function namesField(draft, path, { label, help, list }) {
+    const typed = () => control.value.split(',').map((name) => name.trim()).filter(Boolean);
+    const control = el('input', { type: 'text', class: 'mono', autocomplete: 'off', spellcheck: 'false', list, on: {
+        input: () => draft.set(path, typed().length === 0 ? undefined : typed()),
+    } });
+    return field({ place: path.join('.'), label, help, control, refresh: () => {
+        const names = [draft.get(path) ?? []].flat().join(', ');
+        if (names !== typed().join(', ')) {
+            write(control, names);
+        }
+    } });
+}
+
 /** A field for several lines of text, which grows with them. */
 export function areaField(draft, path, { label, help }) {
     const fit = () => {

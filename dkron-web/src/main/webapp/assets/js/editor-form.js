@@ -5,11 +5,14 @@ import { get } from './api.js';
 import { joinTag, mapFrom, mapOf, partTag, placeOf, rowFaults } from './definition.js';
 import { bdi, el, setChildren, setText, timeNode } from './dom.js';
 import { ConfigForm, ProcessorsForm } from './editor-config.js';
-import { choiceField, field, rowsField, switchField, textField, timeField } from './editor-fields.js';
-import { instant, knownZone, stamp, viewerZone } from './time.js';
+import { choiceField, field, namesField, rowsField, switchField, textField, timeField } from './editor-fields.js';
+import { dateWords, instant, knownZone, stamp, viewerZone } from './time.js';
 import { number, say, sayCount } from './words.js';
 
-const PRESETS = ['0 * * * * *', '@every 10m', '@hourly', '0 0 3 * * *', '0 0 9 * * MON-FRI', '0 0 3 1 * *', '@manually'];
+const LAST_WORKING_DAY = '0 0 18 LW * *';
+const FORTNIGHTLY = '0 0 9 * * MON';
+const PRESETS = ['0 * * * * *', '@every 10m', '@hourly', '0 0 3 * * *', '0 0 9 * * MON-FRI', '0 0 3 1 * *', '0 0 9 * * TUE#2', LAST_WORKING_DAY,
+    FORTNIGHTLY, '@after 5m', '@manually'];
 const MOST_NAMES = 12;
 const SUGGESTED_JOBS = 20;
 
@@ -28,8 +31,8 @@ export class Form {
         this.#draft = draft;
         this.#context = context;
         this.node = el('div', { class: 'editor-form' },
-            el('div', { class: 'editor-column' }, this.#basics(), this.#schedule(), this.#dependents(), this.#where(), this.#metadata()),
-            el('div', { class: 'editor-column' }, this.#what(), this.#trouble(), this.#output(), this.#notifications()));
+            el('div', { class: 'editor-column' }, this.#basics(), this.#schedule(), this.#days(), this.#dependents(), this.#where(), this.#metadata()),
+            el('div', { class: 'editor-column' }, this.#what(), this.#trouble(), this.#expectations(), this.#output(), this.#notifications()));
         this.node.addEventListener('focusout', (event) => this.#touch(event.target));
         this.refresh();
     }
@@ -146,7 +149,7 @@ export class Form {
         const zones = el('datalist', { id: 'zones' });
         this.presets = el('div', { class: 'presets', role: 'group', 'aria-label': say('editor.presets') }, PRESETS.map((preset) =>
             el('button', { type: 'button', class: 'preset', title: preset, on: { click: () => {
-                this.#draft.set(['schedule'], preset);
+                this.#preset(preset);
                 this.#touch(this.#everyField().find(({ place }) => place === 'schedule').control);
                 this.refresh();
             } } }, say(`editor.preset.${preset.replaceAll(' ', '_')}`))));
@@ -157,6 +160,31 @@ export class Form {
             ...(Intl.supportedValuesOf?.('timeZone') ?? []).concat('UTC').map((name) => el('option', { value: name }))), { once: true });
         return this.#section('schedule',
             this.#fieldsOf(text, el('div', { class: 'wide' }, this.presets, this.preview), zone, this.#switch('ephemeral'), this.#time('starts_at'), this.#time('expires_at')), zones);
+    }
+
+    #preset(schedule) {
+        this.#draft.set(['schedule'], schedule);
+        this.#draft.set(['every_weeks'], schedule === FORTNIGHTLY ? 2 : undefined);
+        this.#draft.set(['on_excluded'], schedule === LAST_WORKING_DAY ? 'before' : undefined);
+        if (schedule === FORTNIGHTLY && !this.#draft.job.starts_at) {
+            this.#draft.set(['starts_at'], `${new Date().toISOString().slice(0, 19)}Z`);
+        }
+    }
+
+    #days() {
+        const known = el('datalist', { id: 'calendars-known' });
+        const names = ['exclude', 'only'].map((name) => this.#add(namesField(this.#draft, [name], { ...this.#about(name), list: known.id })).node);
+        const section = this.#section('days', this.#fieldsOf(...names, this.#choice('on_excluded', ['skip', 'before', 'after'], 'skip'),
+            this.#text('every_weeks', { number: true, initial: 1 })), known);
+        section.addEventListener('focusin', () => get('/v1/calendars').then(
+            (all) => known.append(...all.map(({ name }) => el('option', { value: name }))),
+            (failure) => console.warn(failure.message)), { once: true }); // names can also be typed; the server checks them
+        return section;
+    }
+
+    #expectations() {
+        return this.#section('expect', this.#fieldsOf(this.#text('expect.start_within', { placeholder: '5m' }), this.#text('expect.done_by', { placeholder: '06:00' }),
+            this.#text('expect.longest', { placeholder: '2h' }), this.#text('expect.unusual', { number: true, placeholder: '3' })));
     }
 
     #drawSchedule(schedule, failure) {
@@ -181,10 +209,11 @@ export class Form {
             return el('p', { class: 'muted' }, say('jobs.next.none'));
         }
         const other = timezone && knownZone(timezone) && timezone !== viewerZone();
-        return el('ol', { class: 'next' }, next.map(({ utc, note }) => {
+        return el('ol', { class: 'next' }, next.map(({ utc, note, moved_from: moved }) => {
             const at = instant(utc);
             return el('li', {}, timeNode(at, timezone), other ? el('span', { class: 'muted' }, say('job.theirs', stamp(at, Date.now(), timezone))) : null,
-                note ? el('span', { class: 'chip is-waiting' }, say(`firing.${note}`)) : null);
+                note ? el('span', { class: 'chip is-waiting' }, say(`firing.${note}`)) : null,
+                moved ? el('span', { class: 'chip is-waiting' }, say('firing.moved', dateWords(moved))) : null);
         }));
     }
 

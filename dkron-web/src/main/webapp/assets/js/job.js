@@ -23,7 +23,7 @@ import { chip, setChip, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
 import { TimeLine } from './time-line.js';
-import { instant, knownZone, span, stamp, viewerZone } from './time.js';
+import { dateWords, instant, knownZone, span, stamp, viewerZone } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 const HISTORY = 200;
@@ -463,7 +463,8 @@ function firings(job, schedule) {
         const at = instant(firing.utc);
         return el('li', {},
             timeNode(at, job.timezone), other ? el('span', { class: 'muted' }, say('job.theirs', stamp(at, Date.now(), job.timezone))) : null,
-            el('span', { class: 'muted grow right', 'data-until': at }), firing.note ? el('span', { class: 'chip is-waiting', title: say(`firing.${firing.note}.why`) }, icon('clock'), say(`firing.${firing.note}`)) : null);
+            el('span', { class: 'muted grow right', 'data-until': at }), firing.note ? el('span', { class: 'chip is-waiting', title: say(`firing.${firing.note}.why`) }, icon('clock'), say(`firing.${firing.note}`)) : null,
+            firing.moved_from ? el('span', { class: 'chip is-waiting' }, say('firing.moved', dateWords(firing.moved_from))) : null);
     }));
 }
 

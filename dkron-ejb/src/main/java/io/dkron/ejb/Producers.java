@@ -4,6 +4,7 @@ import io.dkron.core.config.Settings;
 import io.dkron.server.AfterStop;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.backup.Restores;
+import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.secret.SecretService;
@@ -16,6 +17,7 @@ import io.dkron.server.service.HistoryService;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.LaggingAnswers;
 import io.dkron.server.service.Readiness;
+import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.StoreService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
@@ -113,5 +115,15 @@ public class Producers {
     @Produces
     ClientWriters writers() {
         return node.server().writers();
+    }
+
+    @Produces
+    CalendarService calendars() {
+        return node.server().calendars();
+    }
+
+    @Produces
+    ReportingService reports() {
+        return node.server().reports();
     }
 }

@@ -8,6 +8,7 @@ import io.dkron.server.access.AccessDirectory;
 import io.dkron.server.access.AccessFactory;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.audit.AuditFeed;
+import io.dkron.server.calendar.CalendarDirectory;
 import io.dkron.server.cluster.Clusters;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.live.OutputHub;
@@ -60,6 +61,7 @@ record Copy(
         KnownExecutions lists,
         AccessDirectory accounts,
         SecretDirectory secrets,
+        CalendarDirectory calendars,
         List<AuditFeed> audits) {
     private static final int LISTS_SHARE = 32; // of the heap
     private static final Duration SHARED_LASTS = Duration.ofSeconds(2); // Dkron 1.x may write to such a store too
@@ -95,13 +97,14 @@ record Copy(
                 parts.settings(),
                 () -> peers.all().stream().filter(p -> p.member().server()).count() <= 1);
         List<AuditFeed> audits = AuditFeed.of(parts.settings(), layout.keys(), guard, parts.threads());
-        BatchListener listener = lists.andThen(accounts).andThen(secrets);
+        CalendarDirectory calendars = new CalendarDirectory(layout.keys(), guard);
+        BatchListener listener = lists.andThen(accounts).andThen(secrets).andThen(calendars);
         for (AuditFeed audit : audits) {
             listener = listener.andThen(audit.listener());
         }
         // The model comes last: it reports the batch as applied.
         parts.cluster().listener(listener.andThen(model));
-        return new Copy(live, outputs, waits, applied, model, reading, lists, accounts, secrets, audits);
+        return new Copy(live, outputs, waits, applied, model, reading, lists, accounts, secrets, calendars, audits);
     }
 
     /** Accounts and secrets, to be changed on their way to the leader. */

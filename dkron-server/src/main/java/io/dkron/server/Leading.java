@@ -237,6 +237,13 @@ final class Leading {
         }
     }
 
+    /** Notes that another server leads: this one was not down, if firings are missed when it takes over. */
+    void watchLeader() {
+        if (!writer.eligible() && parts.cluster().peers().lead().isPresent()) {
+            takeovers.othersLed();
+        }
+    }
+
     /** Transfers the leadership if this machine's clock differs from that of most servers (protocol P17). */
     void watchClock() {
         if (writer.eligible() && !clock.eligible() && transfer()) {

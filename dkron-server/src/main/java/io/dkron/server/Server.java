@@ -12,6 +12,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.store.Layout;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.backup.Restores;
+import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.cluster.Membership;
 import io.dkron.server.leader.AgentReports;
 import io.dkron.server.leader.Election;
@@ -19,6 +20,7 @@ import io.dkron.server.leader.KeptLogs;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.JobMetrics;
 import io.dkron.server.metrics.ServerMetrics;
+import io.dkron.server.notify.Heartbeat;
 import io.dkron.server.rpc.ForwardService;
 import io.dkron.server.rpc.LeaderBarrier;
 import io.dkron.server.rpc.MemberOutputs;
@@ -37,6 +39,7 @@ import io.dkron.server.service.JobService;
 import io.dkron.server.service.LaggingAnswers;
 import io.dkron.server.service.NodeOutputs;
 import io.dkron.server.service.OutputFollower;
+import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.StallWatch;
 import io.dkron.server.service.StoreService;
 import io.dkron.server.store.StoreGuard;
@@ -44,6 +47,7 @@ import io.grpc.BindableService;
 import io.grpc.Channel;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -79,6 +83,8 @@ public final class Server {
     private final VitalLoops loops;
     private final ServerReadiness readiness;
     private final JobService jobs;
+    private final CalendarService calendars;
+    private final ReportingService reports;
     private final Restores restores;
     private final StoreService store;
     private final AccessService access;
@@ -153,6 +159,8 @@ public final class Server {
                 caughtUp::trouble,
                 settings.string(Setting.REGION));
         jobs = new JobService(copy.model(), route);
+        calendars = new CalendarService(copy.calendars(), route);
+        reports = new ReportingService(guard, layout.keys());
         restores = new Restores(
                 jobs,
                 settings.path(Setting.DATA_DIR).orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir"))),
@@ -199,7 +207,10 @@ public final class Server {
         AtomicReference<AutoCloseable> watching = new AtomicReference<>();
         life.start(
                 "members",
-                () -> watching.set(parts.cluster().peers().onChange(news)),
+                () -> watching.set(parts.cluster().peers().onChange(() -> {
+                    leading.watchLeader();
+                    news.run();
+                })),
                 () -> watching.get().close());
         life.start("election", () -> parts.cluster().election().start(leading.candidate()), this::stopElection);
         life.start("clock offsets", clocks::start, clocks::stop);
@@ -218,6 +229,10 @@ public final class Server {
                 new KeptLogs(parts.agent().calls(), leading::fence, this::aliveMembers, copy::jobsThatKeepLogs),
                 () -> {});
         every("uses of tokens", AccessService.USES_EACH, access::saveUses, () -> {});
+        Optional.of(settings().string(Setting.HEARTBEAT_URL))
+                .filter(url -> !url.isEmpty())
+                .map(url -> new Heartbeat(URI.create(url), parts.workers(), this::records, System::nanoTime))
+                .ifPresent(beat -> every("heartbeat", Heartbeat.LOOK_EACH, beat, () -> {}));
         every("memory", MEMORY_EACH, leading::watchMemory, () -> {});
         parts.cluster()
                 .election()
@@ -253,6 +268,14 @@ public final class Server {
 
     public JobService jobs() {
         return jobs;
+    }
+
+    public CalendarService calendars() {
+        return calendars;
+    }
+
+    public ReportingService reports() {
+        return reports;
     }
 
     public Restores restores() {
@@ -307,6 +330,10 @@ public final class Server {
     public boolean alive() {
         return life.state() != LifeCycle.State.RUNNING
                 || leading.loop().turnedWithin(ENGINE_GONE) && loops.lost().isEmpty();
+    }
+
+    private boolean records() {
+        return leading.leads() && alive() && readiness.storeUp() == 1 && readiness.held() == 0;
     }
 
     private boolean stopping() {

@@ -51,6 +51,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +95,8 @@ class FollowerTest {
                 "1.0.0",
                 new SoleCluster(new Copied()),
                 agent,
-                (settings, node, layout) -> Engines.leader(settings, node, layout, (job, anchor) -> new NoTimetable()),
+                (settings, node, layout) ->
+                        Engines.leader(settings, node, layout, (job, anchor, calendars) -> new NoTimetable()),
                 workers,
                 workers,
                 task -> new Thread(task).start(),
@@ -552,6 +555,16 @@ class FollowerTest {
 
     /** Never. */
     private record NoTimetable() implements Timetable {
+        @Override
+        public ZoneId zone() {
+            return ZoneOffset.UTC;
+        }
+
+        @Override
+        public boolean followsRuns() {
+            return false;
+        }
+
         @Override
         public Optional<Instant> next(Instant after) {
             return Optional.empty();

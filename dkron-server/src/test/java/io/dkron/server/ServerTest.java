@@ -33,6 +33,8 @@ import io.dkron.server.service.JobService;
 import io.dkron.server.service.RunAnswer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -270,8 +272,8 @@ class ServerTest {
                 "1.0.0",
                 new SoleCluster(store),
                 agent,
-                (settings, node, layout) ->
-                        Engines.leader(settings, node, layout, (job, anchor) -> new Every(job.schedule(), anchor)),
+                (settings, node, layout) -> Engines.leader(
+                        settings, node, layout, (job, anchor, calendars) -> new Every(job.schedule(), anchor)),
                 workers,
                 workers,
                 task -> new Thread(task).start(),
@@ -303,6 +305,16 @@ class ServerTest {
 
     /** {@code @every 1s}, or never. */
     private record Every(String schedule, Instant anchor) implements Timetable {
+        @Override
+        public ZoneId zone() {
+            return ZoneOffset.UTC;
+        }
+
+        @Override
+        public boolean followsRuns() {
+            return false;
+        }
+
         @Override
         public Optional<Instant> next(Instant after) {
             return schedule.equals("@every 1s")

@@ -81,7 +81,7 @@ public record Span(
     public static SpanId noticeId(Notice notice) {
         return SpanId.firing(notice.subject().job(), notice.subject().group())
                 .step(
-                        notice.channel() + " " + notice.moment() + " " + notice.tries(),
+                        notice.channel() + " " + notice.moment() + " " + notice.tries() + " " + notice.recipient(),
                         notice.subject().execution());
     }
 

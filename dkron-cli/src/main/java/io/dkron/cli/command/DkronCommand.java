@@ -5,6 +5,10 @@ import io.dkron.cli.access.LoginCommands;
 import io.dkron.cli.access.SecretCommand;
 import io.dkron.cli.access.TokenCommand;
 import io.dkron.cli.access.UserCommand;
+import io.dkron.cli.days.AlertsCommand;
+import io.dkron.cli.days.CalendarCommand;
+import io.dkron.cli.days.ReportCommand;
+import io.dkron.cli.importing.ImportCommand;
 import io.dkron.cli.job.ApplyCommand;
 import io.dkron.cli.job.Commands;
 import io.dkron.cli.job.JobCommand;
@@ -40,8 +44,21 @@ import picocli.CommandLine.Spec;
 public final class DkronCommand implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int USAGE_ERROR = 2;
-    private static final Set<String> WITH_USAGE_ERROR =
-            Set.of("job", "apply", "validate", "login", "logout", "access", "user", "token", "secret");
+    private static final Set<String> WITH_USAGE_ERROR = Set.of(
+            "job",
+            "apply",
+            "validate",
+            "login",
+            "logout",
+            "access",
+            "user",
+            "token",
+            "secret",
+            "import",
+            "calendar",
+            "alerts",
+            "report",
+            "check-plugin");
 
     private static final Set<String> DESCRIBING_ALL = Set.of("help", "doc", "completion");
 
@@ -106,6 +123,10 @@ public final class DkronCommand implements Callable<Integer> {
         commands.put("job", JobCommand.class);
         commands.put("apply", ApplyCommand.class);
         commands.put("validate", ValidateCommand.class);
+        commands.put("import", ImportCommand.class);
+        commands.put("calendar", CalendarCommand.class);
+        commands.put("alerts", AlertsCommand.class);
+        commands.put("report", ReportCommand.class);
         commands.put("login", LoginCommands.Login.class);
         commands.put("logout", LoginCommands.Logout.class);
         commands.put("access", AccessCommand.class);

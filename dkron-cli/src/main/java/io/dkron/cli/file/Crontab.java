@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Recognises crontabs, and shows how to write a line as a job. Stateless. */
-final class Crontab {
+public final class Crontab {
     private static final Pattern VARIABLE = Pattern.compile("\\s*[A-Za-z_][A-Za-z0-9_]*\\s*=.*");
     private static final Pattern LINE =
             Pattern.compile("\\s*((?:[0-9*][-0-9*/,~]*\\s+){2}(?:[-0-9A-Za-z*?/,~]+\\s+){3}|@[a-z]+\\s+)(\\S.*)");
@@ -29,7 +29,8 @@ final class Crontab {
             return Optional.empty();
         }
         return Optional.of(
-                "this is a crontab. Write each line as a job, with the second before the minute: " + job(lines.get(0)));
+                "this is a crontab. dkron import crontab makes jobs of it. Or write each line as a job, with the second before the minute: "
+                        + job(lines.get(0)));
     }
 
     private static String job(String line) {
@@ -51,7 +52,7 @@ final class Crontab {
     }
 
     /** The program's name without its directory and extension. */
-    private static String name(String command) {
+    public static String name(String command) {
         String program = command.split("\\s", 2)[0].toLowerCase(Locale.ROOT);
         String name = program.substring(program.lastIndexOf('/') + 1)
                 .replaceAll("\\..*", "")

@@ -102,9 +102,6 @@ final class JobGetCommand extends ApiCommand {
         }
         return String.join(
                 ", ",
-                firings.stream()
-                        .flatMap(firing -> Fields.time(firing, "utc").stream())
-                        .map(when()::both)
-                        .toList());
+                firings.stream().flatMap(firing -> text.firing(firing).stream()).toList());
     }
 }

@@ -3,8 +3,12 @@ package io.dkron.cli.job;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.When;
+import java.time.LocalDate;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Describes parts of a job for people. Immutable. */
@@ -57,5 +61,17 @@ final class JobText {
                 : map.entrySet().stream()
                         .map(each -> Safe.text(each.getKey() + "=" + each.getValue()))
                         .collect(Collectors.joining(","));
+    }
+
+    /** A firing of a schedule, and the day from which it moved. */
+    Optional<String> firing(Map<String, Object> firing) {
+        String moved = Fields.text(firing, "moved_from");
+        return Fields.time(firing, "utc")
+                .map(at -> when.both(at)
+                        + (moved.isEmpty()
+                                ? ""
+                                : " moved from "
+                                        + DateTimeFormatter.ofPattern("d MMMM", Locale.ENGLISH)
+                                                .format(LocalDate.parse(moved))));
     }
 }

@@ -55,8 +55,8 @@ public final class ValidateCommand extends ApiCommand {
         List<Map<String, Object>> next = Fields.objects(Fields.list(schedule, "next"));
         String at = next.stream()
                 .findFirst()
-                .flatMap(firing -> Fields.time(firing, "utc"))
-                .map(time -> ", next " + when().both(time))
+                .flatMap(new JobText(when())::firing)
+                .map(time -> ", next " + time)
                 .orElse(", no further firings");
         return (words.isEmpty() ? "" : ", " + words) + at;
     }

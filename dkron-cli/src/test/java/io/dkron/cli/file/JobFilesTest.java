@@ -254,7 +254,7 @@ class JobFilesTest {
                 "*/5 * * * * /opt/poll.sh --all")) {
             assertThat(faults(crontab))
                     .containsExactly(
-                            "standard input: this is a crontab. Write each line as a job, with the second before"
+                            "standard input: this is a crontab. dkron import crontab makes jobs of it. Or write each line as a job, with the second before"
                                     + " the minute: {\"name\":\"poll\",\"schedule\":\"0 */5 * * * *\",\"executor\":\"shell\","
                                     + "\"executor_config\":{\"command\":\"/opt/poll.sh --all\",\"shell\":\"true\"}}");
         }

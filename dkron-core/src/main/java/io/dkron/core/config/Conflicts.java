@@ -1,6 +1,7 @@
 package io.dkron.core.config;
 
 import io.dkron.core.notification.HttpHeader;
+import io.dkron.core.notification.NoticeRoute;
 import io.dkron.core.notification.NoticeText;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.template.Template;
@@ -226,14 +227,35 @@ final class Conflicts {
                 Setting.WEBHOOK_PAYLOAD);
         hook(Setting.PRE_WEBHOOK_ENDPOINT, Setting.PRE_WEBHOOK_PAYLOAD);
         address(Setting.CRONITOR_ENDPOINT);
+        address(Setting.HEARTBEAT_URL);
+        routes();
         List.of(Setting.WEBHOOK_HEADERS, Setting.WEBHOOK_HEADER, Setting.PRE_WEBHOOK_HEADERS)
                 .forEach(this::headers);
+    }
+
+    private void routes() {
+        List<String> routes = settings.list(Setting.NOTIFY_ROUTES);
+        for (int i = 0; i < routes.size(); i++) {
+            try {
+                Setting needed =
+                        NoticeRoute.parse(routes.get(i)).isMail() ? Setting.MAIL_HOST : Setting.WEBHOOK_PAYLOAD;
+                problems.unless(
+                        !settings.string(needed).isEmpty(),
+                        origin(Setting.NOTIFY_ROUTES),
+                        "route " + (i + 1) + " needs " + needed.key());
+            } catch (IllegalArgumentException e) {
+                problems.add(origin(Setting.NOTIFY_ROUTES), "route " + (i + 1) + " " + e.getMessage());
+            }
+        }
     }
 
     private void hook(Setting endpoint, Setting payload) {
         boolean where = !settings.string(endpoint).isEmpty();
         boolean what = !settings.string(payload).isEmpty();
-        if (where != what) {
+        boolean routed = what
+                && payload == Setting.WEBHOOK_PAYLOAD
+                && !settings.list(Setting.NOTIFY_ROUTES).isEmpty();
+        if (where != what && !routed) {
             warnings.add("no webhook is called: " + (where ? endpoint : payload).key() + " needs "
                     + (where ? payload : endpoint).key() + " too");
         }

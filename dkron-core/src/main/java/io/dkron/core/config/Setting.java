@@ -272,6 +272,24 @@ public enum Setting {
             "URL that gets a GET when an execution starts and ends",
             Trait.SECRET),
 
+    NOTIFY_ROUTES(
+            "notify-routes",
+            SettingType.LIST,
+            "",
+            "further receivers, each as: owner=Billing & status=failed -> ADDRESS or URL",
+            Trait.SECRET),
+    NOTIFY_REPEAT(
+            "notify-repeat",
+            SettingType.DURATION,
+            "0s",
+            "after a message that a job failed, further failures are only counted for so long; 0 = each is told"),
+    HEARTBEAT_URL(
+            "heartbeat-url",
+            SettingType.STRING,
+            "",
+            "URL that gets a GET each minute while the leader can record firings",
+            Trait.SECRET),
+
     // Metric sinks and traces.
     STATSD_ADDR("statsd-addr", SettingType.ADDRESS, "", "address of statsd"),
     DOG_STATSD_ADDR("dog-statsd-addr", SettingType.ADDRESS, "", "address of dogstatsd"),

@@ -7,11 +7,13 @@ import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
 import java.time.Instant;
 import java.util.List;
@@ -371,6 +373,20 @@ public sealed interface Event {
             Objects.requireNonNull(action, "action");
         }
     }
+
+    /**
+     * Store or delete a calendar. Answered by {@link Outcome.Noted}, {@link Outcome.RevisionMismatch}, {@link Outcome.NoRoom},
+     * or {@link Outcome.AccessRefused} with the jobs that use it.
+     *
+     * @param calendar empty to delete it
+     */
+    record ChangeCalendar(
+            Instant now, Request request, String name, Optional<WorkCalendar> calendar, Condition condition)
+            implements Asked {}
+
+    /** Somebody sees to an open alert. Answered by {@link Outcome.Noted}, or {@link Outcome.NotRunning} if there is none. */
+    record AcknowledgeAlert(Instant now, Request request, JobName job, Alert.Kind kind, Alert.Acknowledgement seen)
+            implements Asked {}
 
     /** Refuse or accept new jobs. Answered by {@link Outcome.PauseSet}. */
     record Pause(Instant now, Request request, boolean paused) implements Asked {}

@@ -2,13 +2,18 @@ package io.dkron.core.engine;
 
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.schedule.BoundSchedule;
+import io.dkron.core.schedule.CalendarSchedule;
+import io.dkron.core.schedule.DayRules;
+import io.dkron.core.schedule.Every;
 import io.dkron.core.schedule.JobZone;
 import io.dkron.core.schedule.Manual;
 import io.dkron.core.schedule.Schedule;
 import io.dkron.core.schedule.ScheduleParser;
 import io.dkron.core.schedule.ScheduleParser.FiveFields;
+import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -32,9 +37,22 @@ public final class ScheduleTimetables implements Timetable.Factory {
     }
 
     @Override
-    public Timetable of(JobDefinition job, Instant anchor) {
+    public Timetable of(JobDefinition job, Instant anchor, Map<String, WorkCalendar> calendars) {
+        BoundSchedule plain = plain(job, anchor);
+        return new Bound(
+                plain,
+                job.days().equals(DayRules.NONE) ? Optional.empty() : Optional.of(onDays(job, plain, calendars)));
+    }
+
+    /** The schedule under the job's rules for days. */
+    public static CalendarSchedule onDays(JobDefinition job, BoundSchedule plain, Map<String, WorkCalendar> calendars) {
+        return new CalendarSchedule(plain, job.days(), calendars, job.startsAt().orElse(Instant.EPOCH));
+    }
+
+    /** The schedule without them. */
+    public BoundSchedule plain(JobDefinition job, Instant anchor) {
         JobZone zone = JobZone.parse(job.timezone()).match(z -> z, problems -> JobZone.SERVER);
-        return new Bound(BoundSchedule.of(schedule(job), zone, server, anchor));
+        return BoundSchedule.of(schedule(job), zone, server, anchor);
     }
 
     private Schedule schedule(JobDefinition job) {
@@ -58,15 +76,25 @@ public final class ScheduleTimetables implements Timetable.Factory {
                 .match(schedule -> schedule, problems -> new Manual());
     }
 
-    private record Bound(BoundSchedule schedule) implements Timetable {
+    private record Bound(BoundSchedule schedule, Optional<CalendarSchedule> onDays) implements Timetable {
+        @Override
+        public ZoneId zone() {
+            return schedule.zone();
+        }
+
+        @Override
+        public boolean followsRuns() {
+            return schedule.schedule() instanceof Every every && every.afterRun();
+        }
+
         @Override
         public Optional<Instant> next(Instant after) {
-            return schedule.next(after);
+            return onDays.isPresent() ? onDays.get().next(after) : schedule.next(after);
         }
 
         @Override
         public Span between(Instant after, Instant until) {
-            return schedule.due(after, until)
+            return (onDays.isPresent() ? onDays.get().due(after, until) : schedule.due(after, until))
                     .map(d -> new Span(d.count(), d.first(), d.newest()))
                     .orElse(Span.NONE);
         }

@@ -8,6 +8,8 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.notification.Notice;
+import io.dkron.core.report.ClosedDays;
+import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
 import io.dkron.core.store.Limits;
 import io.dkron.core.store.Stored;
@@ -48,6 +50,8 @@ public record Takeover(
         boolean paused,
         List<Account> accounts,
         List<Secret> secrets,
+        List<WorkCalendar> calendars,
+        Optional<ClosedDays> days,
         Map<String, Notice> notices,
         Limits limits,
         List<RemainingWork> remaining,
@@ -63,6 +67,7 @@ public record Takeover(
         purges = Map.copyOf(purges);
         accounts = List.copyOf(accounts);
         secrets = List.copyOf(secrets);
+        calendars = List.copyOf(calendars);
         notices = Collections.unmodifiableMap(new LinkedHashMap<>(notices));
         Objects.requireNonNull(limits, "limits");
         remaining = List.copyOf(remaining);

@@ -1,12 +1,15 @@
 package io.dkron.core.engine;
 
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
- * When a job is due according to its schedule, zone and anchor. The engine itself considers {@code starts_at},
+ * When a job is due according to its schedule, zone, anchor and calendars. The engine itself considers {@code starts_at},
  * {@code expires_at} and {@code disabled}. Pure, immutable.
  */
 public interface Timetable {
@@ -16,6 +19,12 @@ public interface Timetable {
     /** The due instants after {@code after}, up to and including {@code until}. Fast, however many there are. */
     Span between(Instant after, Instant until);
 
+    /** The zone of its times of day. */
+    ZoneId zone();
+
+    /** Whether it counts from the end of the last run. */
+    boolean followsRuns();
+
     /** Creates timetables; pure. */
     interface Factory {
         /**
@@ -23,7 +32,12 @@ public interface Timetable {
          *
          * @param anchor the time from which {@code @every} counts
          */
-        Timetable of(JobDefinition job, Instant anchor);
+        Timetable of(JobDefinition job, Instant anchor, Map<String, WorkCalendar> calendars);
+
+        /** The same where there are no calendars. */
+        default Timetable of(JobDefinition job, Instant anchor) {
+            return of(job, anchor, Map.of());
+        }
     }
 
     /**

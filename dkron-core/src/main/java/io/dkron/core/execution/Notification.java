@@ -65,7 +65,11 @@ public record Notification(Channel channel, Moment moment, boolean delivered, in
         /** The execution ended and is not retried. */
         END("end"),
         /** An execution that was reported as lost has succeeded. */
-        LATE("late");
+        LATE("late"),
+        /** An expectation is broken. No execution records this one, or the next. */
+        ALERT("alert"),
+        /** It holds again. */
+        RESOLVED("resolved");
 
         private final String text;
 

@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import io.dkron.core.schedule.DayRules;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -48,7 +49,9 @@ public record JobDefinition(
         MisfirePolicy misfire,
         NotifyOn notifyOn,
         Optional<KeepLogs> keepLogs,
-        String lostAfter) {
+        String lostAfter,
+        DayRules days,
+        Expectations expect) {
     public JobDefinition {
         displayName = Shared.text(displayName);
         timezone = Shared.text(timezone);
@@ -64,6 +67,8 @@ public record JobDefinition(
         timeout = Shared.text(timeout);
         misfire = Shared.value(misfire);
         lostAfter = Shared.text(lostAfter);
+        days = Shared.value(days);
+        expect = Shared.value(expect);
     }
 
     private static Map<String, SortedMap<String, String>> ordered(Map<String, SortedMap<String, String>> processors) {
@@ -107,6 +112,8 @@ public record JobDefinition(
         private NotifyOn notifyOn = NotifyOn.ALWAYS;
         private Optional<KeepLogs> keepLogs = Optional.empty();
         private String lostAfter = "";
+        private DayRules days = DayRules.NONE;
+        private Expectations expect = Expectations.NONE;
 
         private Builder(JobName name) {
             this.name = name;
@@ -136,6 +143,8 @@ public record JobDefinition(
             notifyOn = d.notifyOn;
             keepLogs = d.keepLogs;
             lostAfter = d.lostAfter;
+            days = d.days;
+            expect = d.expect;
         }
 
         public Builder name(JobName value) {
@@ -258,6 +267,16 @@ public record JobDefinition(
             return this;
         }
 
+        public Builder days(DayRules value) {
+            days = value;
+            return this;
+        }
+
+        public Builder expect(Expectations value) {
+            expect = value;
+            return this;
+        }
+
         public JobDefinition build() {
             return new JobDefinition(
                     name,
@@ -282,7 +301,9 @@ public record JobDefinition(
                     misfire,
                     notifyOn,
                     keepLogs,
-                    lostAfter);
+                    lostAfter,
+                    days,
+                    expect);
         }
     }
 }

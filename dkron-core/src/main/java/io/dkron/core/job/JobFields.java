@@ -3,6 +3,7 @@ package io.dkron.core.job;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.schedule.DayRules;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,7 +58,12 @@ final class JobFields {
             "retry_jitter",
             "notify_on",
             "keep_logs",
-            "lost_after");
+            "lost_after",
+            "exclude",
+            "only",
+            "on_excluded",
+            "every_weeks",
+            "expect");
 
     private static final Set<String> KEEP_LOGS = Set.of("size", "age");
 
@@ -129,7 +135,10 @@ final class JobFields {
             problems.add(prefix + "notify_on", "must be always, failure or change");
             return NotifyOn.ALWAYS;
         }));
-        job.keepLogs(keepLogs(in, problems, prefix)).lostAfter(in.text("lost_after", ""));
+        job.keepLogs(keepLogs(in, problems, prefix))
+                .lostAfter(in.text("lost_after", ""))
+                .days(DayRules.read(in));
+        in.object("expect").ifPresent(expect -> job.expect(Expectations.read(expect, prefix + "expect.", problems)));
     }
 
     private static SortedMap<String, String> shellConfig(JsonFields in) {

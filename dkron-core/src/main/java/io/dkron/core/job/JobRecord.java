@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -88,6 +89,12 @@ final class JobRecord {
         if (s.skippedCount() != 0) {
             json.number("skipped_count", s.skippedCount());
         }
+        if (!s.tally().isEmpty()) {
+            json.name("tally").base64(s.tally().bytes());
+        }
+        if (!s.watch().equals(JobWatch.NONE)) {
+            s.watch().write(json.name("watch"));
+        }
         if (!s.recent().isEmpty()) {
             json.name("recent").startArray();
             s.recent()
@@ -158,7 +165,18 @@ final class JobRecord {
                 in.integer("skipped_count", 0, Long.MAX_VALUE, 0),
                 recent(in),
                 missed(in),
+                tally(in),
+                in.object("watch").map(JobWatch::read).orElse(JobWatch.NONE),
                 unknown);
+    }
+
+    private static Tally tally(JsonFields in) {
+        try {
+            return Tally.of(Base64.getDecoder().decode(in.text("tally", "")));
+        } catch (IllegalArgumentException e) {
+            in.wrong("tally", "is not base64");
+            return Tally.NONE;
+        }
     }
 
     private static List<ExecutionId> live(JsonFields in) {
@@ -246,7 +264,17 @@ final class JobRecord {
     private static Set<String> known() {
         Set<String> names = new LinkedHashSet<>(JobFields.DEFINED);
         names.addAll(JobFields.COMPUTED);
-        names.addAll(List.of("uid", "revision", "anchor", "last_due", "last_group", "last_number", "live", "missed"));
+        names.addAll(List.of(
+                "uid",
+                "revision",
+                "anchor",
+                "last_due",
+                "last_group",
+                "last_number",
+                "live",
+                "missed",
+                "tally",
+                "watch"));
         return Collections.unmodifiableSet(names);
     }
 }

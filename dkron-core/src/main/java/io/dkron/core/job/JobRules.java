@@ -4,6 +4,7 @@ import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.schedule.Cron;
+import io.dkron.core.schedule.DayRules;
 import io.dkron.core.schedule.JobZone;
 import io.dkron.core.schedule.ScheduleDoubts;
 import io.dkron.core.schedule.ScheduleParser;
@@ -51,6 +52,7 @@ public final class JobRules {
                 || !job.startsAt().get().isAfter(job.expiresAt().get());
         problems.unless(ordered, "expires_at", "must not be before starts_at");
         added(job, problems);
+        days(job, dialect, problems);
         return problems.list();
     }
 
@@ -204,6 +206,24 @@ public final class JobRules {
             }
             duration(keep.age(), "keep_logs.age", Duration.ofNanos(1), problems);
         });
+    }
+
+    private static void days(JobDefinition job, Profile dialect, Problems problems) {
+        DayRules days = job.days();
+        problems.unless(
+                job.parent().isEmpty() || days.equals(DayRules.NONE),
+                "parent_job",
+                "makes the job run whenever its parent succeeds: give calendars and every_weeks to the parent");
+        problems.unless(
+                days.everyWeeks() == 1 || job.startsAt().isPresent(),
+                "starts_at",
+                "must be set, since every_weeks counts from its week");
+        problems.unless(
+                days.onExcluded() == DayRules.OnExcluded.SKIP
+                        || ScheduleParser.parse(job.schedule(), job.name().value(), fiveFields(dialect))
+                                .match(DayRules::canMove, wrong -> true),
+                "on_excluded",
+                "must be skip, unless the schedule names times of day, 48 at most");
     }
 
     private static void duration(String text, String field, Duration least, Problems problems) {

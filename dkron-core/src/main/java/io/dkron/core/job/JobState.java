@@ -44,6 +44,8 @@ public record JobState(
         long skippedCount,
         List<RecentGroup> recent,
         List<MissedFirings> missed,
+        Tally tally,
+        JobWatch watch,
         SortedMap<String, String> unknown) {
     public JobState {
         Objects.requireNonNull(uid, "uid");
@@ -83,6 +85,8 @@ public record JobState(
                 0,
                 List.of(),
                 List.of(),
+                Tally.NONE,
+                JobWatch.NONE,
                 Collections.emptySortedMap());
     }
 
@@ -110,6 +114,8 @@ public record JobState(
         private long skippedCount;
         private List<RecentGroup> recent;
         private List<MissedFirings> missed;
+        private Tally tally;
+        private JobWatch watch;
         private final SortedMap<String, String> unknown;
 
         private Builder(JobState from) {
@@ -130,6 +136,8 @@ public record JobState(
             skippedCount = from.skippedCount;
             recent = from.recent;
             missed = from.missed;
+            tally = from.tally;
+            watch = from.watch;
             unknown = from.unknown;
         }
 
@@ -218,6 +226,16 @@ public record JobState(
             return this;
         }
 
+        public Builder tally(Tally value) {
+            tally = value;
+            return this;
+        }
+
+        public Builder watch(JobWatch value) {
+            watch = value;
+            return this;
+        }
+
         public JobState build() {
             return new JobState(
                     uid,
@@ -237,6 +255,8 @@ public record JobState(
                     skippedCount,
                     recent,
                     missed,
+                    tally,
+                    watch,
                     unknown);
         }
     }

@@ -86,7 +86,7 @@ final class JobWriter {
         ownFields(json, d, v1);
     }
 
-    /** Our own fields, from {@code timeout} to {@code lost_after}; the latter is always omitted if it is empty. */
+    /** Our own fields, from {@code timeout} on. From {@code lost_after} on they are always omitted if not set. */
     static void ownFields(JsonOut json, JobDefinition d, boolean leaveOutDefaults) {
         MisfirePolicy misfire = d.misfire();
         MisfirePolicy usual = MisfirePolicy.DEFAULT;
@@ -120,6 +120,8 @@ final class JobWriter {
             json.nothing("keep_logs");
         }
         textUnless(json, "lost_after", d.lostAfter(), "");
+        d.days().write(json);
+        d.expect().write(json);
     }
 
     private void computed(JobState s) {

@@ -18,7 +18,7 @@ import java.util.Optional;
  * A notification in the outbox: about one execution, for one event, through one channel. Immutable. Contains everything
  * except for the output, which is read from the execution.
  *
- * @param recipient the mail addresses, separated by commas; empty for other channels
+ * @param recipient the mail addresses, separated by commas; the name of a route's webhook; else empty
  * @param tries number of attempts so far
  * @param due time of the next attempt
  * @param last the execution or its job was deleted: delete the stored execution once this notification is delivered or
@@ -42,6 +42,7 @@ public record Notice(
      *
      * @param lines the executions of its group, oldest first
      * @param omitted number of further executions, for which there was no room
+     * @param headline what an alert, a row of failures or a recovery says; else empty
      */
     public record Subject(
             JobName job,
@@ -52,7 +53,22 @@ public record Notice(
             Instant startedAt,
             Optional<Instant> finishedAt,
             List<Line> lines,
-            int omitted) {
+            int omitted,
+            String headline) {
+        /** Without a headline. */
+        public Subject(
+                JobName job,
+                ExecutionId execution,
+                long group,
+                String node,
+                ExecutionState state,
+                Instant startedAt,
+                Optional<Instant> finishedAt,
+                List<Line> lines,
+                int omitted) {
+            this(job, execution, group, node, state, startedAt, finishedAt, lines, omitted, "");
+        }
+
         public Subject {
             Objects.requireNonNull(job, "job");
             Objects.requireNonNull(execution, "execution");
@@ -61,6 +77,10 @@ public record Notice(
             Objects.requireNonNull(startedAt, "startedAt");
             Objects.requireNonNull(finishedAt, "finishedAt");
             lines = List.copyOf(lines);
+        }
+
+        public Subject saying(String words) {
+            return new Subject(job, execution, group, node, state, startedAt, finishedAt, lines, omitted, words);
         }
 
         public boolean success() {
@@ -97,7 +117,13 @@ public record Notice(
                 execution.startedAt(),
                 execution.finishedAt(),
                 lines,
-                group.size() - lines.size());
+                group.size() - lines.size(),
+                "");
+    }
+
+    /** Whether its execution only stands for an alert, and does not exist. */
+    public boolean isOfAlert() {
+        return moment == Moment.ALERT || moment == Moment.RESOLVED;
     }
 
     /** Lets a receiver detect duplicates: all attempts to deliver this notification have the same key. */

@@ -34,7 +34,8 @@ public final class NoticeJson {
             "started_at",
             "finished_at",
             "lines",
-            "omitted");
+            "omitted",
+            "headline");
     private static final Set<String> LINE = Set.of("node", "started_at", "finished_at", "success");
 
     private NoticeJson() {}
@@ -58,6 +59,9 @@ public final class NoticeJson {
                     .time("started_at", subject.startedAt())
                     .timeOrNull("finished_at", subject.finishedAt())
                     .number("omitted", subject.omitted());
+            if (!subject.headline().isEmpty()) {
+                json.text("headline", subject.headline());
+            }
             json.name("lines").startArray();
             for (Notice.Line line : subject.lines()) {
                 json.startObject()
@@ -94,7 +98,8 @@ public final class NoticeJson {
                 in.time("started_at").orElse(Instant.EPOCH),
                 in.time("finished_at"),
                 lines(in, problems),
-                (int) in.integer("omitted", 0, Integer.MAX_VALUE, 0));
+                (int) in.integer("omitted", 0, Integer.MAX_VALUE, 0),
+                in.text("headline", ""));
         Notice notice = new Notice(
                 channel.get(),
                 moment.get(),

@@ -48,6 +48,7 @@ public final class NoticeText {
         fields.put("Success", subject.success());
         fields.put("NodeName", subject.node());
         fields.put("Output", output);
+        fields.put("Headline", subject.headline());
         return fields;
     }
 
@@ -55,12 +56,22 @@ public final class NoticeText {
     public static String title(String prefix, Subject subject) {
         String how =
                 subject.success() ? "Success" : subject.state() == ExecutionState.CANCELLED ? "Cancelled" : "Failed";
-        return (prefix + how + " " + subject.job() + " execution report").replaceAll("\\p{Cntrl}", " ");
+        return (prefix
+                        + (subject.headline().isEmpty()
+                                ? how + " " + subject.job() + " execution report"
+                                : subject.headline()))
+                .replaceAll("\\p{Cntrl}", " ");
     }
 
     /** The default text, with a line for each execution of the group. */
     public static String report(Subject subject, String reporter, String output) {
         StringBuilder report = new StringBuilder(300 + output.length());
+        if (!subject.headline().isEmpty()) {
+            if (subject.lines().isEmpty()) {
+                return subject.headline(); // an alert has no execution
+            }
+            report.append(subject.headline()).append('\n');
+        }
         report.append("Executed: ").append(subject.job());
         report.append("\nReporting node: ").append(reporter);
         report.append("\nStart time: ").append(new GoTime(subject.startedAt()));

@@ -1,5 +1,9 @@
 package io.dkron.core.schedule;
 
+import java.time.LocalTime;
+import java.util.List;
+import java.util.stream.IntStream;
+
 /**
  * The fields of a cron expression as bit masks, and the search for matching local times. Times are seconds since 1970
  * on a clock without a time zone.
@@ -14,8 +18,17 @@ package io.dkron.core.schedule;
  * @param months bits 1 to 12
  * @param weekdays bits 0 (Sunday) to 6
  * @param eitherDay whether a day needs to match only one of {@code days} and {@code weekdays}
+ * @param special further days of either field
  */
-record CronMasks(long seconds, long minutes, int hours, long days, int months, int weekdays, boolean eitherDay) {
+record CronMasks(
+        long seconds,
+        long minutes,
+        int hours,
+        long days,
+        int months,
+        int weekdays,
+        boolean eitherDay,
+        List<SpecialDay> special) {
     /** There is no match within the next 8 years. */
     static final long NONE = Long.MIN_VALUE;
 
@@ -48,10 +61,26 @@ record CronMasks(long seconds, long minutes, int hours, long days, int months, i
         }
         long firstDay = Math.floorDiv(from, Seconds.PER_DAY);
         long lastDay = Math.floorDiv(to, Seconds.PER_DAY);
-        long perDay = (long) Integer.bitCount(hours) * Long.bitCount(minutes) * Long.bitCount(seconds);
-        return perDay * countDays(firstDay, lastDay)
+        return perDay() * countDays(firstDay, lastDay)
                 - countDays(firstDay, firstDay + 1) * timesBefore(Math.floorMod(from, Seconds.PER_DAY))
                 + countDays(lastDay, lastDay + 1) * timesBefore(Math.floorMod(to, Seconds.PER_DAY));
+    }
+
+    long perDay() {
+        return (long) Integer.bitCount(hours) * Long.bitCount(minutes) * Long.bitCount(seconds);
+    }
+
+    boolean hasDay(long epochDay) {
+        return countDays(epochDay, epochDay + 1) > 0;
+    }
+
+    /** The matching times of a day, in order. */
+    List<LocalTime> times() {
+        return IntStream.iterate(-1, time -> nextTime(time + 1))
+                .skip(1)
+                .limit(perDay())
+                .mapToObj(LocalTime::ofSecondOfDay)
+                .toList();
     }
 
     private long nextDay(long from) {
@@ -92,6 +121,9 @@ record CronMasks(long seconds, long minutes, int hours, long days, int months, i
         long week = (weekdays >> first | weekdays << (7 - first)) & 0x7F;
         long byWeekday = (week * EACH_WEEK) << 1;
         long either = eitherDay ? days | byWeekday : days & byWeekday;
+        for (int i = 0; i < special.size(); i++) {
+            either |= special.get(i).in(first, month.length); // the other field has all days, or is joined by or
+        }
         return either & ((2L << month.length) - 2);
     }
 

@@ -5,6 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Describes a cron expression in English.
@@ -39,6 +41,7 @@ final class CronText {
     private final List<Integer> months;
     private final List<Integer> weekdays;
     private final boolean eitherDay;
+    private final List<String> special;
 
     private CronText(CronMasks masks) {
         seconds = values(masks.seconds());
@@ -48,6 +51,7 @@ final class CronText {
         months = values(masks.months());
         weekdays = values(masks.weekdays());
         eitherDay = masks.eitherDay();
+        special = masks.special().stream().map(SpecialDay::text).toList();
     }
 
     static String of(CronMasks masks) {
@@ -56,7 +60,11 @@ final class CronText {
 
     private String text() {
         boolean noDay = eitherDay ? days.isEmpty() && weekdays.isEmpty() : days.isEmpty() || weekdays.isEmpty();
-        if (seconds.isEmpty() || minutes.isEmpty() || hours.isEmpty() || months.isEmpty() || noDay) {
+        if (seconds.isEmpty()
+                || minutes.isEmpty()
+                || hours.isEmpty()
+                || months.isEmpty()
+                || noDay && special.isEmpty()) {
             return "never: a field has no value";
         }
         boolean listed = seconds.size() * minutes.size() * hours.size() <= MOST_LISTED;
@@ -115,7 +123,10 @@ final class CronText {
                                 .orElseGet(() -> plural("day", days) + " " + runs(days, i -> Integer.toString(i)))
                         + " of the month";
         String ofWeek = weekdays.size() == 7 || weekdays.isEmpty() ? "" : onDays();
-        return ofMonth + (ofMonth.isEmpty() || ofWeek.isEmpty() ? "" : " or") + ofWeek;
+        String others = special.isEmpty() ? "" : " " + String.join(" or ", special) + " of the month";
+        return Stream.of(ofMonth, ofWeek, others)
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(" or"));
     }
 
     private String onDays() {

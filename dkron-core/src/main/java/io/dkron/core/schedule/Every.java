@@ -10,8 +10,13 @@ import java.util.Optional;
  * firings before the anchor, even if the clock shows an earlier time.
  *
  * @param period whole seconds, at least 1
+ * @param afterRun {@code @after}: the engine moves the anchor to the end of each run
  */
-public record Every(Duration period) implements Schedule {
+public record Every(Duration period, boolean afterRun) implements Schedule {
+    public Every(Duration period) {
+        this(period, false);
+    }
+
     public Every {
         if (period.toSeconds() < 1 || !period.equals(Duration.ofSeconds(period.toSeconds()))) {
             throw new IllegalArgumentException("the period must be whole seconds, at least 1, not " + period);

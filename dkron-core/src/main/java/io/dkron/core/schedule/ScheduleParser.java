@@ -11,12 +11,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * Parses a job's {@code schedule}. Accepts the same texts as Dkron 4, with the same messages for the others. Stateless,
+ * Parses a job's {@code schedule}. Accepts what Dkron 4 does, special days and {@code @after}, with its
+ * messages for the others. Stateless,
  * safe from any thread.
  *
  * <p>The format is {@code [TZ=Zone |CRON_TZ=Zone ]} second minute hour day-of-month month day-of-week, or a descriptor
@@ -34,6 +36,7 @@ public final class ScheduleParser {
     private static final String PREFIX = "can't parse job schedule: ";
     private static final String AT = "@at ";
     private static final String EVERY = "@every ";
+    private static final String AFTER = "@after ";
 
     private static final Map<String, String> CALENDAR = Map.of(
             "@yearly", "0 0 0 1 1 *",
@@ -98,6 +101,9 @@ public final class ScheduleParser {
         if (text.startsWith(EVERY)) {
             return Every.of(duration(text));
         }
+        if (text.startsWith(AFTER)) {
+            return new Every(Every.of(duration(text)).period(), true);
+        }
         String fields = CALENDAR.get(text);
         if (fields == null && text.startsWith("@")) {
             throw new Refusal("unrecognized descriptor: " + CronField.shown(text));
@@ -117,10 +123,11 @@ public final class ScheduleParser {
             throws Refusal {
         Map<Range, CronField> fields = new EnumMap<>(Range.class);
         List<String> faults = new ArrayList<>();
+        List<SpecialDay> special = new ArrayList<>();
         Iterator<String> word = words.iterator();
         for (Range range : Range.values()) {
             try {
-                fields.put(range, CronField.parse(word.next(), range, hash));
+                fields.put(range, field(word.next(), range, hash, special));
             } catch (Refusal fault) { // one message reports the errors of all fields
                 faults.add(fault.getMessage() + " in field " + range.title);
             }
@@ -138,8 +145,18 @@ public final class ScheduleParser {
                 day.mask(),
                 (int) fields.get(Range.MONTH).mask(),
                 (int) weekday.mask(),
-                !day.star() && !weekday.star());
+                !day.star() && !weekday.star(),
+                List.copyOf(special));
         return new Cron(text, masks, !hour.interval() && !hour.covers(Range.HOUR), zone, five);
+    }
+
+    private static CronField field(String text, Range range, long hash, List<SpecialDay> special) throws Refusal {
+        List<SpecialDay> found = new ArrayList<>();
+        CronField field = CronField.parse(SpecialDay.extract(text, range, found), range, hash);
+        if (!field.star()) {
+            special.addAll(new LinkedHashSet<>(found));
+        }
+        return field;
     }
 
     private static String wrongCount(List<String> words, FiveFields fiveFields) {
@@ -161,7 +178,7 @@ public final class ScheduleParser {
 
     private static Duration duration(String text) throws Refusal {
         StringBuilder reason = new StringBuilder();
-        Optional<Duration> duration = GoDuration.parse(text.substring(EVERY.length()), reason::append);
+        Optional<Duration> duration = GoDuration.parse(text.substring(text.indexOf(' ') + 1), reason::append);
         return duration.orElseThrow(() -> new Refusal(
                 "failed to parse duration " + CronField.shown(text) + ": " + CronField.shown(reason.toString())));
     }

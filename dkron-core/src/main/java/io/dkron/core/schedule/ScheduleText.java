@@ -24,7 +24,10 @@ public final class ScheduleText {
 
             @Override
             public String every(Every every) {
-                return "every " + spoken(every.period());
+                String period = spoken(every.period());
+                return every.afterRun()
+                        ? period.replaceFirst("^(?=\\D)", "1 ") + " after the last run ended"
+                        : "every " + period;
             }
 
             @Override

@@ -51,7 +51,7 @@ public final class WrittenSchedule {
             return word;
         }
         return switch (word) {
-            case "@every" -> word + " " + String.join("", more); // 1h 30m
+            case "@every", "@after" -> word + " " + String.join("", more); // 1h 30m
             case "@at" -> word + " " + time(more).toUpperCase(Locale.ROOT); // 2030-01-02 03:04:05 +01:00
             default -> word + " " + String.join(" ", more);
         };

@@ -3,6 +3,7 @@ package io.dkron.core.store;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -69,6 +70,21 @@ public final class Keys {
     /** The secret of this name. */
     public String secret(String name) {
         return secrets() + name;
+    }
+
+    /** Prefix of all calendars; the name follows. */
+    public String calendars() {
+        return keyspace + "/_dkron/calendars/";
+    }
+
+    /** The list of the days that have tallies. */
+    public String closedDays() {
+        return keyspace + "/_dkron/days";
+    }
+
+    /** Tallies of some jobs at the end of that day. */
+    public String tallies(LocalDate day, int page) {
+        return keyspace + "/_dkron/tallies/" + day + "-" + page;
     }
 
     /** Prefix of the records of what people changed. */

@@ -9,6 +9,8 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeJson;
+import io.dkron.core.report.ClosedDays;
+import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.SecretRecords;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.Entry;
@@ -86,6 +88,7 @@ public final class StoreCheck {
         check.notices();
         check.accounts();
         check.secrets();
+        check.calendarsAndDays();
         check.history();
         check.jobs();
         check.executions();
@@ -130,6 +133,15 @@ public final class StoreCheck {
                         entry.key().substring(keys.secrets().length()),
                         entry.value(),
                         why -> found(entry.key(), "no run gets this secret, since it cannot be read: " + why)));
+    }
+
+    private void calendarsAndDays() {
+        new Entries(store, keys.calendars(), "", PAGE)
+                .forEachRemaining(entry -> WorkCalendar.read(
+                        entry.value(), why -> found(entry.key(), "lists no day, since it cannot be read: " + why)));
+        store.get(keys.closedDays())
+                .ifPresent(entry -> ClosedDays.read(
+                        entry.value(), why -> found(entry.key(), "gives no reports, since it cannot be read: " + why)));
     }
 
     private void history() {

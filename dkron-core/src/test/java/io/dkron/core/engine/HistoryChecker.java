@@ -262,6 +262,14 @@ final class HistoryChecker {
     private void promised(String key, Notice notice) {
         boolean known = notices.put(key, notice) != null;
         ExecutionId id = notice.subject().execution();
+        if (notice.moment() == Moment.ALERT || notice.moment() == Moment.RESOLVED) {
+            String message = notice.subject().job() + " " + id + " " + notice.channel() + " " + notice.moment();
+            due.add(message);
+            if (promisedTo.put(message, key) != null && !known) {
+                violation("P24 an alert is told twice: " + notice);
+            }
+            return;
+        }
         Execution about =
                 executions.get(layout.keys().execution(notice.subject().job(), id));
         if (about == null) { // Dkron 1.x deletes what it likes

@@ -2,6 +2,7 @@ package io.dkron.core.engine;
 
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Concurrency;
+import io.dkron.core.job.Expectations;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
@@ -128,6 +129,9 @@ final class SimulatedClient {
         }
         if (simulation.oneIn(8)) {
             job.startsAt(Optional.of(now().plusSeconds(simulation.random.nextInt(60))));
+        }
+        if (simulation.oneIn(3)) {
+            job.expect(new Expectations("2s", "", "3s", 2));
         }
         Misfire mode = Misfire.values()[simulation.random.nextInt(3)];
         return job.concurrency(simulation.oneIn(3) ? Concurrency.FORBID : Concurrency.ALLOW)

@@ -691,6 +691,11 @@ class JobJsonTest {
                     random.nextInt(3),
                     recent,
                     missed,
+                    Tally.NONE
+                            .sums()
+                            .add(Tally.Count.FIRED, recent.size() * 1_000L)
+                            .tally(),
+                    JobWatch.NONE,
                     java.util.Collections.emptySortedMap());
         }
 

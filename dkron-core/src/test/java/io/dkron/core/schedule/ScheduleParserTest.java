@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -48,9 +49,9 @@ class ScheduleParserTest {
             * * * * 13 *                  | end of range (13) above maximum (12): 13 in field month
             * * * * * 7                   | end of range (7) above maximum (6): 7 in field day of week
             1,2-70 * * * * *              | end of range (70) above maximum (59): 2-70
-            * * * L * *                   | failed to parse int from L: not a number in field day of month
-            * * * 15W * *                 | failed to parse int from 15W
-            * * * * * 5#2                 | failed to parse int from 5#2
+            * * * L-31 * *                | the number must be from 1 to 30: L-31 in field day of month
+            * * * 32W * *                 | the number must be from 1 to 31: 32W
+            * * * * * 5#6                 | the number must be from 1 to 5: 5#6
             * * * * JANU *                | failed to parse int from JANU
             jan * * * * *                 | failed to parse int from jan: not a number in field second
             1-2-3 * * * * *               | too many hyphens: 1-2-3
@@ -127,7 +128,7 @@ class ScheduleParserTest {
         // a + b + c = 294 = 54 mod 60 = 6 mod 24 = 14 mod 28 = 6 mod 12 = 0 mod 7
         CronMasks masks = cron("~ ~ ~ ~ ~ ~", "abc").masks();
 
-        assertThat(masks).isEqualTo(new CronMasks(1L << 54, 1L << 54, 1 << 6, 1L << 15, 1 << 7, 1, true));
+        assertThat(masks).isEqualTo(new CronMasks(1L << 54, 1L << 54, 1 << 6, 1L << 15, 1 << 7, 1, true, List.of()));
         assertThat(cron("~,1 * * * * *", "abc").masks().seconds()).isEqualTo(1L << 54 | 1L << 1);
         assertThat(cron("~/15 * * * * *", "abc").masks().seconds())
                 .isEqualTo(1L << 9 | 1L << 24 | 1L << 39 | 1L << 54); // 294 mod 15 = 9

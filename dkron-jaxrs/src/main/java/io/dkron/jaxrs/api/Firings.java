@@ -1,14 +1,14 @@
 package io.dkron.jaxrs.api;
 
+import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.schedule.BoundSchedule;
-import io.dkron.core.schedule.JobZone;
-import io.dkron.core.schedule.Manual;
-import io.dkron.core.schedule.Schedule;
-import io.dkron.core.schedule.ScheduleParser;
-import io.dkron.core.schedule.ScheduleParser.FiveFields;
+import io.dkron.core.schedule.CalendarSchedule;
+import io.dkron.core.schedule.Every;
 import io.dkron.core.schedule.ScheduleText;
+import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -16,6 +16,7 @@ import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -25,20 +26,31 @@ import java.util.Optional;
  * @param zone the time zone of the schedule
  * @param next the next firings in order; empty if the job will not fire
  */
-record Firings(String description, ZoneId zone, List<Instant> next) {
-    static Firings of(Job job, int count) {
-        String text = job.definition().schedule();
-        // Dkron 1.x may have stored a schedule that is invalid today. Such a job never fires.
-        Schedule schedule = ScheduleParser.parse(text, job.name().value(), FiveFields.SECONDS_FIRST)
-                .match(valid -> valid, problems -> new Manual());
-        JobZone own = JobZone.parse(job.definition().timezone()).match(zone -> zone, problems -> JobZone.SERVER);
-        BoundSchedule bound = BoundSchedule.of(
-                schedule, own, ZoneId.systemDefault(), job.state().anchor());
-        String words = text.isEmpty() ? "" : ScheduleText.describe(schedule);
-        return new Firings(words, bound.zone(), firings(job, bound, count));
+record Firings(String description, ZoneId zone, List<Instant> next, CalendarSchedule onDays) {
+    private static final ScheduleTimetables SCHEDULES = new ScheduleTimetables(ZoneId.systemDefault());
+
+    static Firings of(Job job, int count, Map<String, WorkCalendar> calendars) {
+        JobDefinition definition = job.definition();
+        BoundSchedule plain = SCHEDULES.plain(definition, job.state().anchor());
+        CalendarSchedule onDays = ScheduleTimetables.onDays(definition, plain, calendars);
+        String words = definition.schedule().isEmpty()
+                ? ""
+                : ScheduleText.describe(plain.schedule()) + definition.days().text();
+        int known = plain.schedule() instanceof Every every && every.afterRun() ? 1 : count;
+        return new Firings(words, plain.zone(), firings(job, onDays, known), onDays);
     }
 
-    private static List<Instant> firings(Job job, BoundSchedule bound, int count) {
+    /** A warning if the job's schedule leaves out a made-up working day. */
+    static Optional<String> idleWorkDay(Job job, Map<String, WorkCalendar> calendars) {
+        return job.definition().days().calendars().isEmpty()
+                ? Optional.empty()
+                : of(job, 0, calendars).onDays.idleWorkDays(Instant.now()).stream()
+                        .findFirst()
+                        .map(day -> "the schedule does not fire on the working day " + day
+                                + "; let it fire daily, and put the weekend into the calendar");
+    }
+
+    private static List<Instant> firings(Job job, CalendarSchedule bound, int count) {
         List<Instant> firings = new ArrayList<>();
         Optional<Instant> next = job.state().next();
         while (next.isPresent() && firings.size() < count && !expired(job, next.get())) {
@@ -65,6 +77,7 @@ record Firings(String description, ZoneId zone, List<Instant> next) {
             } else {
                 json.nothing("note");
             }
+            onDays.movedFrom(at).ifPresent(day -> json.text("moved_from", day.toString()));
             json.endObject();
         }
         json.endArray().endObject();

@@ -24,6 +24,7 @@ import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.jaxrs.problem.Refusals;
+import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.ExecutionService;
@@ -48,6 +49,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Jobs: list, read, save, delete, toggle, run. */
 @Path("v1/jobs")
@@ -55,6 +57,9 @@ import java.util.concurrent.CompletionStage;
 public class JobsResource {
     @Inject
     private JobService jobs;
+
+    @Inject
+    private CalendarService calendars;
 
     @Inject
     private ExecutionService executions;
@@ -322,7 +327,7 @@ public class JobsResource {
                     Optional.of(parsed.definition()).filter(all -> saving.whole()));
             repeated.job().ifPresent(job -> Headers.warn(answer, warnings(parsed, job)));
         } else if (outcome instanceof Outcome.Checked checked) {
-            return ValidationAnswers.valid(call, checked.job(), warnings(parsed, checked.job()))
+            return ValidationAnswers.valid(call, checked.job(), warnings(parsed, checked.job()), calendars.all())
                     .header("Dkron-Dry-Run", "true")
                     .build();
         } else {
@@ -346,13 +351,17 @@ public class JobsResource {
                 call,
                 jobs.save(request, parsed.definition(), List.of(), Condition.NONE, dryRun)
                         .thenApply(outcome -> outcome instanceof Outcome.Checked checked
-                                ? ValidationAnswers.valid(call, checked.job(), warnings(parsed, checked.job()))
+                                ? ValidationAnswers.valid(
+                                                call, checked.job(), warnings(parsed, checked.job()), calendars.all())
                                         .build()
                                 : Refusals.of(call, outcome)));
     }
 
     private List<String> warnings(JobJson.Parsed parsed, Job job) {
-        return Warnings.of(parsed, job.state().next(), Offers.of(cluster));
+        return Stream.concat(
+                        Warnings.of(parsed, job.state().next(), Offers.of(cluster)).stream(),
+                        Firings.idleWorkDay(job, calendars.all()).stream())
+                .toList();
     }
 
     private JobJson.Parsed accepted(Call call, JobJson.Parsed parsed) {

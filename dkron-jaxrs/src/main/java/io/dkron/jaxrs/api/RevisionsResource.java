@@ -24,6 +24,7 @@ import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.jaxrs.problem.Refusals;
+import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.HistoryService;
@@ -53,6 +54,9 @@ public class RevisionsResource {
 
     @Inject
     private JobService jobs;
+
+    @Inject
+    private CalendarService calendars;
 
     @Inject
     private JobAnswers answers;
@@ -132,7 +136,7 @@ public class RevisionsResource {
                     .build();
         } else if (outcome instanceof Outcome.Checked checked) {
             List<String> warnings = Warnings.of(parsed, checked.job().state().next(), Offers.of(cluster));
-            return ValidationAnswers.valid(call, checked.job(), warnings)
+            return ValidationAnswers.valid(call, checked.job(), warnings, calendars.all())
                     .header("Dkron-Dry-Run", "true")
                     .build();
         }

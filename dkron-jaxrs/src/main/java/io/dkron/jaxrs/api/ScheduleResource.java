@@ -8,6 +8,7 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.service.JobService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -25,6 +26,9 @@ public class ScheduleResource {
     @Inject
     private JobService jobs;
 
+    @Inject
+    private CalendarService calendars;
+
     @GET
     @Needs(Role.READ)
     public Response schedule(@Context HttpServletRequest http, @PathParam("job") String job) {
@@ -35,7 +39,8 @@ public class ScheduleResource {
         Job found = jobs.find(new JobName(job))
                 .orElseThrow(() -> ApiProblem.jobNotFound(job))
                 .job();
-        return call.ok(Rendered.json(Firings.of(found, count)::write)).build();
+        return call.ok(Rendered.json(Firings.of(found, count, calendars.all())::write))
+                .build();
     }
 
     /** How many firings to show. */

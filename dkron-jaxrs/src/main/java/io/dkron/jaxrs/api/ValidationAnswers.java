@@ -2,17 +2,20 @@ package io.dkron.jaxrs.api;
 
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobJson;
+import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import jakarta.ws.rs.core.Response;
 import java.util.List;
+import java.util.Map;
 
 /** Answers to requests that only check a job. Stateless. */
 final class ValidationAnswers {
     private ValidationAnswers() {}
 
-    static Response.ResponseBuilder valid(Call call, Job job, List<String> warnings) {
+    static Response.ResponseBuilder valid(
+            Call call, Job job, List<String> warnings, Map<String, WorkCalendar> calendars) {
         Parameters in = new Parameters(call.query());
         int count = ScheduleResource.count(in);
         in.check();
@@ -22,7 +25,7 @@ final class ValidationAnswers {
             json.endArray().name("job");
             JobJson.write(json, job, List.of(), call.dialect());
             json.name("schedule");
-            Firings.of(job, count).write(json);
+            Firings.of(job, count, calendars).write(json);
             json.endObject();
         }));
     }

@@ -21,7 +21,8 @@ final class Warnings {
         JobDefinition definition = parsed.definition();
         boolean scheduled = definition.parent().isEmpty()
                 && !definition.disabled()
-                && !definition.schedule().strip().equals("@manually");
+                && !definition.schedule().strip().equals("@manually")
+                && !definition.schedule().contains("@after"); // which has no next firing while it runs
         if (scheduled && next.isEmpty()) {
             warnings.add("schedule " + definition.schedule() + " will never fire");
         }

@@ -36,12 +36,14 @@ public final class ApiProblem extends RuntimeException {
 
     /** A user or a token cannot be stored like that. */
     public static ApiProblem account(List<Problem> errors) {
+        return fields(ProblemType.INVALID_ACCOUNT, errors);
+    }
+
+    /** Fields of a body that is no job are invalid. */
+    public static ApiProblem fields(ProblemType type, List<Problem> errors) {
         Problem first = errors.get(0);
         return new ApiProblem(
-                ProblemType.INVALID_ACCOUNT,
-                first.field() + " " + first.message() + ".",
-                ProblemJson.Kind.FIELD,
-                errors);
+                type, (first.field() + " " + first.message()).strip() + ".", ProblemJson.Kind.FIELD, errors);
     }
 
     /** A header is invalid. */

@@ -16,6 +16,8 @@ public enum ProblemType {
     NOT_FOUND("Not found", 404),
     METHOD_NOT_ALLOWED("Method not allowed", 405),
     PRECONDITION_REQUIRED("If-Match is required", 428),
+    INVALID_CALENDAR("Calendar is not valid", 400),
+    IN_USE("Jobs use it", 409),
     HAS_DEPENDENTS("Job has dependents", 409),
     VERSION_MISMATCH("Job has changed", 412),
     TOO_LARGE("Too large", 413),

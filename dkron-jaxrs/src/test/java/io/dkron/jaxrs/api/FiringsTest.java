@@ -9,6 +9,7 @@ import io.dkron.jaxrs.message.Rendered;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,7 @@ class FiringsTest {
     @Test
     void theFirstIsWhatTheJobWaitsFor() {
         Job job = job("0 30 2 * * *", "2026-03-29T01:00:00Z");
-        assertThat(text(Firings.of(job, 2)))
+        assertThat(text(Firings.of(job, 2, Map.of())))
                 .isEqualTo("{\"description\":\"every day at 02:30\",\"timezone\":\"Europe/Berlin\",\"next\":["
                         + "{\"utc\":\"2026-03-29T01:00:00Z\",\"local\":\"2026-03-29T03:00:00+02:00\",\"note\":\"gap\"},"
                         + "{\"utc\":\"2026-03-30T00:30:00Z\",\"local\":\"2026-03-30T02:30:00+02:00\",\"note\":null}]}");
@@ -37,7 +38,7 @@ class FiringsTest {
 
     @Test
     void whatIsNoScheduleHasNoFirings() {
-        assertThat(Firings.of(job("nonsense", null), 5).next()).isEmpty();
+        assertThat(Firings.of(job("nonsense", null), 5, Map.of()).next()).isEmpty();
     }
 
     private static Job job(String schedule, String next) {

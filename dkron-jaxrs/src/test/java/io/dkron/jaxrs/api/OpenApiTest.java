@@ -15,6 +15,7 @@ import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.Expectations;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
@@ -22,6 +23,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
+import io.dkron.core.schedule.DayRules;
 import io.dkron.jaxrs.access.AccessResource;
 import io.dkron.jaxrs.access.Everybody;
 import io.dkron.jaxrs.access.Needs;
@@ -66,7 +68,13 @@ class OpenApiTest {
 
     @Test
     void fieldsAreThoseOfTheCodecInItsOrder() {
-        Job job = new Job(JobDefinition.named("a").lostAfter("1h").build(), JobState.created("u", Instant.EPOCH));
+        Job job = new Job(
+                JobDefinition.named("a")
+                        .lostAfter("1h")
+                        .days(new DayRules(List.of("a"), List.of("b"), DayRules.OnExcluded.AFTER, 2))
+                        .expect(new Expectations("5m", "", "", 0))
+                        .build(),
+                JobState.created("u", Instant.EPOCH));
         assertThat(fields("Job")).isEqualTo(keys(JobJson.write(job, List.of(), Profile.V4)));
         Execution cut = new Execution(
                         new ExecutionId(1, "n"),

@@ -31,7 +31,9 @@ public final class Engines {
                 defaults.batchWrites(),
                 defaults.batchBytes(),
                 Heap.forJobs(),
-                NoticeRules.NONE.on(Channels.of(settings)));
+                NoticeRules.NONE
+                        .on(Channels.of(settings))
+                        .with(Channels.routes(settings), settings.duration(Setting.NOTIFY_REPEAT)));
         RandomGenerator random = RandomGenerator.getDefault();
         LeaderEngine engine = new LeaderEngine(
                 wanted, layout, timetables, random, () -> UUID.randomUUID().toString());

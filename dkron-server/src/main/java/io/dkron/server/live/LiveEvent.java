@@ -18,6 +18,7 @@ public record LiveEvent(EventId id, Type type, Optional<JobName> job, String dat
         JOB_DELETED("job-deleted"),
         EXECUTION("execution"),
         MISSED("missed"),
+        ALERT("alert"),
         MEMBER("member"),
         CLUSTER("cluster"),
         /** The watcher has missed events and must read everything again. */

@@ -5,12 +5,14 @@ import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.execution.Notification.Channel;
 import io.dkron.core.notification.HttpHeader;
+import io.dkron.core.notification.NoticeRoute;
 import io.dkron.core.notification.NoticeText;
 import io.dkron.core.template.Template;
 import java.net.URI;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +45,12 @@ public final class Channels {
         return on;
     }
 
+    public static List<NoticeRoute> routes(Settings settings) {
+        return settings.list(Setting.NOTIFY_ROUTES).stream()
+                .map(NoticeRoute::parse)
+                .toList();
+    }
+
     private static boolean has(Settings settings, Setting setting) {
         return !settings.string(setting).isEmpty();
     }
@@ -59,18 +67,33 @@ public final class Channels {
         if (on.contains(Channel.MAIL)) {
             senders.put(Channel.MAIL, new Mail(mail(settings), later, limit));
         }
-        if (on.equals(EnumSet.of(Channel.MAIL)) || on.isEmpty()) {
+        List<NoticeRoute> routed =
+                routes(settings).stream().filter(route -> !route.isMail()).toList();
+        if (EnumSet.of(Channel.MAIL).containsAll(on) && routed.isEmpty()) {
             return senders;
         }
         Http http = new Http(workers, proxies, limit);
+        Map<String, Sender> hooks = new HashMap<>();
+        // Without webhook-headers, which may hold the key of another receiver.
+        routed.forEach(route -> hooks.put(
+                route.recipient(),
+                new Webhook(http, URI.create(route.target()), template(settings, Setting.WEBHOOK_PAYLOAD), List.of())));
         if (on.contains(Channel.WEBHOOK)) {
-            senders.put(
-                    Channel.WEBHOOK,
+            hooks.put(
+                    "",
                     new Webhook(
                             http,
                             URI.create(settings.webhookEndpoint()),
                             template(settings, Setting.WEBHOOK_PAYLOAD),
                             headers(settings.webhookHeaders())));
+        }
+        if (!hooks.isEmpty()) {
+            senders.put(
+                    Channel.WEBHOOK,
+                    message -> Optional.ofNullable(hooks.get(message.notice().recipient()))
+                            .orElseThrow(() -> new NotDeliveredException(
+                                    "this webhook is not set up on node " + message.reporter()))
+                            .send(message));
         }
         if (on.contains(Channel.PRE_WEBHOOK)) {
             senders.put(

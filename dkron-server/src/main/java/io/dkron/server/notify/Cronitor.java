@@ -21,11 +21,13 @@ final class Cronitor implements Sender {
     public String send(Message message) throws NotDeliveredException, InterruptedException {
         Notice.Subject subject = message.notice().subject();
         boolean start = message.notice().moment() == Moment.START;
-        String state = start ? "run" : subject.success() ? "complete" : "fail";
+        boolean alert = message.notice().isOfAlert();
+        String state = start ? "run" : subject.success() ? (alert ? "ok" : "complete") : "fail";
         URI address = URI.create(endpoint
                 + "/" + encoded(subject.job().value()).replace("+", "%20")
                 + "?host=" + encoded(subject.node())
-                + "&message=" + encoded(start ? "Job run by Dkron" : "Job complete by Dkron")
+                + "&message="
+                + encoded(alert ? subject.headline() : start ? "Job run by Dkron" : "Job complete by Dkron")
                 + "&series=" + encoded(subject.execution().toString())
                 + "&state=" + state);
         http.send(Http.to(address)

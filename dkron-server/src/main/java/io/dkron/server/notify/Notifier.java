@@ -138,8 +138,9 @@ public final class Notifier {
         Optional<String> error;
         String remark = "";
         Instant begun = Instant.now();
-        Optional<String> span =
-                parts.traces().on() ? Optional.of(Span.noticeId(notice).traceParent()) : Optional.empty();
+        Optional<String> span = parts.traces().on() && !notice.isOfAlert()
+                ? Optional.of(Span.noticeId(notice).traceParent())
+                : Optional.empty();
         try {
             Sender sender = senders.get(notice.channel());
             if (sender == null) {
@@ -167,11 +168,16 @@ public final class Notifier {
                             + notice.channel().text(),
                     e);
         }
-        parts.traces().add(Span.notice(notice, begun, Instant.now(), error.orElse("")));
+        if (span.isPresent()) {
+            parts.traces().add(Span.notice(notice, begun, Instant.now(), error.orElse("")));
+        }
         answer(key, notice, error, remark);
     }
 
     private String output(Notice notice) {
+        if (notice.isOfAlert()) {
+            return notice.subject().headline();
+        }
         if (notice.moment() == Moment.START) {
             return "";
         }

@@ -3,7 +3,9 @@ package io.dkron.server.rpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.dkron.agent.rpc.proto.ForwardAcceptRollback;
+import io.dkron.agent.rpc.proto.ForwardAcknowledgeAlert;
 import io.dkron.agent.rpc.proto.ForwardCancel;
+import io.dkron.agent.rpc.proto.ForwardChangeCalendar;
 import io.dkron.agent.rpc.proto.ForwardChangeSecret;
 import io.dkron.agent.rpc.proto.ForwardCondition;
 import io.dkron.agent.rpc.proto.ForwardDelete;
@@ -27,15 +29,19 @@ import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Request;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
+import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
 import io.dkron.core.secret.SecretRecords;
+import io.dkron.core.time.Rfc3339;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -105,6 +111,17 @@ final class RequestMessages {
             e.secret().ifPresent(s -> change.setPut(ByteString.copyFrom(SecretRecords.JSON.write(s))));
             e.replaces().ifPresent(change::setReplaces);
             message.setChangeSecret(change);
+        } else if (asked instanceof Event.ChangeCalendar e) {
+            ForwardChangeCalendar.Builder change =
+                    message.getChangeCalendarBuilder().setName(e.name()).setCondition(condition(e.condition()));
+            e.calendar().ifPresent(calendar -> change.setPut(ByteString.copyFrom(calendar.json())));
+        } else if (asked instanceof Event.AcknowledgeAlert e) {
+            message.getAcknowledgeAlertBuilder()
+                    .setJob(e.job().value())
+                    .setKind(e.kind().text())
+                    .setBy(e.seen().by())
+                    .setNote(e.seen().note())
+                    .setUntil(e.seen().until().map(Rfc3339::format).orElse(""));
         } else if (asked instanceof Event.Note e) {
             message.setNote(ForwardNote.newBuilder()
                     .setKind(e.what().kind())
@@ -174,6 +191,10 @@ final class RequestMessages {
                         : Optional.empty();
                 Optional<String> replaces = change.hasReplaces() ? Optional.of(change.getReplaces()) : Optional.empty();
                 return now -> new Event.ChangeSecret(now, request, change.getName(), secret, replaces);
+            case CHANGE_CALENDAR:
+                return calendar(message.getChangeCalendar(), request);
+            case ACKNOWLEDGE_ALERT:
+                return acknowledgement(message.getAcknowledgeAlert(), request);
             case NOTE:
                 ForwardNote note = message.getNote();
                 return now ->
@@ -185,6 +206,27 @@ final class RequestMessages {
             default:
                 throw new IllegalArgumentException("unknown kind of request; the sender may have a newer version");
         }
+    }
+
+    private static Function<Instant, Event.Asked> calendar(ForwardChangeCalendar change, Request request) {
+        Optional<WorkCalendar> calendar = change.hasPut()
+                ? Optional.of(WorkCalendar.of(
+                        change.getName(), Json.readObject(change.getPut().toByteArray())))
+                : Optional.empty();
+        return now ->
+                new Event.ChangeCalendar(now, request, change.getName(), calendar, condition(change.getCondition()));
+    }
+
+    private static Function<Instant, Event.Asked> acknowledgement(ForwardAcknowledgeAlert seen, Request request) {
+        JobName job = new JobName(seen.getJob());
+        Alert.Kind kind = Alert.Kind.named(seen.getKind())
+                .orElseThrow(() -> new IllegalArgumentException("unknown kind of alert"));
+        return now -> new Event.AcknowledgeAlert(
+                now,
+                request,
+                job,
+                kind,
+                new Alert.Acknowledgement(seen.getBy(), seen.getNote(), Rfc3339.parse(seen.getUntil())));
     }
 
     private static ForwardOrigin origin(Origin origin) {

@@ -4,6 +4,7 @@ import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.Footprint;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -111,5 +112,11 @@ public final class JobService {
             throw model.tooMuch().map(NotLoadedException::new).orElseGet(NotLoadedException::new);
         }
         return model.jobs();
+    }
+
+    /** Notes that somebody sees to an open alert. */
+    public CompletionStage<Outcome> acknowledge(
+            Request request, JobName job, Alert.Kind kind, Alert.Acknowledgement seen) {
+        return leader.ask(request, now -> new Event.AcknowledgeAlert(now, request, job, kind, seen));
     }
 }

@@ -2,6 +2,7 @@ package io.dkron.server.service;
 
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
@@ -28,6 +29,12 @@ public final class JsonEvents implements ReadModel.EventText {
     @Override
     public String deleted(JobName name) {
         return text(json -> json.startObject().text("name", name.value()).endObject());
+    }
+
+    @Override
+    public String alert(JobName job, Alert alert) {
+        return text(
+                json -> alert.write(json.startObject().text("job", job.value())).endObject());
     }
 
     @Override

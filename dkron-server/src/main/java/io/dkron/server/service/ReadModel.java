@@ -4,6 +4,7 @@ import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Footprint;
 import io.dkron.core.job.Job;
@@ -347,6 +348,15 @@ public final class ReadModel implements BatchListener {
                 .map(known -> known.job().state().missedCount())
                 .orElse(0L);
         long missedNow = job.state().missedCount() - missedBefore;
+        List<Alert> alerts = job.state().watch().alerts().isEmpty()
+                ? List.of()
+                : catalog.find(job.name())
+                        .map(before -> before.job().state().watch().alerts())
+                        .orElse(List.of());
+        job.state().watch().alerts().stream()
+                .filter(alert -> !alert.isUntold() && !alerts.contains(alert))
+                .forEach(alert -> events.add(
+                        new LiveEvent.Draft(LiveEvent.Type.ALERT, job.name(), parts.text.alert(job.name(), alert))));
         catalog.put(job);
         events.add(new LiveEvent.Draft(LiveEvent.Type.JOB, job.name(), parts.text.job(job)));
         if (missedNow > 0) {
@@ -411,6 +421,8 @@ public final class ReadModel implements BatchListener {
         String deleted(JobName name);
 
         String missed(Job job);
+
+        String alert(JobName job, Alert alert);
 
         String execution(Execution execution);
     }

@@ -22,6 +22,7 @@ import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
@@ -35,6 +36,7 @@ import io.dkron.core.job.NotifyOn;
 import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -102,6 +104,19 @@ class ForwardMessagesTest {
                         "db",
                         Optional.of(new Secret("db", "c2VhbGVk", "k1", List.of("billing-*"), NOW, "anna")),
                         Optional.of("b2xk")),
+                new Event.ChangeCalendar(
+                        NOW,
+                        REQUEST,
+                        "de",
+                        Optional.of(WorkCalendar.of("de", Map.of("days", List.of("12-25")))),
+                        Condition.revision(7)),
+                new Event.ChangeCalendar(NOW, REQUEST, "de", Optional.empty(), Condition.NONE),
+                new Event.AcknowledgeAlert(
+                        NOW,
+                        REQUEST,
+                        JOB,
+                        Alert.Kind.DONE_BY,
+                        new Alert.Acknowledgement("anna", "é", Optional.of(NOW))),
                 new Event.Note(NOW, REQUEST, new Subject("member", "é"), "removed"),
                 new Event.AcceptRollback(NOW, REQUEST));
         assertThat(all).extracting(Object::getClass).extracting(Class::getName).containsAll(kinds(Event.Asked.class));

@@ -10,6 +10,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -291,6 +292,11 @@ class ReadModelTest {
 
     /** Nobody reads it here. */
     private static final class NoText implements ReadModel.EventText {
+        @Override
+        public String alert(JobName job, Alert alert) {
+            return "";
+        }
+
         @Override
         public String job(Job job) {
             return "{}";

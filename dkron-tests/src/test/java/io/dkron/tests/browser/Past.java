@@ -154,7 +154,7 @@ final class Past implements AutoCloseable {
         commit(batch);
     }
 
-    private void commit(Batch batch) {
+    void commit(Batch batch) {
         CommitResult result = store.commit(batch);
         if (!(result instanceof CommitResult.Committed)) {
             throw new IllegalStateException("the past could not be written: " + result);

@@ -110,6 +110,25 @@ class ReleasedDataIT {
         }
     }
 
+    /** Format 4 has calendars, alerts and tallies. Reports depend on today's date: {@code TallyPagesTest} reads those. */
+    @Test
+    void calendarsAndAlertsAreKept() throws IOException {
+        unpack("format-4", "one", base.resolve("data"));
+        try (DkronProcess server = DkronProcess.in(base).named("one").start()) {
+            assertThat(server.api().get("/v1/calendars/de").text()).contains("2027-03-26", "SAT", "salaries");
+            assertThat(server.api()
+                            .get("/v1/jobs/salaries")
+                            .json()
+                            .path("on_excluded")
+                            .asText())
+                    .isEqualTo("before");
+            Map<String, JsonNode> alerts =
+                    by("job", server.api().get("/v1/alerts").json());
+            assertThat(alerts.get("unplaced").at("/acknowledged/note").asText()).isEqualTo("known");
+            assertThat(alerts.get("slow").path("closed_at").asText()).isEqualTo("2026-12-25T12:26:23.383697614Z");
+        }
+    }
+
     private static List<String> jobs(DkronProcess server, String authorization) {
         Api.Answer answer = server.api().send("GET", "/v1/jobs", new byte[0], "Authorization", authorization);
         return answer.json().findValuesAsText("name");

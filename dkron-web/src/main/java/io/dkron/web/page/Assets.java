@@ -92,10 +92,20 @@ public class Assets {
 
     /** The scripts that a page needs, so that the browser can load them all at once. */
     public List<String> modules(String language, Route.Page page) {
-        List<String> others =
-                List.of("overview", "jobs", "job", "run", "members", "access", "editor", "reference").stream()
-                        .filter(name -> !name.equals(page.text()))
-                        .toList();
+        List<String> others = List.of(
+                        "overview",
+                        "jobs",
+                        "job",
+                        "run",
+                        "members",
+                        "access",
+                        "editor",
+                        "reference",
+                        "calendars",
+                        "reports")
+                .stream()
+                .filter(name -> !name.equals(page.text()))
+                .toList();
         return files.keySet().stream()
                 .filter(name -> name.startsWith("js/") || name.equals(wordsModule(language)))
                 .filter(name -> others.stream().noneMatch(other -> belongsTo(other, name)))

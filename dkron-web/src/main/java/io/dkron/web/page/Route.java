@@ -5,6 +5,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -23,6 +24,8 @@ public record Route(Page page, String job, String run) {
         RUN("run"),
         EDITOR("editor"),
         MEMBERS("members"),
+        CALENDARS("calendars"),
+        REPORTS("reports"),
         ACCESS("access"),
         REFERENCE("reference"),
         NOT_FOUND("not-found");
@@ -45,6 +48,18 @@ public record Route(Page page, String job, String run) {
     /** The form for a new job. The page of a job named {@code new} has the same address with a {@code /} at the end. */
     private static final String NEW_JOB = "/jobs/new";
 
+    private static final Map<String, Page> NAMED = Map.of(
+            "cluster",
+            Page.MEMBERS,
+            "access",
+            Page.ACCESS,
+            "api",
+            Page.REFERENCE,
+            "calendars",
+            Page.CALENDARS,
+            "reports",
+            Page.REPORTS);
+
     public Route {
         Objects.requireNonNull(page, "page");
         Objects.requireNonNull(job, "job");
@@ -63,14 +78,8 @@ public record Route(Page page, String job, String run) {
         if (segments.isEmpty()) {
             return new Route(Page.OVERVIEW, "", "");
         }
-        if (segments.equals(List.of("cluster"))) {
-            return new Route(Page.MEMBERS, "", "");
-        }
-        if (segments.equals(List.of("access"))) {
-            return new Route(Page.ACCESS, "", "");
-        }
-        if (segments.equals(List.of("api"))) {
-            return new Route(Page.REFERENCE, "", "");
+        if (segments.size() == 1 && NAMED.containsKey(segments.get(0))) {
+            return new Route(NAMED.get(segments.get(0)), "", "");
         }
         if (!segments.get(0).equals("jobs")) {
             return NOT_FOUND;

@@ -76,7 +76,7 @@ public class Shell {
             case JOBS -> request.getQueryString() == null ? "/v1/jobs?_start=0&_end=50&_sort=name&_order=ASC" : "";
             case JOB -> "/v1/jobs/" + Route.encode(route().job());
             case EDITOR -> route().job().isEmpty() ? "/v1/executors" : "/v1/jobs/" + Route.encode(route().job());
-            case RUN, ACCESS, NOT_FOUND -> "";
+            case RUN, ACCESS, CALENDARS, REPORTS, NOT_FOUND -> "";
         };
     }
 
@@ -118,6 +118,8 @@ public class Shell {
             case OVERVIEW -> words.get("overview.title");
             case JOBS -> words.get("jobs.title");
             case MEMBERS -> words.get("members.title");
+            case CALENDARS -> words.get("calendars.title");
+            case REPORTS -> words.get("reports.title");
             case ACCESS -> words.get("access.title");
             case REFERENCE -> words.get("reference.title");
             case JOB, RUN -> shown(route().job());

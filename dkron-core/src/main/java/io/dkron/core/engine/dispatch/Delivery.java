@@ -62,6 +62,7 @@ public final class Delivery {
     /** Sends the order for a recorded execution, and notifies of its start, once the record is stored. */
     public void start(JobEntry entry, Execution execution, Instant now) {
         notifications.started(entry, execution, now);
+        jobs.lookAgain(entry);
         OpenOrder order = new OpenOrder(Orders.of(execution, entry.definition(), deadline(now)), now);
         orders.add(order, execution);
         send(order.order);
@@ -95,7 +96,7 @@ public final class Delivery {
                     sent.arrived = true;
                     orders.ask(sent, now); // nobody knows which journal accepted it
                 } else {
-                    orders.arrived(sent.key());
+                    orders.arrived(sent.key(), now);
                 }
             }
             case REFUSED -> giveUp(sent, "node " + node + " refused the run: " + handover.detail(), now);

@@ -3,6 +3,7 @@ package io.dkron.core.engine.dispatch;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.execution.Execution;
@@ -52,7 +53,11 @@ public final class OpenOrders {
     }
 
     /** The agent has the run. */
-    void arrived(RunKey key) {
+    void arrived(RunKey key, Instant now) {
+        find(key)
+                .flatMap(this::execution)
+                .ifPresent(run ->
+                        jobs.find(run.job()).ifPresent(entry -> new RunWatch(jobs, writes).started(entry, run, now)));
         orders.remove(key);
         cancellations.arrived(key);
     }

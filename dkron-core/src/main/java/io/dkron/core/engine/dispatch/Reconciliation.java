@@ -145,7 +145,7 @@ public final class Reconciliation {
         }
         Execution execution = found.get();
         if (known) {
-            orders.arrived(order.key());
+            orders.arrived(order.key(), event.now());
         } else if (order.arrived || !event.journals().contains(execution.journal())) {
             // Nobody can say whether that attempt has ended, so no other follows it (protocol P12).
             fail(

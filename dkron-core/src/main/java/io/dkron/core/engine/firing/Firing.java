@@ -2,6 +2,7 @@ package io.dkron.core.engine.firing;
 
 import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.run.GroupStarter;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -26,6 +27,7 @@ public final class Firing {
     private final Writes writes;
     private final NodeWait nodeWait;
     private final GroupStarter groups;
+    private final RunWatch watch;
     private boolean stopped;
 
     public Firing(LeaderContext context, Jobs jobs, Writes writes, NodeWait nodeWait, GroupStarter groups) {
@@ -34,6 +36,7 @@ public final class Firing {
         this.writes = writes;
         this.nodeWait = nodeWait;
         this.groups = groups;
+        watch = new RunWatch(jobs, writes);
     }
 
     /** Fires nothing more, as another node may lead by now. Returns false if that was so before. */
@@ -81,6 +84,7 @@ public final class Firing {
     /** No node came in time for the oldest due instant. Those after it may still wait. */
     private void giveUp(JobEntry entry, Instant now) {
         Instant next = entry.state().next().orElseThrow();
+        watch.firing(entry, next);
         if (nodeWait.holds(entry)) {
             passed(entry, next, entry.nextAfter(next));
             scheduled(entry, next, now);
@@ -99,6 +103,7 @@ public final class Firing {
     private void decide(JobEntry entry, Instant now) {
         JobState state = entry.state();
         Instant next = state.next().orElseThrow();
+        watch.firing(entry, next);
         Instant until =
                 entry.definition().expiresAt().filter(e -> e.isBefore(now)).orElse(now);
         if (until.isBefore(next)) { // cannot happen: next is never after the expiry

@@ -147,6 +147,10 @@ public final class Saving {
                 state.with()
                         .revision(state.revision() + 1)
                         .anchor(anchor)
+                        .watch(
+                                retimed(old, definition) || !old.expect().equals(definition.expect())
+                                        ? state.watch().forgiven()
+                                        : state.watch())
                         .next(next)
                         .build());
     }
@@ -156,6 +160,7 @@ public final class Saving {
                 || !a.timezone().equals(b.timezone())
                 || !a.startsAt().equals(b.startsAt())
                 || !a.expiresAt().equals(b.expiresAt())
+                || !a.days().equals(b.days())
                 || !a.parent().equals(b.parent())
                 || a.disabled() != b.disabled();
     }

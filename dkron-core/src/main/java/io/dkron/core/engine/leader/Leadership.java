@@ -13,12 +13,15 @@ import io.dkron.core.engine.firing.Dependents;
 import io.dkron.core.engine.firing.Firing;
 import io.dkron.core.engine.firing.NodeWait;
 import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.job.DayClosing;
 import io.dkron.core.engine.job.Removal;
 import io.dkron.core.engine.job.Restoring;
 import io.dkron.core.engine.job.Saving;
+import io.dkron.core.engine.notice.Alerts;
 import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.notice.Outbox;
 import io.dkron.core.engine.request.AccessRequests;
+import io.dkron.core.engine.request.CalendarRequests;
 import io.dkron.core.engine.request.JobRequests;
 import io.dkron.core.engine.request.Permissions;
 import io.dkron.core.engine.request.Replies;
@@ -67,6 +70,8 @@ final class Leadership {
     private final Removal removal;
     private final Saving saving;
     private final Requests requests;
+    private final Alerts alerts;
+    private final DayClosing days;
 
     /**
      * @param uids random texts, never the same twice
@@ -88,8 +93,7 @@ final class Leadership {
         jobs = new Jobs(timetables, settings.jobsHeap(), commits);
         outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
-        NotificationPolicy notifications =
-                new NotificationPolicy(settings.notices().channels(), commits, outbox);
+        NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
         runs = new Runs(context, jobs, members, timers, commits, sizes, retention, notifications, this::succeeded);
         dependents = new Dependents(jobs, commits, runs.groups());
         nodeWait = new NodeWait(context, jobs, members);
@@ -110,6 +114,8 @@ final class Leadership {
                 takeover.paused());
         requests = requests(sizes, takeover);
         load(takeover);
+        alerts = new Alerts(context, jobs, commits, notifications, saving::paused);
+        days = new DayClosing(layout.keys(), jobs, commits, takeover.days(), context.electedAt());
     }
 
     private Requests requests(SizeLimits sizes, Takeover takeover) {
@@ -124,6 +130,7 @@ final class Leadership {
                 new Permissions(jobs, removal),
                 new AccessRequests(layout.keys(), commits, changes, takeover.accounts()),
                 new SecretRequests(layout.keys(), commits, changes, jobs, takeover.secrets()),
+                new CalendarRequests(layout.keys(), commits, changes, jobs, firing),
                 new JobRequests(
                         layout.keys().paused(),
                         replies,
@@ -148,6 +155,7 @@ final class Leadership {
     }
 
     private void load(Takeover takeover) {
+        takeover.calendars().forEach(calendar -> jobs.calendar(calendar.name(), Optional.of(calendar)));
         takeover.requests().forEach(memory::bucket);
         for (Stored<Job> stored : takeover.jobs()) {
             commits.known(stored.value().name(), stored.version());
@@ -175,6 +183,7 @@ final class Leadership {
 
     /** Takes the event to the part that it concerns. What it changes is collected until {@link #flush}. */
     void handle(Event event) {
+        days.elapse(event.now());
         if (event instanceof Event.Reported reported) {
             reported.reports().forEach(r -> {
                 runs.reports().reported(reported.node(), r, event.now());
@@ -248,6 +257,7 @@ final class Leadership {
 
     /** Does what is due by now, whatever the event was. */
     void elapse(Instant now) {
+        days.elapse(now);
         Optional<Timers.Action> action = timers.pollDue(now);
         while (action.isPresent()) {
             action.get().at(now);
@@ -255,6 +265,7 @@ final class Leadership {
             action = timers.pollDue(now);
         }
         firing.fire(now);
+        alerts.elapse(now);
         memory.forget(now).forEach(key -> {
             commits.delete(key);
             commits.cut();
@@ -268,7 +279,9 @@ final class Leadership {
 
     /** When the next action is due. */
     Optional<Instant> wakeAt() {
-        return earliest(earliest(firing.next(), timers.first()), memory.nextExpiry());
+        return earliest(
+                earliest(firing.next(), timers.first()),
+                earliest(memory.nextExpiry(), earliest(alerts.next(), days.next())));
     }
 
     private static Optional<Instant> earliest(Optional<Instant> a, Optional<Instant> b) {

@@ -19,7 +19,6 @@ import io.dkron.core.job.JobState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The first decisions of a new leader: goes on with what an earlier one left unfinished (protocol P1, P11). */
@@ -118,13 +117,10 @@ final class Recovery {
                 runs.lostNodes().recover(execution, now);
             }
         }
-        if (entry.state().next().isEmpty()) {
-            Instant after = entry.state().lastDue().filter(d -> d.isAfter(now)).orElse(now);
-            Optional<Instant> next = entry.nextAfter(after);
-            if (next.isPresent()) { // the next firing was too far in the future when this was stored
-                jobs.change(
-                        entry, entry.job().with(entry.state().with().next(next).build()));
-            }
+        // The next firing was too far in the future when it was stored, or a change of a calendar was cut short.
+        if (entry.state().next().isEmpty()
+                || !entry.definition().days().calendars().isEmpty()) {
+            jobs.retime(entry, now);
         }
     }
 

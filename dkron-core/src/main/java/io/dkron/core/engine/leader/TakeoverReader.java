@@ -20,6 +20,8 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeJson;
+import io.dkron.core.report.ClosedDays;
+import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
 import io.dkron.core.secret.SecretRecords;
 import io.dkron.core.store.Entries;
@@ -100,6 +102,12 @@ final class TakeoverReader {
         each(layout.keys().accounts(), e -> account(e).ifPresent(accounts::add));
         List<Secret> secrets = new ArrayList<>();
         each(layout.keys().secrets(), e -> secret(e).ifPresent(secrets::add));
+        List<WorkCalendar> calendars = new ArrayList<>();
+        each(
+                layout.keys().calendars(),
+                e -> WorkCalendar.read(e.value(), ignored(e)).ifPresent(calendars::add));
+        Optional<ClosedDays> days =
+                store.get(layout.keys().closedDays()).flatMap(e -> ClosedDays.read(e.value(), ignored(e)));
         boolean paused = store.get(layout.keys().paused()).isPresent();
         return new Takeover(
                 mine,
@@ -113,10 +121,16 @@ final class TakeoverReader {
                 paused,
                 accounts,
                 secrets,
+                calendars,
+                days,
                 notices,
                 limits,
                 remaining,
                 left.isPresent());
+    }
+
+    private static Consumer<String> ignored(Entry entry) {
+        return why -> LOG.log(Level.WARNING, "record ignored, it cannot be read: {0}: {1}", entry.key(), why);
     }
 
     private void take(Stored<Job> read, List<RemainingWork> remaining) {

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.notice;
 
+import io.dkron.core.engine.NoticeRules;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.RunGroup;
@@ -7,28 +8,36 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Notification.Channel;
 import io.dkron.core.execution.Notification.Moment;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.NotifyOn;
 import io.dkron.core.job.RecentGroup;
 import io.dkron.core.notification.Notice;
+import io.dkron.core.notification.NoticeRoute;
+import io.dkron.core.time.Nanos;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Decides who is notified of a start or an end. The notification is stored with the record of the start or end. */
 public final class NotificationPolicy {
     private static final int LONGEST_RECIPIENT = 2_000;
+    private static final int MOST_ROUTED = 3; // webhooks of one message: all must fit into a commit
+    private static final Duration IN_ORDER = Duration.ofSeconds(1);
 
-    private final Set<Channel> channels;
+    private final NoticeRules rules;
     private final Writes writes;
     private final Outbox outbox;
 
-    /** @param channels those that are set up */
-    public NotificationPolicy(Set<Channel> channels, Writes writes, Outbox outbox) {
-        this.channels = channels;
+    public NotificationPolicy(NoticeRules rules, Writes writes, Outbox outbox) {
+        this.rules = rules;
         this.writes = writes;
         this.outbox = outbox;
     }
@@ -52,14 +61,108 @@ public final class NotificationPolicy {
         }
         Moment moment = wasLost ? Moment.LATE : Moment.END;
         tell(Channel.CRONITOR, moment, execution, group, now); // without an end, Cronitor reports the run as hanging
-        subject(entry, group, execution).ifPresent(about -> {
-            tell(Channel.WEBHOOK, moment, about, group, now);
-            mail(entry, moment, about, group, now);
-        });
+        if (rules.channels().isEmpty() && rules.routes().isEmpty()
+                || !rules.repeat().isZero() && counted(entry, group, execution, moment, now)) {
+            return;
+        }
+        subject(entry, group, execution)
+                .ifPresent(about -> send(
+                        entry,
+                        moment,
+                        Notice.about(about, group.executions()),
+                        failed(about) ? "failed" : about.state().text(),
+                        now,
+                        now));
     }
 
-    private void mail(JobEntry entry, Moment moment, Execution about, RunGroup group, Instant now) {
-        String recipient = entry.definition().ownerEmail().strip();
+    /** Tells of failures in a row and of their end. @return false if the execution is no part of that */
+    private boolean counted(JobEntry entry, RunGroup group, Execution execution, Moment moment, Instant now) {
+        JobWatch.Failures row = entry.state().watch().failures();
+        JobStatus status = group.status();
+        if (status == JobStatus.FAILED || status == JobStatus.PARTIALLY_FAILED) {
+            boolean tell = row.count() == 0
+                    || entry.definition().notifyOn() != NotifyOn.CHANGE
+                            && !now.isBefore(row.told().plus(rules.repeat()));
+            remember(entry, new JobWatch.Failures(row.count() + 1, tell ? now : row.told()));
+            if (tell) {
+                String headline = "Failed: " + entry.name()
+                        + (row.count() == 0 ? "" : ", " + (row.count() + 1) + " times in a row");
+                send(
+                        entry,
+                        moment,
+                        Notice.about(lastFailure(group).orElse(execution), group.executions())
+                                .saying(headline),
+                        "failed",
+                        now,
+                        now);
+            }
+            return true;
+        }
+        if (status == JobStatus.SUCCESS && row.count() > 0) {
+            remember(entry, JobWatch.Failures.NONE);
+            String headline = "Recovered: " + entry.name() + ", after " + row.count()
+                    + (row.count() == 1 ? " failure" : " failures");
+            send(entry, moment, Notice.about(execution, group.executions()).saying(headline), "failed", now, now);
+            return true;
+        }
+        return failed(execution); // told when its group has ended
+    }
+
+    private static void remember(JobEntry entry, JobWatch.Failures row) {
+        entry.set(entry.state().with().watch(entry.state().watch().with(row)));
+    }
+
+    /** Sends the next message of an alert, whatever {@code notify_on} says. */
+    void alert(JobEntry entry, Alert alert, Instant now) {
+        boolean good = alert.told() > 0;
+        Moment moment = good ? Moment.RESOLVED : Moment.ALERT;
+        long number = Nanos.of(alert.opened());
+        String headline = good
+                ? "Good again: " + entry.name() + " (" + alert.text() + ")"
+                : "Alert: " + entry.name() + " " + alert.text();
+        Notice.Subject about = new Notice.Subject(
+                entry.name(),
+                new ExecutionId(number, alert.kind().text()),
+                number,
+                "",
+                good ? ExecutionState.SUCCESS : ExecutionState.FAILED,
+                alert.opened(),
+                alert.closed().filter(at -> good),
+                List.of(),
+                0,
+                headline);
+        Instant due = good ? now.plus(IN_ORDER) : now;
+        send(entry, moment, about, "alert", due, now);
+        if (on(Channel.CRONITOR)) {
+            outbox.add(new Notice(Channel.CRONITOR, moment, about, "", 0, due, false), now);
+        }
+        String facts = " job=" + entry.name() + " kind=" + alert.kind().text();
+        if (good) {
+            writes.info("alert closed" + facts);
+        } else {
+            writes.warn("alert opened" + facts + " reason=\"" + alert.text() + '"');
+        }
+    }
+
+    /** To the webhook, the job's owner, and the routes that take it. */
+    private void send(JobEntry entry, Moment moment, Notice.Subject about, String status, Instant due, Instant now) {
+        List<NoticeRoute> routes = rules.routes().stream()
+                .filter(route -> route.takes(entry.definition(), status))
+                .toList();
+        Stream.concat(
+                        on(Channel.WEBHOOK) ? Stream.of("") : Stream.empty(),
+                        routes.stream()
+                                .filter(route -> !route.isMail())
+                                .map(NoticeRoute::recipient)
+                                .distinct()
+                                .limit(MOST_ROUTED))
+                .forEach(hook -> outbox.add(new Notice(Channel.WEBHOOK, moment, about, hook, 0, due, false), now));
+        String recipient = Stream.concat(
+                        Stream.of(entry.definition().ownerEmail().strip()),
+                        routes.stream().filter(NoticeRoute::isMail).map(NoticeRoute::recipient))
+                .filter(address -> !address.isEmpty())
+                .distinct()
+                .collect(Collectors.joining(","));
         if (!on(Channel.MAIL) || recipient.isEmpty()) {
             return;
         }
@@ -68,24 +171,23 @@ public final class NotificationPolicy {
                     + entry.name());
             return;
         }
-        outbox.add(notice(Channel.MAIL, moment, about, group, recipient, now), now);
+        outbox.add(new Notice(Channel.MAIL, moment, about, recipient, 0, due, false), now);
     }
 
     private void tell(Channel channel, Moment moment, Execution execution, RunGroup group, Instant now) {
         if (on(channel)) {
-            outbox.add(notice(channel, moment, execution, group, "", now), now);
+            outbox.add(notice(channel, moment, execution, group, now), now);
         }
     }
 
     private boolean on(Channel channel) {
-        return channels.contains(channel);
+        return rules.channels().contains(channel);
     }
 
-    private static Notice notice(
-            Channel channel, Moment moment, Execution execution, RunGroup group, String recipient, Instant now) {
+    private static Notice notice(Channel channel, Moment moment, Execution execution, RunGroup group, Instant now) {
         boolean report = channel != Channel.CRONITOR; // Cronitor takes no text
         Collection<Execution> lines = report ? group.executions() : List.of();
-        return new Notice(channel, moment, Notice.about(execution, lines), recipient, 0, now, false);
+        return new Notice(channel, moment, Notice.about(execution, lines), "", 0, now, false);
     }
 
     /** The execution to notify of, as the job wants it; empty for none. */
@@ -103,11 +205,14 @@ public final class NotificationPolicy {
         if (!changed) {
             return Optional.empty();
         }
-        return status == JobStatus.SUCCESS || failed(ended)
-                ? Optional.of(ended)
-                : group.executions().stream() // one that shows what is wrong
-                        .filter(e -> failed(e) && e.replacement().isEmpty())
-                        .reduce((older, newer) -> newer);
+        return status == JobStatus.SUCCESS || failed(ended) ? Optional.of(ended) : lastFailure(group);
+    }
+
+    /** One that shows what is wrong. */
+    private static Optional<Execution> lastFailure(RunGroup group) {
+        return group.executions().stream()
+                .filter(e -> failed(e) && e.replacement().isEmpty())
+                .reduce((older, newer) -> newer);
     }
 
     private static boolean failed(Execution execution) {

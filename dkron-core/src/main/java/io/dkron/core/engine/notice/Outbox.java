@@ -118,7 +118,7 @@ public final class Outbox {
         makeRoom(now);
         String key = context.layout().keys().notice(context.fence().term(), ++numbers);
         writes.put(key, NoticeJson.write(notice));
-        ready(add(key, notice));
+        resume(Map.of(key, notice), now);
     }
 
     /** Goes on with the notifications that an earlier leader left. */
@@ -224,7 +224,7 @@ public final class Outbox {
         Open open = recording.open();
         Ref ref = open.ref();
         Optional<Execution> known = known(ref);
-        if (goes(ref)) {
+        if (goes(ref) || open.notice.isOfAlert()) {
             done(open);
         } else if (known.isPresent() && !known.get().state().ended()) {
             write(known.get(), open, recording.result());

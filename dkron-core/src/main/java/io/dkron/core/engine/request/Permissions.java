@@ -33,6 +33,12 @@ public final class Permissions {
             return delete(caller, delete);
         } else if (asked instanceof Event.DeleteExecutions delete) {
             return known(caller, Role.EDIT, delete.job());
+        } else if (asked instanceof Event.ChangeCalendar) { // it may serve any job
+            return caller.mayAlways(Role.EDIT)
+                    ? Optional.empty()
+                    : Optional.of(new Outcome.Forbidden(Role.EDIT, Optional.empty()));
+        } else if (asked instanceof Event.AcknowledgeAlert seen) {
+            return known(caller, Role.RUN, seen.job());
         } else if (asked instanceof Event.Toggle
                 || asked instanceof Event.Run
                 || asked instanceof Event.CancelExecutions) {

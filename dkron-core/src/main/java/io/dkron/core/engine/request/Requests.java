@@ -9,11 +9,14 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
+import io.dkron.core.problem.Problem;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Takes requests. One that was done before is answered from memory (protocol P16); the others go to {@link JobRequests} and
@@ -29,6 +32,7 @@ public final class Requests {
     private final Permissions permissions;
     private final AccessRequests accessRequests;
     private final SecretRequests secretRequests;
+    private final CalendarRequests calendarRequests;
     private final JobRequests jobRequests;
     private final RunRequests runRequests;
 
@@ -41,6 +45,7 @@ public final class Requests {
             Permissions permissions,
             AccessRequests accessRequests,
             SecretRequests secretRequests,
+            CalendarRequests calendarRequests,
             JobRequests jobRequests,
             RunRequests runRequests) {
         this.memory = memory;
@@ -50,6 +55,7 @@ public final class Requests {
         this.permissions = permissions;
         this.accessRequests = accessRequests;
         this.secretRequests = secretRequests;
+        this.calendarRequests = calendarRequests;
         this.jobRequests = jobRequests;
         this.runRequests = runRequests;
     }
@@ -76,10 +82,15 @@ public final class Requests {
             replies.answer(asked, accessRequests.change(change));
         } else if (asked instanceof Event.ChangeSecret change) {
             replies.answer(asked, secretRequests.change(change));
+        } else if (asked instanceof Event.ChangeCalendar change) {
+            replies.answer(asked, calendarRequests.change(change, now));
+        } else if (asked instanceof Event.AcknowledgeAlert seen) {
+            replies.answer(asked, runRequests.acknowledge(seen));
         } else if (asked instanceof Event.Note note) {
             replies.answer(asked, jobRequests.note(note));
         } else if (asked instanceof Event.Save save) {
-            replies.answer(asked, secretRequests.refuse(save.definition()).orElseGet(() -> jobRequests.save(save)));
+            List<Problem> missing = missing(save.definition());
+            replies.answer(asked, missing.isEmpty() ? jobRequests.save(save) : new Outcome.Invalid(missing));
         } else if (asked instanceof Event.Delete delete) {
             jobRequests.delete(delete);
         } else if (asked instanceof Event.Toggle toggle) {
@@ -89,7 +100,7 @@ public final class Requests {
         } else if (asked instanceof Event.DeleteExecutions delete) {
             runRequests.deleteExecutions(delete);
         } else if (asked instanceof Event.Restore restore) {
-            replies.answer(asked, jobRequests.restore(restore, secretRequests::problems));
+            replies.answer(asked, jobRequests.restore(restore, this::missing));
         } else if (asked instanceof Event.Pause pause) {
             replies.answer(asked, jobRequests.pause(pause));
         } else if (asked instanceof Event.CancelExecutions cancel) {
@@ -97,6 +108,12 @@ public final class Requests {
         } else {
             throw new IllegalArgumentException("unknown request " + asked.getClass());
         }
+    }
+
+    /** What the job refers to, but cannot have. */
+    private List<Problem> missing(JobDefinition job) {
+        return Stream.concat(secretRequests.problems(job).stream(), calendarRequests.problems(job).stream())
+                .toList();
     }
 
     private Outcome noRoomForKeys() {

@@ -6,6 +6,7 @@ import io.dkron.core.engine.RequestRecord.Told;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Cancellations;
 import io.dkron.core.engine.notice.Outbox;
+import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.run.GroupStarter;
 import io.dkron.core.engine.run.Outputs;
 import io.dkron.core.engine.run.Results;
@@ -157,5 +158,13 @@ public final class RunRequests {
         writes.put(entry.job()); // so the commit fails if somebody else changed the job
         cancellations.cancel(asked);
         return asked;
+    }
+
+    Outcome acknowledge(Event.AcknowledgeAlert event) {
+        Optional<JobEntry> alerted =
+                jobs.find(event.job()).filter(entry -> entry.state().watch().isOpen(event.kind()));
+        alerted.ifPresent(entry -> new RunWatch(jobs, writes)
+                .set(entry, entry.state().watch().changing(event.kind(), alert -> alert.with(event.seen()))));
+        return alerted.isPresent() ? new Outcome.Noted() : new Outcome.NotRunning(event.job());
     }
 }

@@ -97,12 +97,6 @@ public final class SecretRequests {
                         + (users.size() > MOST_NAMED ? ", …" : ""));
     }
 
-    /** The refusal of a job with {@link #problems}; empty if it may be saved. */
-    Optional<Outcome> refuse(JobDefinition job) {
-        List<Problem> problems = problems(job);
-        return problems.isEmpty() ? Optional.empty() : Optional.of(new Outcome.Invalid(problems));
-    }
-
     /** Which secrets of the job do not exist, or are for other jobs. */
     List<Problem> problems(JobDefinition job) {
         List<Problem> problems = new ArrayList<>();

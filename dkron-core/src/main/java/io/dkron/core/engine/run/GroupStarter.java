@@ -167,6 +167,7 @@ public final class GroupStarter {
     }
 
     private void started(JobEntry entry, RunGroup group, Instant now) {
+        results.books().started(entry, group, now);
         JobState state = entry.state();
         List<RecentGroup> recent = new ArrayList<>(state.recent());
         recent.add(new RecentGroup(group.number(), now, JobStatus.RUNNING, Duration.ZERO));

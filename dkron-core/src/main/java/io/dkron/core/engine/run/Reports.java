@@ -82,6 +82,7 @@ public final class Reports {
         Execution known = execution.get().with().key(report.key()).build();
         entry.get().update(known); // one whose record was unreadable has its key again
         runs.add(known);
+        results.books().watch().started(entry.get(), known, now);
         OutputTail output = Outputs.withError(report.error(), report.output(), outputLimit);
         Duration behind = behind(known.startedAt(), report.startedAt());
         Execution ended = known.ended(

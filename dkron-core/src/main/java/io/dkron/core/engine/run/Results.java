@@ -5,6 +5,7 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.dispatch.Endings;
 import io.dkron.core.engine.notice.NotificationPolicy;
+import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
@@ -25,6 +26,7 @@ public final class Results implements Endings {
     private final Retention retention;
     private final NotificationPolicy notifications;
     private final SuccessHandler successes;
+    private final Bookkeeping books;
 
     Results(
             Jobs jobs,
@@ -41,6 +43,11 @@ public final class Results implements Endings {
         this.retention = retention;
         this.notifications = notifications;
         this.successes = successes;
+        books = new Bookkeeping(jobs, new RunWatch(jobs, writes));
+    }
+
+    Bookkeeping books() {
+        return books;
     }
 
     @Override
@@ -100,9 +107,11 @@ public final class Results implements Endings {
     public void settle(JobEntry entry, RunGroup group, Instant now) {
         JobStatus status = group.status();
         boolean ended = group.ended();
-        if (group.settled()) {
+        if (group.settled() && entry.groups().containsKey(group.number())) {
             entry.close(group.number());
+            books.settled(entry, group, now);
         }
+        jobs.lookAgain(entry);
         JobState state = entry.state();
         List<RecentGroup> recent = state.recent().stream()
                 .map(r -> r.group() == group.number() ? new RecentGroup(r.group(), r.at(), status, group.took()) : r)

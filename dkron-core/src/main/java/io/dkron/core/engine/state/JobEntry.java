@@ -3,6 +3,7 @@ package io.dkron.core.engine.state;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Footprint;
@@ -12,6 +13,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Tally;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,19 +22,20 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /** A job in memory, as it will be once everything written so far is stored. */
 public final class JobEntry {
     private static final int MISSED = 100; // records of missed firings
 
-    private final Timetable.Factory timetables;
+    private final BiFunction<JobDefinition, Instant, Timetable> timetables;
     private final KeptIds kept;
     private NavigableMap<Long, RunGroup> groups = Collections.emptyNavigableMap(); // most jobs do not run now
     private Job job;
     private Optional<Timetable> timetable = Optional.empty();
     private long footprint;
 
-    JobEntry(Job job, KeptIds kept, Timetable.Factory timetables) {
+    JobEntry(Job job, KeptIds kept, BiFunction<JobDefinition, Instant, Timetable> timetables) {
         this.job = job;
         this.kept = kept;
         this.timetables = timetables;
@@ -113,14 +116,27 @@ public final class JobEntry {
 
     public Timetable timetable() {
         if (timetable.isEmpty()) {
-            timetable = Optional.of(timetables.of(job.definition(), job.state().anchor()));
+            timetable =
+                    Optional.of(timetables.apply(job.definition(), job.state().anchor()));
         }
         return timetable.get();
     }
 
     /** Whether the job forbids concurrent runs, and something of it runs, waits, or is lost and may still run. */
     public boolean blocked() {
-        return definition().concurrency() == Concurrency.FORBID && !groups.isEmpty();
+        return !groups.isEmpty()
+                && (definition().concurrency() == Concurrency.FORBID
+                        || timetable().followsRuns());
+    }
+
+    /** One of its calendars has changed. */
+    void forgetTimetable() {
+        timetable = Optional.empty();
+    }
+
+    /** That instant, or the last one with a verdict if the clock went back. */
+    public Instant undecidedFrom(Instant at) {
+        return state().lastDue().filter(at::isBefore).orElse(at);
     }
 
     /** Notes due instants that did not run. Consecutive ones with the same reason are one record. */
@@ -140,6 +156,13 @@ public final class JobEntry {
             all.add(new MissedFirings(reason, span.count(), span.first(), span.last()));
         }
         JobState.Builder changed = state.with().missed(all.subList(Math.max(0, all.size() - MISSED), all.size()));
+        boolean expected = definition().expect().has(Alert.Kind.START_WITHIN)
+                || state.watch().owed().isPresent();
+        changed.tally(state.tally()
+                .sums()
+                .add(reason, span.count())
+                .add(Tally.Count.BROKEN, expected ? span.count() : 0)
+                .tally());
         set(
                 reason == Reason.FORBID
                         ? changed.skippedCount(state.skippedCount() + span.count())
@@ -183,7 +206,8 @@ public final class JobEntry {
 
     /** The next firing after {@code after}, within {@code starts_at} and {@code expires_at}. */
     public Optional<Instant> nextAfter(Instant after) {
-        return nextAfter(definition(), timetable(), after);
+        return nextAfter(definition(), timetable(), after)
+                .filter(next -> groups.isEmpty() || !timetable().followsRuns());
     }
 
     public static Optional<Instant> nextAfter(JobDefinition definition, Timetable timetable, Instant after) {

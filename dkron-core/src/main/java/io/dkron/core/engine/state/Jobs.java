@@ -6,26 +6,31 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
+import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 
 /** All jobs in memory: by name, by parent, and by when they are due. */
 public final class Jobs {
     private final Map<JobName, JobEntry> entries = new HashMap<>();
     private final Map<JobName, TreeSet<JobName>> children = new HashMap<>();
     private final DueQueue due = new DueQueue();
-    private final Timetable.Factory timetables;
+    private final DueQueue looks = new DueQueue();
+    private final Map<String, WorkCalendar> calendars = new TreeMap<>();
+    private final BiFunction<JobDefinition, Instant, Timetable> timetables;
     private final MemoryLimit memory;
     private final Writes writes;
 
     /** @param memory how many bytes all jobs together may take */
     public Jobs(Timetable.Factory timetables, long memory, Writes writes) {
-        this.timetables = timetables;
+        this.timetables = (job, anchor) -> timetables.of(job, anchor, calendars);
         this.memory = new MemoryLimit(memory);
         this.writes = writes;
     }
@@ -52,6 +57,7 @@ public final class Jobs {
         memory.changed(entry.footprint());
         link(entry);
         due.set(job.name(), job.state().next());
+        lookAgain(entry);
         return entry;
     }
 
@@ -63,6 +69,7 @@ public final class Jobs {
         memory.changed(entry.footprint());
         link(entry);
         due.set(entry.name(), changed.state().next());
+        lookAgain(entry);
         writes.put(changed);
     }
 
@@ -72,6 +79,7 @@ public final class Jobs {
         memory.changed(-entry.footprint());
         entries.remove(entry.name());
         due.set(entry.name(), Optional.empty());
+        lookAt(entry, Optional.empty());
     }
 
     private void link(JobEntry entry) {
@@ -98,7 +106,12 @@ public final class Jobs {
 
     /** The first firing after {@code after} of a job with this definition; empty where it has none. */
     public Optional<Instant> nextFiring(JobDefinition definition, Instant anchor, Instant after) {
-        return JobEntry.nextAfter(definition, timetables.of(definition, anchor), after);
+        Timetable timetable = timetables.apply(definition, anchor);
+        boolean waits = timetable.followsRuns()
+                && find(definition.name())
+                        .filter(entry -> !entry.groups().isEmpty())
+                        .isPresent();
+        return waits ? Optional.empty() : JobEntry.nextAfter(definition, timetable, after);
     }
 
     /** Sets when to check the job next; empty for never. */
@@ -114,5 +127,50 @@ public final class Jobs {
     /** Takes the job that is due first out of the schedule, if it is due by now. */
     public Optional<JobEntry> pollDue(Instant now) {
         return due.pollDue(now).map(entries::get);
+    }
+
+    /** All calendars, by name. */
+    public Map<String, WorkCalendar> calendars() {
+        return Collections.unmodifiableMap(calendars);
+    }
+
+    /** Sets or removes a calendar. Call {@link #retime} for its jobs. */
+    public void calendar(String name, Optional<WorkCalendar> calendar) {
+        calendar.ifPresentOrElse(set -> calendars.put(name, set), () -> calendars.remove(name));
+    }
+
+    /** Brings the next firing in line with the calendars. Days that were freed in the past get none. */
+    public void retime(JobEntry entry, Instant now) {
+        entry.forgetTimetable();
+        Instant after = entry.state()
+                .next()
+                .map(next -> next.minusNanos(1))
+                .filter(now::isAfter)
+                .orElse(now);
+        Optional<Instant> next = entry.nextAfter(entry.undecidedFrom(after));
+        if (!next.equals(entry.state().next())) {
+            change(entry, entry.job().with(entry.state().with().next(next).build()));
+        }
+    }
+
+    /** Has the job's expectations judged after the present step. */
+    public void lookAgain(JobEntry entry) {
+        if (entry.definition().expect().any() || !entry.state().watch().alerts().isEmpty()) {
+            lookAt(entry, Optional.of(Instant.EPOCH));
+        }
+    }
+
+    /** Sets when to judge them next; empty for never. */
+    public void lookAt(JobEntry entry, Optional<Instant> at) {
+        looks.set(entry.name(), at);
+    }
+
+    public Optional<Instant> nextLook() {
+        return looks.first();
+    }
+
+    /** Takes a job whose expectations are to be judged by now. */
+    public Optional<JobEntry> pollLook(Instant now) {
+        return looks.pollDue(now).map(entries::get);
     }
 }

@@ -1,0 +1,2 @@
+/** Commands for calendars, alerts and reports. */
+package io.dkron.cli.days;

@@ -1,0 +1,90 @@
+package io.dkron.core.engine.job;
+
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.job.Job;
+import io.dkron.core.report.ClosedDays;
+import io.dkron.core.report.TallyPages;
+import io.dkron.core.store.Keys;
+import io.dkron.core.time.Nanos;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Stores the tallies of all jobs when a day has ended, before anything of the next one counts. */
+public final class DayClosing {
+    private final Keys keys;
+    private final Jobs jobs;
+    private final Writes writes;
+    private ClosedDays days;
+    private Instant end;
+
+    /** Call once the jobs are loaded. @param stored empty if no day was closed yet */
+    public DayClosing(Keys keys, Jobs jobs, Writes writes, Optional<ClosedDays> stored, Instant now) {
+        this.keys = keys;
+        this.jobs = jobs;
+        this.writes = writes;
+        begin(stored.orElseGet(() -> {
+            Instant lastRun = counted().stream()
+                    .map(job -> job.state().lastGroup())
+                    .filter(group -> group > 0)
+                    .max(Long::compare)
+                    .map(Nanos::instant)
+                    .filter(now::isAfter)
+                    .orElse(now);
+            return new ClosedDays(ClosedDays.day(lastRun), new TreeMap<>());
+        }));
+    }
+
+    private void begin(ClosedDays next) {
+        days = next;
+        end = next.open().plusDays(1).atStartOfDay(ZoneOffset.UTC).toInstant();
+    }
+
+    private List<Job> counted() {
+        return jobs.all().stream()
+                .map(JobEntry::job)
+                .filter(job -> !job.state().tally().isEmpty())
+                .toList();
+    }
+
+    /** When {@link #elapse} has something to do. */
+    public Optional<Instant> next() {
+        return jobs.all().isEmpty() ? Optional.empty() : Optional.of(end);
+    }
+
+    /** The list of days is written last. Without it, the next leader does all of this again. */
+    public void elapse(Instant now) {
+        if (now.isBefore(end)) {
+            return;
+        }
+        List<Job> counted = counted();
+        NavigableMap<LocalDate, Integer> pages = new TreeMap<>(days.pages());
+        List<byte[]> written = counted.isEmpty() ? List.of() : TallyPages.write(counted);
+        for (int page = 0; page < written.size(); page++) {
+            writes.put(keys.tallies(days.open(), page), written.get(page));
+            writes.cut();
+            pages.put(days.open(), written.size());
+        }
+        // By the closed day, so that one leap of the clock deletes nothing. The newest of the old days is where
+        // counting begins.
+        while (pages.headMap(days.open().minusDays(ClosedDays.KEPT)).size() > 1) {
+            Map.Entry<LocalDate, Integer> oldest = pages.pollFirstEntry();
+            for (int page = 0; page < oldest.getValue(); page++) {
+                writes.delete(keys.tallies(oldest.getKey(), page));
+                writes.cut();
+            }
+        }
+        begin(new ClosedDays(ClosedDays.day(now), pages));
+        if (!pages.isEmpty()) {
+            writes.put(keys.closedDays(), days.write());
+            writes.cut();
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.dkron.core.engine.notice;
+
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.JobWatch;
+import io.dkron.core.job.MissedFirings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Opens alerts when limits pass, and tells people of each alert twice: when it opens and when it closes. A message enters
+ * the outbox in the step that marks it as told, so no leader repeats or forgets it.
+ */
+public final class Alerts {
+    /** Time for agents to tell a new leader what started and ended meanwhile. */
+    private static final Duration CATCHING_UP = Duration.ofSeconds(2);
+
+    private static final Duration WHILE_PAUSED = Duration.ofSeconds(5);
+
+    private final Jobs jobs;
+    private final Writes writes;
+    private final RunWatch watches;
+    private final NotificationPolicy notifications;
+    private final BooleanSupplier paused;
+    private final Instant from;
+
+    public Alerts(
+            LeaderContext context, Jobs jobs, Writes writes, NotificationPolicy notifications, BooleanSupplier paused) {
+        this.jobs = jobs;
+        this.writes = writes;
+        this.notifications = notifications;
+        this.paused = paused;
+        watches = new RunWatch(jobs, writes);
+        boolean restarted =
+                context.gap() == MissedFirings.Reason.DOWN && !jobs.all().isEmpty();
+        from = restarted ? context.membersKnownAt() : context.electedAt().plus(CATCHING_UP);
+    }
+
+    /** When {@link #elapse} has something to do. */
+    public Optional<Instant> next() {
+        return jobs.nextLook().map(at -> at.isBefore(from) ? from : at);
+    }
+
+    public void elapse(Instant now) {
+        if (now.isBefore(from)) {
+            return;
+        }
+        for (Optional<JobEntry> due = jobs.pollLook(now); due.isPresent(); due = jobs.pollLook(now)) {
+            look(due.get(), now);
+            writes.cut();
+        }
+    }
+
+    private void look(JobEntry entry, Instant now) {
+        WatchRules rules = new WatchRules(entry, now);
+        JobWatch watch = rules.elapsed();
+        boolean quiet = paused.getAsBoolean();
+        watches.set(
+                entry,
+                watch.with(watch.alerts().stream()
+                        .filter(alert -> !quiet || alert.told() > 0)
+                        .toList()));
+        List<Alert> alerts = new ArrayList<>(entry.state().watch().alerts());
+        for (int i = 0; i < alerts.size(); i++) {
+            while (alerts.get(i).isUntold()) {
+                Alert alert = alerts.get(i);
+                notifications.alert(entry, alert, now);
+                alerts.set(i, alert.withTold(alert.told() + 1));
+                watches.set(entry, entry.state().watch().with(alerts));
+                writes.cut();
+            }
+        }
+        jobs.lookAt(entry, quiet ? Optional.of(now.plus(WHILE_PAUSED)) : rules.nextLimit());
+    }
+}

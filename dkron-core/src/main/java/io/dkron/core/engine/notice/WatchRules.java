@@ -1,0 +1,200 @@
+package io.dkron.core.engine.notice;
+
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.job.Alert.Kind;
+import io.dkron.core.job.Expectations;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.JobWatch;
+import io.dkron.core.time.GoDuration;
+import io.dkron.core.time.Nanos;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Judges the expectations of one job at one moment. Each method gives the job's watch as it is afterwards. Pure. */
+record WatchRules(JobEntry job, Instant now) {
+    /** Short runs vary by more than any factor. */
+    private static final Duration NOTICEABLE = Duration.ofSeconds(1);
+
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss VV");
+
+    private Expectations expect() {
+        return job.definition().disabled()
+                ? Expectations.NONE
+                : job.definition().expect();
+    }
+
+    private JobWatch watch() {
+        return job.state().watch();
+    }
+
+    /** A run was due then, whatever becomes of it. */
+    JobWatch due(Instant due) {
+        return owed(due)
+                .awaiting(watch().awaited().or(() -> expect().startLimit().map(limit -> due)));
+    }
+
+    /** The job, or the first of its chain, was due then. */
+    JobWatch owed(Instant due) {
+        return watch().owing(watch().owed().or(() -> deadline(due)));
+    }
+
+    private Optional<Instant> deadline(Instant due) {
+        return expect().deadline(due, job.timetable().zone()).filter(watch().judged()::isBefore);
+    }
+
+    /** A node has taken that execution. */
+    JobWatch started(Execution run) {
+        if (watch().awaited().filter(Nanos.instant(run.id().number())::isBefore).isPresent()) {
+            return watch(); // it is older than what is awaited
+        }
+        boolean late = watch().awaited().isPresent()
+                && startBy().filter(run.startedAt()::isAfter).isPresent();
+        JobWatch judged = late ? notStarted(watch()) : watch();
+        boolean held = job.state()
+                .next()
+                .flatMap(due -> expect().startLimit().map(due::plus))
+                .filter(this::isOver)
+                .isPresent();
+        return (held ? judged : judged.good(Kind.START_WITHIN, now)).awaiting(Optional.empty());
+    }
+
+    /** All of a group has ended. What broke while no server looked is told now. */
+    JobWatch settled(RunGroup group) {
+        JobWatch watch = watch();
+        for (Execution run : group.executions()) {
+            boolean known = watch.alerts().stream()
+                    .anyMatch(alert -> alert.kind() == Kind.LONGEST
+                            && alert.closed().orElse(now).isAfter(run.startedAt()));
+            if (!known
+                    && endBy(run).filter(run.finishedAt().orElse(now)::isAfter).isPresent()) {
+                watch = tooLong(watch);
+            }
+        }
+        return group.status() == JobStatus.SUCCESS ? succeeded(watch, group) : watch;
+    }
+
+    private JobWatch succeeded(JobWatch before, RunGroup group) {
+        Duration took = group.took();
+        JobWatch watch = before.owed()
+                .map(deadline -> Nanos.instant(group.number()).plus(took).isAfter(deadline)
+                        ? notDone(before, deadline)
+                        : before.judging(deadline))
+                .orElse(before)
+                .good(Kind.DONE_BY, now);
+        if (!expect().has(Kind.UNUSUAL)) {
+            return watch;
+        }
+        Duration usual = watch.usual().orElse(took);
+        boolean odd = took.compareTo(stretched(usual)) > 0 || usual.compareTo(stretched(took)) > 0;
+        JobWatch counted = watch.succeededIn(took);
+        if (odd) {
+            return counted.broken(Kind.UNUSUAL, "took " + text(took) + ", but usually takes " + text(usual), now);
+        }
+        return usualEnd().filter(this::isOver).isPresent() ? counted : counted.good(Kind.UNUSUAL, now);
+    }
+
+    /** Opens the alerts whose time has come, and closes those that have lost their cause. */
+    JobWatch elapsed() {
+        JobWatch watch = watch();
+        for (Kind kind : Kind.values()) {
+            if (!expect().has(kind)) {
+                watch = watch.changing(
+                        kind, alert -> alert.closedAt(now).withTold(2)); // not good, but no longer wanted
+            }
+        }
+        if (startBy().filter(this::isOver).isPresent()) {
+            watch = notStarted(watch);
+        }
+        if (doneBy().filter(this::isOver).isPresent()) {
+            watch = notDone(watch, doneBy().orElseThrow());
+        }
+        if (usualEnd().filter(this::isOver).isPresent()) {
+            watch = watch.broken(
+                    Kind.UNUSUAL,
+                    "runs far longer than its usual " + text(watch.usual().orElseThrow()),
+                    now);
+        }
+        return endBy().filter(this::isOver).isPresent() ? tooLong(watch) : watch.good(Kind.LONGEST, now);
+    }
+
+    /** When {@link #elapsed} may find something new. */
+    Optional<Instant> nextLimit() {
+        return Stream.of(startBy(), doneBy(), endBy(), usualEnd())
+                .flatMap(Optional::stream)
+                .filter(now::isBefore)
+                .min(Instant::compareTo);
+    }
+
+    private boolean isOver(Instant limit) {
+        return !now.isBefore(limit);
+    }
+
+    /** A firing that waits for its nodes is still the job's next one. */
+    private Optional<Instant> awaited() {
+        return watch().awaited().or(job.state()::next);
+    }
+
+    private Optional<Instant> startBy() {
+        return awaited().flatMap(due -> expect().startLimit().map(due::plus));
+    }
+
+    private Optional<Instant> doneBy() {
+        return watch().owed()
+                .filter(any -> expect().has(Kind.DONE_BY))
+                .or(() -> job.state().next().flatMap(this::deadline));
+    }
+
+    private Optional<Instant> endBy() {
+        return job.unsettled().stream()
+                .filter(run -> run.state() != ExecutionState.WAITING)
+                .flatMap(run -> endBy(run).stream())
+                .min(Instant::compareTo);
+    }
+
+    private Optional<Instant> endBy(Execution run) {
+        return expect().runLimit().map(run.startedAt()::plus);
+    }
+
+    private Optional<Instant> usualEnd() {
+        return watch().usual()
+                .filter(any -> expect().has(Kind.UNUSUAL) && !job.groups().isEmpty())
+                .map(usual -> Nanos.instant(job.groups().firstKey()).plus(stretched(usual)));
+    }
+
+    private Duration stretched(Duration time) {
+        return Collections.max(
+                List.of(time.plus(NOTICEABLE), Duration.ofMillis(Math.round(time.toMillis() * expect().unusual()))));
+    }
+
+    private JobWatch notStarted(JobWatch watch) {
+        return watch.broken(
+                Kind.START_WITHIN,
+                "was due at " + text(awaited().orElseThrow()) + " and did not start within " + expect().startWithin(),
+                now);
+    }
+
+    private JobWatch notDone(JobWatch watch, Instant deadline) {
+        return watch.judging(deadline).broken(Kind.DONE_BY, "had no success by " + text(deadline), now);
+    }
+
+    private JobWatch tooLong(JobWatch watch) {
+        return watch.broken(Kind.LONGEST, "has run for more than " + expect().longest(), now);
+    }
+
+    private String text(Instant at) {
+        return TIME.format(at.atZone(job.timetable().zone()));
+    }
+
+    private static String text(Duration time) {
+        return GoDuration.format(time.truncatedTo(time.toSeconds() > 0 ? ChronoUnit.SECONDS : ChronoUnit.MILLIS));
+    }
+}

@@ -1,0 +1,76 @@
+package io.dkron.core.engine.run;
+
+import io.dkron.core.engine.notice.RunWatch;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.JobWatch;
+import io.dkron.core.job.Tally;
+import io.dkron.core.job.Tally.Count;
+import io.dkron.core.job.Tally.Times;
+import io.dkron.core.time.Nanos;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/** What the start and the end of a group mean for a job's tally, its expectations, and a schedule {@code @after}. */
+record Bookkeeping(Jobs jobs, RunWatch watch) {
+    void started(JobEntry entry, RunGroup group, Instant now) {
+        Trigger trigger = group.executions().iterator().next().trigger();
+        if (trigger == Trigger.SCHEDULE || trigger == Trigger.DEPENDENT) {
+            entry.set(entry.state()
+                    .with()
+                    .tally(entry.state().tally().sums().add(Count.FIRED, 1).tally()));
+        }
+        if (trigger == Trigger.DEPENDENT) {
+            watch.due(entry, now);
+        }
+        follow(entry, now);
+    }
+
+    /** Call once, after the group was closed. */
+    void settled(JobEntry entry, RunGroup group, Instant now) {
+        watch.settled(entry, group, now);
+        JobStatus status = group.status();
+        Tally.Sums sums = entry.state().tally().sums();
+        if (status == JobStatus.SUCCESS) {
+            Duration took = group.took();
+            sums.add(Count.SUCCEEDED, 1)
+                    .add(Count.SUCCESS_MILLIS, took.toMillis())
+                    .add(Times.DURATION, took);
+        } else {
+            sums.add(status == JobStatus.CANCELLED ? Count.CANCELLED : Count.FAILED, 1);
+        }
+        Execution first = group.executions().iterator().next();
+        first.scheduledAt().ifPresent(due -> sums.add(Times.LATENESS, Duration.between(due, first.startedAt())));
+        if (entry.definition().expect().any()) {
+            sums.add(kept(entry, first, status) ? Count.KEPT : Count.BROKEN, 1);
+        }
+        entry.set(entry.state().with().tally(sums.tally()));
+        follow(entry, now);
+    }
+
+    private static boolean kept(JobEntry entry, Execution first, JobStatus status) {
+        Instant due = first.scheduledAt().orElse(Nanos.instant(first.group()));
+        JobWatch watch = entry.state().watch();
+        return (status == JobStatus.SUCCESS || watch.owed().isEmpty())
+                && watch.awaited().filter(awaited -> !awaited.isAfter(due)).isEmpty()
+                && watch.alerts().stream()
+                        .noneMatch(alert -> alert.isOpen() || alert.opened().isAfter(due));
+    }
+
+    /** A firing that is due already keeps its place: it needs a verdict (protocol P18). */
+    private void follow(JobEntry entry, Instant now) {
+        if (entry.timetable().followsRuns()
+                && entry.state().next().map(now::isBefore).orElse(true)) {
+            entry.set(entry.state()
+                    .with()
+                    .anchor(now.minusNanos(1).truncatedTo(ChronoUnit.SECONDS).plusSeconds(1)));
+            entry.set(entry.state().with().next(entry.nextAfter(entry.undecidedFrom(now))));
+            jobs.schedule(entry.name(), entry.state().next());
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.dkron.core.job;
+
+import io.dkron.core.json.JsonFields;
+import io.dkron.core.json.JsonOut;
+import io.dkron.core.problem.Problems;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An expectation of a job that is or was broken. Immutable.
+ *
+ * @param text what happened, to follow the job's name
+ * @param told how many of its two messages were handed to the outbox
+ */
+public record Alert(
+        Kind kind,
+        String text,
+        Instant opened,
+        Optional<Instant> closed,
+        int told,
+        Optional<Acknowledgement> acknowledged) {
+    /** The field of {@link Expectations}. */
+    public enum Kind {
+        START_WITHIN,
+        DONE_BY,
+        LONGEST,
+        UNUSUAL;
+
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        public static Optional<Kind> named(String text) {
+            return Words.find(values(), Kind::text, text);
+        }
+    }
+
+    /** Somebody sees to it; without {@code until}, for as long as it is open. */
+    public record Acknowledgement(String by, String note, Optional<Instant> until) {}
+
+    public boolean isOpen() {
+        return closed.isEmpty();
+    }
+
+    /** Whether a message is still to be sent. */
+    public boolean isUntold() {
+        return told < (isOpen() ? 1 : 2);
+    }
+
+    public Alert closedAt(Instant now) {
+        return new Alert(kind, text, opened, Optional.of(now), told, acknowledged);
+    }
+
+    public Alert withTold(int messages) {
+        return new Alert(kind, text, opened, closed, messages, acknowledged);
+    }
+
+    public Alert with(Acknowledgement seen) {
+        return new Alert(kind, text, opened, closed, told, Optional.of(seen));
+    }
+
+    /** Writes the fields that API and store share into an open object. */
+    public JsonOut write(JsonOut json) {
+        json.text("kind", kind.text())
+                .text("text", text)
+                .time("opened_at", opened)
+                .timeOrNull("closed_at", closed);
+        return acknowledged
+                .map(seen -> json.name("acknowledged")
+                        .startObject()
+                        .text("by", seen.by())
+                        .text("note", seen.note())
+                        .timeOrNull("until", seen.until())
+                        .endObject())
+                .orElseGet(() -> json.nothing("acknowledged"));
+    }
+
+    /** Empty for a kind of a later version. */
+    static Optional<Alert> read(Map<String, Object> stored, Problems problems) {
+        JsonFields in = new JsonFields(stored, stored.keySet(), "alerts.", problems);
+        Optional<Acknowledgement> seen = in.object("acknowledged")
+                .map(object -> new JsonFields(object, object.keySet(), "acknowledged.", problems))
+                .map(of -> new Acknowledgement(of.text("by", ""), of.text("note", ""), of.time("until")));
+        return Kind.named(in.text("kind", ""))
+                .map(kind -> new Alert(
+                        kind,
+                        in.text("text", ""),
+                        in.time("opened_at").orElse(Instant.EPOCH),
+                        in.time("closed_at"),
+                        (int) in.integer("told", 0, 2, 2),
+                        seen));
+    }
+}

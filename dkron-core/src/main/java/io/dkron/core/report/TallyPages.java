@@ -1,0 +1,66 @@
+package io.dkron.core.report;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dkron.core.job.Job;
+import io.dkron.core.job.Tally;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The stored form of one day: pages of about 16 KiB, among which jobs are spread by a hash of their uid. Each job takes
+ * eight bytes for that, two for a length, and its tally. Stateless.
+ */
+public final class TallyPages {
+    private static final int PAGE = 16 << 10;
+    private static final int HEAD = Long.BYTES + Short.BYTES;
+
+    private TallyPages() {}
+
+    /** FNV-1a. */
+    static long id(Job job) {
+        long hash = 0xcbf29ce484222325L;
+        for (byte each : job.state().uid().getBytes(UTF_8)) {
+            hash = (hash ^ (each & 0xFF)) * 0x100000001b3L;
+        }
+        return hash;
+    }
+
+    static int page(long id, int pages) {
+        return Math.floorMod(Long.hashCode(id), pages);
+    }
+
+    public static List<byte[]> write(Collection<Job> jobs) {
+        long size = jobs.stream()
+                .mapToLong(job -> HEAD + job.state().tally().bytes().length)
+                .sum();
+        List<ByteArrayOutputStream> pages = Stream.generate(ByteArrayOutputStream::new)
+                .limit(size / PAGE + 1)
+                .toList();
+        for (Job job : jobs) {
+            long id = id(job);
+            byte[] tally = job.state().tally().bytes();
+            pages.get(page(id, pages.size()))
+                    .writeBytes(ByteBuffer.allocate(HEAD + tally.length)
+                            .putLong(id)
+                            .putShort((short) tally.length)
+                            .put(tally)
+                            .array());
+        }
+        return pages.stream().map(ByteArrayOutputStream::toByteArray).toList();
+    }
+
+    /** @throws BufferUnderflowException if the page is cut */
+    static void read(byte[] page, Map<Long, Tally> into) {
+        for (ByteBuffer in = ByteBuffer.wrap(page); in.hasRemaining(); ) {
+            long id = in.getLong();
+            byte[] tally = new byte[in.getChar()];
+            in.get(tally);
+            into.put(id, Tally.of(tally));
+        }
+    }
+}

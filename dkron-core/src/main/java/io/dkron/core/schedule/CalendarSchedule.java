@@ -1,0 +1,183 @@
+package io.dkron.core.schedule;
+
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** The firings of a schedule under a job's {@link DayRules}. Pure, immutable. */
+public final class CalendarSchedule {
+    private static final Duration LOOK_AHEAD = Duration.ofDays(8 * 366 + 2);
+    private static final int FARTHEST_MOVE = 366; // days
+
+    private final BoundSchedule plain;
+    private final ZoneId zone;
+    private final DayRules rules;
+    private final List<WorkCalendar> exclude;
+    private final List<WorkCalendar> only;
+    private final List<WorkCalendar> all;
+    private final LocalDate firstDay;
+
+    /**
+     * @param calendars by name; one that is missing lists nothing
+     * @param start weeks count from that of this instant, and nothing moves from a day before it
+     */
+    public CalendarSchedule(BoundSchedule plain, DayRules rules, Map<String, WorkCalendar> calendars, Instant start) {
+        this.plain = plain;
+        this.rules = rules;
+        zone = plain.zone();
+        exclude = found(rules.exclude(), calendars);
+        only = found(rules.only(), calendars);
+        all = found(rules.calendars(), calendars);
+        firstDay = LocalDate.ofInstant(start, zone);
+    }
+
+    private static List<WorkCalendar> found(List<String> names, Map<String, WorkCalendar> calendars) {
+        return names.stream().filter(calendars::containsKey).map(calendars::get).toList();
+    }
+
+    /** The first firing strictly after that instant; empty if there is none within 8 years of the schedule's own next. */
+    public Optional<Instant> next(Instant after) {
+        Optional<Instant> own = plain.next(after);
+        Instant last = own.orElse(after).plus(LOOK_AHEAD);
+        while (own.isPresent() && !counts(own.get())) {
+            own = plain.next(nextEdge(own.get()).minusNanos(1)).filter(last::isAfter);
+        }
+        Optional<Instant> moved = moves() ? nextMoved(after, own.orElse(last)) : Optional.empty();
+        return moved.isPresent() ? moved : own;
+    }
+
+    /** As {@link BoundSchedule#due}; its cost grows with the days between the two. */
+    public Optional<BoundSchedule.Due> due(Instant after, Instant until) {
+        Optional<Instant> first = next(after).filter(at -> !at.isAfter(until));
+        long count = 0;
+        Instant newest = after;
+        for (Optional<Instant> at = first; at.isPresent() && !at.get().isAfter(until); at = next(newest)) {
+            Instant end = Collections.min(List.of(until, nextEdge(at.get()).minusNanos(1)));
+            BoundSchedule.Due stretch = moves()
+                    ? new BoundSchedule.Due(1, at.get(), at.get())
+                    : plain.due(at.get().minusNanos(1), end).orElseThrow();
+            count += stretch.count();
+            newest = stretch.newest();
+        }
+        return count == 0 ? Optional.empty() : Optional.of(new BoundSchedule.Due(count, first.orElseThrow(), newest));
+    }
+
+    /** The nearest day from which a firing moved to that instant; empty if the schedule fires there anyway. */
+    public Optional<LocalDate> movedFrom(Instant firing) {
+        if (!moves() || counts(firing) && plain.next(firing.minusNanos(1)).equals(Optional.of(firing))) {
+            return Optional.empty();
+        }
+        LocalDate day = LocalDate.ofInstant(firing, zone);
+        return masks().times().stream()
+                .map(day::atTime)
+                .filter(time -> instant(time).equals(firing))
+                .flatMap(time -> origin(time).stream())
+                .findFirst();
+    }
+
+    private boolean moves() {
+        return rules.onExcluded() != DayRules.OnExcluded.SKIP && !all.isEmpty() && DayRules.canMove(plain.schedule());
+    }
+
+    private CronMasks masks() {
+        return ((Cron) plain.schedule()).masks();
+    }
+
+    private Optional<Instant> nextMoved(Instant after, Instant before) {
+        List<LocalTime> times = masks().times();
+        LocalDate last = LocalDate.ofInstant(before, zone);
+        for (LocalDate day = LocalDate.ofInstant(after, zone); !day.isAfter(last); day = day.plusDays(1)) {
+            for (LocalTime time : times) {
+                Instant at = instant(day.atTime(time));
+                if (at.isAfter(after)
+                        && at.isBefore(before)
+                        && isFree(at)
+                        && origin(day.atTime(time)).isPresent()) {
+                    return Optional.of(at);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A day with a firing among the excluded days that border on that one. */
+    private Optional<LocalDate> origin(LocalDateTime target) {
+        int step = rules.onExcluded() == DayRules.OnExcluded.AFTER ? -1 : 1;
+        for (int days = step;
+                Math.abs(days) <= FARTHEST_MOVE && !isFree(instant(target.plusDays(days)));
+                days += step) {
+            LocalDate day = target.toLocalDate().plusDays(days);
+            if (masks().hasDay(day.toEpochDay()) && isInWeek(day) && !day.isBefore(firstDay)) {
+                return Optional.of(day);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** As for a fixed {@link Cron}: a skipped time is the end of its gap, a repeated one its first pass. */
+    private Instant instant(LocalDateTime time) {
+        ZoneOffsetTransition change = zone.getRules().getTransition(time);
+        return change != null && change.isGap()
+                ? change.getInstant()
+                : time.atZone(zone).toInstant();
+    }
+
+    private boolean counts(Instant at) {
+        return isFree(at) && isInWeek(LocalDate.ofInstant(at, zone));
+    }
+
+    private boolean isInWeek(LocalDate day) {
+        return rules.everyWeeks() == 1
+                || ChronoUnit.WEEKS.between(firstDay.with(DayOfWeek.MONDAY), day.with(DayOfWeek.MONDAY))
+                                % rules.everyWeeks()
+                        == 0;
+    }
+
+    private boolean isFree(Instant at) {
+        long second = at.getEpochSecond();
+        Predicate<WorkCalendar> lists = calendar -> calendar.lists(second, zone);
+        return exclude.stream().noneMatch(lists)
+                        && (rules.only().isEmpty() || only.stream().anyMatch(lists))
+                || all.stream().anyMatch(calendar -> calendar.isWork(second, zone));
+    }
+
+    /** Until then all instants count, or none. */
+    private Instant nextEdge(Instant at) {
+        long second = at.getEpochSecond();
+        ZoneClock.Stretch clock = ZoneClock.of(zone).at(second);
+        long edge = Math.min(
+                clock.end(), second + Seconds.PER_DAY - Math.floorMod(second + clock.offset(), Seconds.PER_DAY));
+        for (WorkCalendar calendar : all) {
+            edge = Math.min(edge, calendar.nextEdge(second, zone));
+        }
+        return Instant.ofEpochSecond(edge);
+    }
+
+    /** Coming made-up working days that the schedule leaves out, although it fires on all of Monday to Friday. */
+    public List<LocalDate> idleWorkDays(Instant now) {
+        if (!(plain.schedule() instanceof Cron)) {
+            return List.of();
+        }
+        return all.stream()
+                .flatMap(calendar -> calendar.work().stream())
+                .filter(day -> !day.isBefore(LocalDate.ofInstant(now, zone)) && !masks().hasDay(day.toEpochDay()))
+                .filter(day -> IntStream.rangeClosed(1, 5)
+                        .allMatch(weekday ->
+                                masks().hasDay(day.with(DayOfWeek.of(weekday)).toEpochDay())))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+}

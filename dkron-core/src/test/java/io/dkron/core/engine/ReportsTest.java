@@ -1,0 +1,110 @@
+package io.dkron.core.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.job.Concurrency;
+import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Tally;
+import io.dkron.core.report.ClosedDays;
+import io.dkron.core.report.Figures;
+import io.dkron.core.report.Report;
+import io.dkron.core.report.ReportRange;
+import io.dkron.core.report.ReportReader;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ReportsTest {
+    private final Bench bench = Bench.led();
+
+    private ReportReader reader() {
+        return new ReportReader(bench.store, bench.layout.keys(), ClosedDays.day(bench.now));
+    }
+
+    private ReportRange range(String text) {
+        return ReportRange.parse(text, ClosedDays.day(bench.now)).orElseThrow();
+    }
+
+    @Test
+    void anyPeriodOf400DaysHasWhatHappenedInItWhateverWasPrunedOrDown() {
+        bench.save(Bench.manual("a"));
+        Random random = new Random(1);
+        List<Long> failures = new ArrayList<>();
+        for (int day = 0; day < 500; day++) {
+            bench.now = bench.now.plus(Duration.ofDays(1));
+            long runs = day == 499 ? 1 : random.nextInt(3);
+            if (runs == 2) {
+                bench.restart(Reason.DOWN);
+            } else if (runs == 1) {
+                bench.pass(Duration.ZERO);
+            }
+            for (int i = 0; i < runs; i++) {
+                bench.run("a");
+                bench.finishAll(ExecutionState.FAILED);
+            }
+            failures.add(runs);
+        }
+        assertThat(reader().byDay(bench.job("a"), range("400d")).rows())
+                .extracting(row -> row.now().sums().get(Tally.Count.FAILED))
+                .isEqualTo(failures.subList(100, 500));
+        Report.Row total =
+                reader().of(List.of(bench.job("a")), range("30d"), job -> "").total();
+        assertThat(Figures.of(total.before()))
+                .containsEntry("failed", failures.subList(440, 470).stream().reduce(0L, Long::sum));
+        assertThat(bench.store.list("dkron/_dkron/tallies/2026-04", "", 10).entries())
+                .isEmpty();
+    }
+
+    @Test
+    void eachDueInstantIsCountedByItsFate() {
+        bench.save(Bench.every("a", 100).concurrency(Concurrency.FORBID));
+        bench.passInSeconds(250);
+        bench.finishAll(ExecutionState.SUCCESS);
+        bench.now = bench.now.plusSeconds(340);
+        bench.restart(Reason.DOWN);
+        assertThat(Figures.of(bench.job("a").state().tally()))
+                .containsAllEntriesOf(Map.of(
+                        "due",
+                        5L,
+                        "ran",
+                        1L,
+                        "skipped",
+                        1L,
+                        "missed_down",
+                        3L,
+                        "duration_mean_ms",
+                        150_100L,
+                        "success_rate",
+                        new BigDecimal("0.2500")));
+    }
+
+    @Test
+    void percentilesAreWithinATenth() {
+        Tally.Sums sums = Tally.NONE.sums();
+        IntStream.rangeClosed(1, 1_000).forEach(seconds -> sums.add(Tally.Times.DURATION, Duration.ofSeconds(seconds)));
+        assertThat(sums.tally().sums().quantile(Tally.Times.DURATION, 0.5).orElseThrow())
+                .isBetween(450_000L, 550_000L);
+        assertThat(sums.tally().sums().quantile(Tally.Times.DURATION, 0.95).orElseThrow())
+                .isBetween(855_000L, 1_045_000L);
+    }
+
+    @Test
+    void aCellThatBeginsLikeAFormulaStaysText() throws IOException {
+        StringBuilder csv = new StringBuilder();
+        Report.writeCsv(
+                csv,
+                Stream.of("=1+\"1\"", " @a", "x;-2", "a-b")
+                        .map(name -> new Report.Row(name, 1, Tally.NONE, Tally.NONE))
+                        .toList());
+        assertThat(csv.toString().lines().skip(1).map(line -> line.split(",")[0]))
+                .containsExactly("\"'=1+\"\"1\"\"\"", "\"' @a\"", "\"x;'-2\"", "\"a-b\"");
+    }
+}

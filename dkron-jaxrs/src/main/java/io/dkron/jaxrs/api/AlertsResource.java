@@ -1,0 +1,143 @@
+package io.dkron.jaxrs.api;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.config.Setting;
+import io.dkron.core.config.Settings;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.JobName;
+import io.dkron.core.json.Json;
+import io.dkron.core.json.JsonFields;
+import io.dkron.core.problem.Problems;
+import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.Sight;
+import io.dkron.jaxrs.message.Bodies;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.message.Parameters;
+import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.jaxrs.problem.Refusals;
+import io.dkron.server.service.CatalogJob;
+import io.dkron.server.service.JobQuery;
+import io.dkron.server.service.JobService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** Expectations that are or were broken. */
+@Path("v1/alerts")
+@ApplicationScoped
+public class AlertsResource {
+    private static final int LONGEST_NOTE = 200;
+
+    @Inject
+    private JobService jobs;
+
+    @Inject
+    private Settings settings;
+
+    /** Those that nobody sees to come first, then the newest. */
+    @GET
+    @Needs(Role.READ)
+    public Response list(@Context HttpServletRequest http) {
+        Call call = Call.of(http);
+        Parameters in = new Parameters(call.query());
+        Parameters.Rows rows = in.rows();
+        in.check();
+        boolean onlyOpen = call.query().flag("open");
+        Instant now = Instant.now();
+        Comparator<Alert> order = Comparator.comparing(Alert::isOpen)
+                .thenComparing(alert -> alert.acknowledged()
+                        .filter(seen -> seen.until().map(now::isBefore).orElse(true))
+                        .isEmpty())
+                .thenComparing(Alert::opened)
+                .reversed();
+        List<Map.Entry<JobName, Alert>> all = jobs.list(Sight.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
+                .map(CatalogJob::job)
+                .filter(job -> !job.state().watch().alerts().isEmpty())
+                .flatMap(job -> job.state().watch().alerts().stream()
+                        .filter(alert -> alert.isOpen() || !onlyOpen)
+                        .map(alert -> Map.entry(job.name(), alert)))
+                .sorted(Map.Entry.comparingByValue(order))
+                .toList();
+        return Rendered.counted(
+                        Rendered.sent(call, json -> {
+                            json.startArray();
+                            rows.of(all)
+                                    .forEach(each -> each.getValue()
+                                            .write(json.startObject()
+                                                    .text("job", each.getKey().value()))
+                                            .endObject());
+                            json.endArray();
+                        }),
+                        call,
+                        all.size(),
+                        rows)
+                .build();
+    }
+
+    @POST
+    @Path("{job}/{kind}/acknowledge")
+    @Needs(Role.RUN)
+    public CompletionStage<Response> acknowledge(
+            @Context HttpServletRequest http,
+            @PathParam("job") String job,
+            @PathParam("kind") String kind,
+            InputStream body) {
+        Call call = Call.of(http);
+        ApiProblem none = ApiProblem.of(ProblemType.NOT_FOUND, "The job " + job + " has no open alert " + kind + ".");
+        Alert.Acknowledgement seen = read(call, Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY)));
+        return Failures.answered(
+                call,
+                jobs.acknowledge(
+                                Headers.own(call),
+                                new JobName(job),
+                                Alert.Kind.named(kind).orElseThrow(() -> none),
+                                seen)
+                        .thenApply(outcome -> {
+                            if (outcome instanceof Outcome.NotRunning) {
+                                throw none;
+                            }
+                            return outcome instanceof Outcome.Noted
+                                    ? Response.noContent().build()
+                                    : Refusals.of(call, outcome);
+                        }));
+    }
+
+    private static Alert.Acknowledgement read(Call call, byte[] body) {
+        Problems problems = new Problems();
+        JsonFields in = new JsonFields(
+                body.length == 0 ? Map.of() : Json.object(Json.readSent(body)), List.of("note", "until"), "", problems);
+        Alert.Acknowledgement seen = new Alert.Acknowledgement(
+                call.caller().name().isEmpty()
+                        ? call.origin().address()
+                        : call.caller().name(),
+                in.text("note", "").strip(),
+                in.time("until"));
+        in.unknown().forEach(field -> problems.add(field, "is unknown; send note and until"));
+        problems.unless(
+                        seen.note().length() <= LONGEST_NOTE,
+                        "note",
+                        "must have at most " + LONGEST_NOTE + " characters")
+                .unless(seen.until().map(Instant.now()::isBefore).orElse(true), "until", "must be in the future");
+        if (!problems.isEmpty()) {
+            throw ApiProblem.fields(ProblemType.MALFORMED, problems.list());
+        }
+        return seen;
+    }
+}

@@ -1,0 +1,228 @@
+package io.dkron.jaxrs.api;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.config.Setting;
+import io.dkron.core.config.Settings;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.job.Job;
+import io.dkron.core.json.Json;
+import io.dkron.core.problem.InvalidInputException;
+import io.dkron.core.schedule.WorkCalendar;
+import io.dkron.core.text.SavedText;
+import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.access.Sight;
+import io.dkron.jaxrs.message.Bodies;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.message.Parameters;
+import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.jaxrs.problem.Refusals;
+import io.dkron.server.calendar.CalendarService;
+import io.dkron.server.calendar.ICalendarFile;
+import io.dkron.server.service.CatalogJob;
+import io.dkron.server.service.JobQuery;
+import io.dkron.server.service.JobService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Calendars that jobs refer to. */
+@Path("v1/calendars")
+@ApplicationScoped
+public class CalendarsResource {
+    private static final int MOST_WARNED = 5;
+
+    @Inject
+    private CalendarService calendars;
+
+    @Inject
+    private JobService jobs;
+
+    @Inject
+    private Settings settings;
+
+    @GET
+    @Needs(Role.READ)
+    public Response list(@Context HttpServletRequest http) {
+        Call call = Call.of(http);
+        Map<String, List<String>> users = users(call);
+        return call.ok(Json.write(calendars.all().values().stream()
+                        .map(calendar -> shown(calendar, users))
+                        .toList()))
+                .build();
+    }
+
+    @GET
+    @Path("{name}")
+    @Needs(Role.READ)
+    public Response get(@Context HttpServletRequest http, @PathParam("name") String name) {
+        Call call = Call.of(http);
+        Parameters in = new Parameters(call.query());
+        int year = in.number("year", 1970, 9998, 0);
+        in.check();
+        Map<String, List<String>> users = users(call);
+        WorkCalendar calendar = found(name);
+        Map<String, Object> shown = shown(calendar, users);
+        if (year > 0) {
+            shown.put("year", yearFrom(LocalDate.of(year, 1, 1), calendar));
+        }
+        return call.ok(Json.write(shown))
+                .header("ETag", Headers.etag(calendar.revision()))
+                .header("Cache-Control", "no-cache")
+                .build();
+    }
+
+    @PUT
+    @Path("{name}")
+    @Needs(Role.EDIT)
+    public CompletionStage<Response> set(
+            @Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
+        Call call = Call.of(http);
+        LocalDate today = LocalDate.now(ZoneId.systemDefault());
+        List<String> warnings = new ArrayList<>();
+        WorkCalendar calendar = read(name, Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY)), today, warnings);
+        Map<String, String> year = yearFrom(today, calendar);
+        if (year.isEmpty()) {
+            warnings.add("the calendar lists no day in the coming year");
+        } else if (Collections.frequency(year.values(), "whole")
+                == ChronoUnit.DAYS.between(today, today.plusYears(1))) {
+            warnings.add("the calendar leaves no free day in the coming year");
+        }
+        int status = calendars.all().containsKey(name) ? 200 : 201;
+        return change(call, name, Optional.of(calendar), () -> {
+            Response.ResponseBuilder answer =
+                    call.answer(status, calendar.json()).header("ETag", Headers.etag(calendar.revision()));
+            warnings.addAll(idleOnWorkDays(call, calendar));
+            Headers.warn(answer, warnings);
+            return answer.build();
+        });
+    }
+
+    @DELETE
+    @Path("{name}")
+    @Needs(Role.EDIT)
+    public CompletionStage<Response> delete(@Context HttpServletRequest http, @PathParam("name") String name) {
+        return change(
+                Call.of(http),
+                found(name).name(),
+                Optional.empty(),
+                () -> Response.noContent().build());
+    }
+
+    private static WorkCalendar read(String name, byte[] body, LocalDate today, List<String> warnings) {
+        try {
+            // The names of events are not needed, so their encoding does not matter.
+            String latin = new String(body, StandardCharsets.ISO_8859_1);
+            String text = ICalendarFile.isMeant(latin)
+                    ? latin
+                    : SavedText.decode(body).orThrow();
+            if (!ICalendarFile.isMeant(text)) {
+                return WorkCalendar.of(name, Json.object(Json.readSent(body)));
+            }
+            ICalendarFile file = new ICalendarFile(text, today);
+            warnings.addAll(file.warnings());
+            return WorkCalendar.of(name, file.fields());
+        } catch (InvalidInputException e) {
+            throw ApiProblem.fields(ProblemType.INVALID_CALENDAR, e.problems());
+        }
+    }
+
+    private CompletionStage<Response> change(
+            Call call, String name, Optional<WorkCalendar> calendar, Supplier<Response> done) {
+        OptionalLong current = Stream.ofNullable(calendars.all().get(name))
+                .mapToLong(WorkCalendar::revision)
+                .findFirst();
+        return Failures.answered(
+                call,
+                calendars
+                        .change(Headers.own(call), name, calendar, Headers.condition(call, current, false))
+                        .thenApply(outcome -> {
+                            if (outcome instanceof Outcome.AccessRefused used) {
+                                throw ApiProblem.of(
+                                        ProblemType.IN_USE,
+                                        "The calendar " + name + " is used by " + used.reason() + ".");
+                            }
+                            if (outcome instanceof Outcome.RevisionMismatch) {
+                                throw ApiProblem.of(
+                                        ProblemType.VERSION_MISMATCH,
+                                        "The calendar " + name + " is not as you last saw it; read it again.");
+                            }
+                            return outcome instanceof Outcome.Noted ? done.get() : Refusals.of(call, outcome);
+                        }));
+    }
+
+    private List<String> idleOnWorkDays(Call call, WorkCalendar calendar) {
+        return visible(call)
+                .filter(job -> !calendar.work().isEmpty()
+                        && job.definition().days().calendars().contains(calendar.name()))
+                .flatMap(job ->
+                        Firings.idleWorkDay(job, calendars.all())
+                                .map(doubt -> "job " + job.name() + ": " + doubt)
+                                .stream())
+                .limit(MOST_WARNED)
+                .toList();
+    }
+
+    private WorkCalendar found(String name) {
+        return Optional.ofNullable(calendars.all().get(name))
+                .orElseThrow(() -> ApiProblem.of(ProblemType.NOT_FOUND, "There is no calendar " + name + "."));
+    }
+
+    private Stream<Job> visible(Call call) {
+        return jobs.list(Sight.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
+                .map(CatalogJob::job);
+    }
+
+    private Map<String, List<String>> users(Call call) {
+        Map<String, List<String>> users = new HashMap<>();
+        visible(call)
+                .forEach(job -> job.definition()
+                        .days()
+                        .calendars()
+                        .forEach(name -> users.computeIfAbsent(name, any -> new ArrayList<>())
+                                .add(job.name().value())));
+        return users;
+    }
+
+    private static Map<String, Object> shown(WorkCalendar calendar, Map<String, List<String>> users) {
+        Map<String, Object> fields = Json.readObject(calendar.json());
+        fields.put("used_by", users.getOrDefault(calendar.name(), List.of()));
+        return fields;
+    }
+
+    private static Map<String, String> yearFrom(LocalDate first, WorkCalendar calendar) {
+        Map<String, String> days = new TreeMap<>();
+        first.datesUntil(first.plusYears(1))
+                .forEach(day -> days.put(
+                        day.toString(),
+                        calendar.on(day, ZoneId.systemDefault()).name().toLowerCase(Locale.ROOT)));
+        days.values().removeIf("none"::equals);
+        return days;
+    }
+}

@@ -1,0 +1,38 @@
+package io.dkron.tests.browser;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.testing.WholeRun;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.DkronProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A report over 10,000 jobs and 400 days, in the default heap. It prints how long each took. */
+@WholeRun
+class LargeReportIT {
+    @Test
+    void allRunsAreCounted(@TempDir Path base) throws IOException {
+        ReportedPast.write(base.resolve("data"), 10_000, 399, "Platform");
+        System.out.println("report: store of " + (Files.size(base.resolve("data/store/dkron.store")) >> 20) + " MB");
+        try (DkronProcess server = DkronProcess.in(base).start()) {
+            for (String query :
+                    List.of("400d&group=owner", "400d", "200d", "200d", "200d&_end=200", "200d&format=csv")) {
+                long begun = System.nanoTime();
+                Api.Answer answer = server.api().get("/v1/reports?range=" + query);
+                System.out.println("report: " + query + " in " + (System.nanoTime() - begun) / 1_000_000 + " ms");
+                assertThat(answer.status()).isEqualTo(200);
+            }
+            assertThat(server.api()
+                            .get("/v1/reports?range=400d&group=owner")
+                            .json()
+                            .at("/total/ran")
+                            .asLong())
+                    .isEqualTo(3_990_000);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.dkron.tests.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.engine.ScheduleTimetables;
+import io.dkron.core.engine.Timetable;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobJson;
+import io.dkron.core.json.Json;
+import io.dkron.core.json.Profile;
+import io.dkron.core.schedule.WorkCalendar;
+import io.dkron.tests.support.Command;
+import io.dkron.tests.support.Distribution;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Firings under calendars, against those that python-dateutil finds. Past years, on whose zones all machines agree. */
+class CalendarOracleIT {
+    private static final Instant FROM = Instant.parse("2022-12-31T23:59:59Z");
+    private static final Instant TO = Instant.parse("2024-12-31T23:59:59Z");
+
+    @Test
+    void twoHundredSchedulesInTenZonesAgreeForTwoYears(@TempDir Path base) throws Exception {
+        org.junit.jupiter.api.Assumptions.assumeTrue(
+                Command.attempt("env", "/usr/bin/python3", "-c", "import dateutil")
+                        .ok(),
+                "python3-dateutil is missing");
+        Path printed = base.resolve("cases");
+        new ProcessBuilder("/usr/bin/python3", Distribution.root() + "/dkron-tests/src/test/python/firings.py")
+                .redirectErrorStream(true)
+                .redirectOutput(printed.toFile())
+                .start()
+                .waitFor();
+        List<String> cases = Files.readAllLines(printed);
+        assertThat(cases).hasSize(200);
+        cases.forEach(line -> check(Json.object(Json.read(line))));
+    }
+
+    private static void check(Map<String, Object> given) {
+        JobDefinition job = JobJson.parse(Json.write(given.get("job")), JobJson.Reading.of(Profile.V4, name -> false))
+                .definition();
+        Map<String, WorkCalendar> calendars = new HashMap<>();
+        Json.object(given.get("calendars"))
+                .forEach((name, fields) -> calendars.put(name, WorkCalendar.of(name, Json.object(fields))));
+        Timetable ours = new ScheduleTimetables(ZoneOffset.UTC).of(job, FROM, calendars);
+        List<Instant> expected = ((List<?>) given.get("firings"))
+                .stream()
+                        .map(second -> Instant.ofEpochSecond(Long.parseLong(second.toString())))
+                        .toList();
+        assertThat(Stream.iterate(
+                                ours.next(FROM), at -> at.filter(TO::isAfter).isPresent(), at -> at.flatMap(ours::next))
+                        .flatMap(Optional::stream))
+                .as("%s", given.get("job"))
+                .isEqualTo(expected);
+        assertThat(ours.between(FROM, TO).count()).isEqualTo(expected.size());
+    }
+}
