@@ -87,6 +87,21 @@ class ReportsTest {
     }
 
     @Test
+    void aFiringThatFoundNoNodeWasNotOnTime() {
+        bench.save(Bench.every("a", 100).tags(Map.of("nobody", "here")));
+        bench.save(Bench.every("b", 100));
+        bench.passInSeconds(150);
+        bench.finishAll(ExecutionState.SUCCESS);
+
+        assertThat(bench.job("a").state().tally().sums().get(Tally.Count.FAILED))
+                .isOne();
+        assertThat(bench.job("a").state().tally().sums().quantile(Tally.Times.LATENESS, 0.5))
+                .isEmpty();
+        assertThat(bench.job("b").state().tally().sums().quantile(Tally.Times.LATENESS, 0.5))
+                .isPresent();
+    }
+
+    @Test
     void percentilesAreWithinATenth() {
         Tally.Sums sums = Tally.NONE.sums();
         IntStream.rangeClosed(1, 1_000).forEach(seconds -> sums.add(Tally.Times.DURATION, Duration.ofSeconds(seconds)));

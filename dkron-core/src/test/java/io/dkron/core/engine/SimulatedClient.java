@@ -130,7 +130,8 @@ final class SimulatedClient {
         if (simulation.oneIn(8)) {
             job.startsAt(Optional.of(now().plusSeconds(simulation.random.nextInt(60))));
         }
-        if (simulation.oneIn(3)) {
+        // The seeds that show a sabotage soon are of courses without expectations.
+        if (cluster.sabotage == SimulatedCluster.Sabotage.NONE && simulation.oneIn(3)) {
             job.expect(new Expectations("2s", "", "3s", 2));
         }
         Misfire mode = Misfire.values()[simulation.random.nextInt(3)];

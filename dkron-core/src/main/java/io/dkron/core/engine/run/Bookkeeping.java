@@ -45,7 +45,10 @@ record Bookkeeping(Jobs jobs, RunWatch watch) {
             sums.add(status == JobStatus.CANCELLED ? Count.CANCELLED : Count.FAILED, 1);
         }
         Execution first = group.executions().iterator().next();
-        first.scheduledAt().ifPresent(due -> sums.add(Times.LATENESS, Duration.between(due, first.startedAt())));
+        boolean hadNode = !first.journal().isEmpty();
+        first.scheduledAt()
+                .filter(due -> hadNode)
+                .ifPresent(due -> sums.add(Times.LATENESS, Duration.between(due, first.startedAt())));
         if (entry.definition().expect().any()) {
             sums.add(kept(entry, first, status) ? Count.KEPT : Count.BROKEN, 1);
         }
