@@ -18,6 +18,7 @@ public class Notices {
             Dkron includes these components unchanged. Their sources are published under the same coordinates. The texts of
             the licences are in `licenses/`; a component's own notices are in its jar, and those of Open Liberty with all that
             it includes in `wlp/NOTICES`. Of Open Liberty only the features that Dkron uses are included.
+            Where a component offers the GPL as one choice of several, Dkron takes another.
 
             | component | version | licences | home |
             |---|---|---|---|
@@ -49,7 +50,7 @@ public class Notices {
         for (Element licence : all(component, "license")) {
             String id = first(licence, "id");
             licences.add(id.isEmpty() ? first(licence, "name") + " " + first(licence, "url") : id);
-            if (!first(licence, "text").isEmpty()) {
+            if (first(licence, "text").length() > 100) { // for one licence the SBOM has an error message instead
                 Files.write(texts.resolve(id + ".txt"), Base64.getMimeDecoder().decode(first(licence, "text")));
             }
         }
