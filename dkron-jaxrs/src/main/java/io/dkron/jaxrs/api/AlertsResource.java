@@ -105,7 +105,7 @@ public class AlertsResource {
         return Failures.answered(
                 call,
                 jobs.acknowledge(
-                                Headers.own(call),
+                                Headers.repeatable(call),
                                 new JobName(job),
                                 Alert.Kind.named(kind).orElseThrow(() -> none),
                                 seen)

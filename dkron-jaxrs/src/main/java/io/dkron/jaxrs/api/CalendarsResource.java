@@ -161,7 +161,7 @@ public class CalendarsResource {
         return Failures.answered(
                 call,
                 calendars
-                        .change(Headers.own(call), name, calendar, Headers.condition(call, current, false))
+                        .change(Headers.repeatable(call), name, calendar, Headers.condition(call, current, false))
                         .thenApply(outcome -> {
                             if (outcome instanceof Outcome.AccessRefused used) {
                                 throw ApiProblem.of(

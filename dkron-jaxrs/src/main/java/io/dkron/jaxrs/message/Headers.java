@@ -47,7 +47,12 @@ public final class Headers {
                 prefix(call) + call.id(), key.isPresent(), until(call), call.caller(), Optional.of(call.origin()));
     }
 
-    /** A request of this server itself, made now: for a GET that has to store something. */
+    /** The caller's request for a change that can be repeated without harm, so that it needs no key. */
+    public static Request repeatable(Call call) {
+        return new Request(UUID.randomUUID().toString(), false, until(call), call.caller(), Optional.of(call.origin()));
+    }
+
+    /** A request of this server itself, with all rights and nobody's name: for a GET that has to store something. */
     public static Request own(Call call) {
         return new Request(UUID.randomUUID().toString(), false, until(call));
     }

@@ -184,6 +184,22 @@ class AccessIT {
     }
 
     @Test
+    void aCalendarIsChangedOnlyByWhoMayEditAllJobsAndTheAuditNamesThem() {
+        String some = newToken("some-days", "edit:team=billing");
+        String all = newToken("all-days", "edit");
+
+        assertThat(as(all, "PUT", "/v1/calendars/shared", "{}").status()).isEqualTo(201);
+
+        assertThat(as("admin", "GET", "/v1/audit", "").json())
+                .anySatisfy(change -> assertThat(change.toString()).contains("calendar", "shared", "all-days"));
+        assertThat(as(some, "PUT", "/v1/calendars/shared", "{\"days\":[\"12-25\"]}")
+                        .status())
+                .isEqualTo(403);
+        assertThat(as(some, "DELETE", "/v1/calendars/shared", "").status()).isEqualTo(403);
+        assertThat(as(all, "DELETE", "/v1/calendars/shared", "").status()).isEqualTo(204);
+    }
+
+    @Test
     void theFirstAdminIsMadeByWhoCanReadTheDataDirectory() {
         assertThat(dkron("", "access", "init", "--data-dir", "/nowhere").output())
                 .contains("access.key cannot be read");
