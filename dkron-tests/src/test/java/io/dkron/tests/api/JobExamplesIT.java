@@ -30,6 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
 class JobExamplesIT {
     private static final String PAGE = "jobs.md";
+    private static final List<String> OF_ALL_BROKERS =
+            List.of("timeout", "tlsNoVerifyPeer", "tlsCertificateFile", "tlsCertificateKeyFile", "tlsRootCAsFile");
 
     @RegisterExtension
     final Workbench bench = new Workbench();
@@ -40,7 +42,7 @@ class JobExamplesIT {
     private final Api api = bench.api();
 
     static List<JobExample> examples() {
-        return Stream.of(PAGE, "notifications.md")
+        return Stream.of(PAGE, "notifications.md", "brokers.md")
                 .flatMap(page -> JobExample.of(page).stream())
                 .toList();
     }
@@ -63,6 +65,8 @@ class JobExamplesIT {
         ObjectNode job = Api.parse(here(example.json()));
         byte[] secret = "{\"value\":\"hunter22\"}".getBytes(StandardCharsets.UTF_8);
         assertThat(api.send("PUT", "/v1/secrets/db-password", secret).status()).isEqualTo(204);
+        byte[] weekend = "{\"weekdays\":[\"SAT\",\"SUN\"]}".getBytes(StandardCharsets.UTF_8);
+        assertThat(api.send("PUT", "/v1/calendars/weekend", weekend).status()).isIn(200, 201);
         Answer checked = api.post("/v1/jobs/validate", job.toString());
         assertThat(checked.status()).as(checked.text()).isEqualTo(200);
         assertThat(checked.json().path("valid").asBoolean()).isTrue();
@@ -91,6 +95,8 @@ class JobExamplesIT {
             JsonNode there = field.getValue().isObject() && kept.isTextual() ? Api.parse(kept.asText()) : kept;
             if (field.getValue().isObject()) {
                 taken(field.getValue(), there);
+            } else if (field.getValue().isArray()) {
+                assertThat(there).as(field.getKey()).isEqualTo(field.getValue());
             } else if (field.getValue().isNumber()) {
                 assertThat(there.asDouble())
                         .as(field.getKey())
@@ -143,13 +149,20 @@ class JobExamplesIT {
     }
 
     @Test
-    void eachKeyOfAnExecutorHasAnExample() {
+    void eachKeyOfAnExecutorHasAnExampleOrStandsInTheTableOfBrokers() {
         Set<String> said = new TreeSet<>();
         for (JobExample example : examples()) {
             JsonNode job = example.job();
             job.path("executor_config")
                     .fieldNames()
                     .forEachRemaining(key -> said.add(job.path("executor").asText() + " " + key));
+        }
+        for (String row : JobExample.text("brokers.md")
+                .lines()
+                .filter(line -> line.startsWith("| `"))
+                .toList()) {
+            String[] words = row.split("`");
+            Stream.concat(Stream.of(words), OF_ALL_BROKERS.stream()).forEach(key -> said.add(words[1] + " " + key));
         }
         assertThat(said).containsAll(installed("/v1/executors"));
     }

@@ -188,23 +188,23 @@ class EditorIT {
         Locator text = field("The job as JSON");
         assertThat(text).hasValue(Pattern.compile("\"retries\": 3,"));
         text.fill(
-                "{\"name\":\"form-json\",\"schedule\":\"@daily\",\"executor\":\"kafka\",\n \"executor_config\":{\"topic\":\"t\"},}");
+                "{\"name\":\"form-json\",\"schedule\":\"@daily\",\"executor\":\"pulsar\",\n \"executor_config\":{\"topic\":\"t\"},}");
         assertThat(visitor.at("#json-fault")).containsText("Line 2");
         button("Form").click();
         assertThat(text).isFocused();
-        text.fill("{\"name\":\"form-json\",\"schedule\":\"@daily\",\"executor\":\"kafka\",\n"
+        text.fill("{\"name\":\"form-json\",\"schedule\":\"@daily\",\"executor\":\"pulsar\",\n"
                 + " \"executor_config\":{\"topic\":\"t\"}, \"retries\":\"many\"}");
         assertThat(visitor.at(".summary")).containsText("Retries: must be a number");
         button("Form").click();
         assertThat(field("Retries")).hasValue("many");
         field("Retries").fill("");
         assertThat(field("Schedule")).hasValue("@daily");
-        assertThat(field("Name of the executor")).hasValue("kafka");
+        assertThat(field("Name of the executor")).hasValue("pulsar");
         assertThat(field("Key, row 1")).hasValue("topic");
         field("Value, row 1").fill("changed");
-        assertThat(visitor.at(".doubts")).containsText("no live member has executor kafka");
+        assertThat(visitor.at(".doubts")).containsText("no live member has executor pulsar");
         press("Control+s");
-        assertThat(visitor.at(".note")).containsText("no live member has executor kafka");
+        assertThat(visitor.at(".note")).containsText("no live member has executor pulsar");
         JsonNode job = stored("form-json");
         Assertions.assertThat(job.at("/executor_config/topic").asText()).isEqualTo("changed");
         Assertions.assertThat(job.get("retries").asInt()).isZero();
