@@ -40,12 +40,22 @@ final class Maintenance {
         this.peers = Objects.requireNonNull(peers, "peers");
     }
 
-    /** The leader's part. Call this only while it is ready. */
-    void lead(RaftMember member) {
+    /**
+     * Notes which servers gossip shows. Followers do so too, since they may come to lead after gossip forgot one.
+     *
+     * @return their Raft ids
+     */
+    Set<String> observe() {
         Set<String> now = peers.all().stream()
                 .flatMap(peer -> peer.attribute(Peer.RAFT_ID).stream())
                 .collect(Collectors.toSet());
         seen.addAll(now);
+        return now;
+    }
+
+    /** The leader's part. Call this only while it is ready. */
+    void lead(RaftMember member) {
+        Set<String> now = observe();
         List<String> members = member.members();
         if (addNext(member, members)) {
             return; // one change at a time

@@ -294,6 +294,7 @@ final class ServerLifecycle {
             return;
         }
         now.wake();
+        maintenance.orElseThrow().observe();
         if (!now.leads()) {
             serverState.quiet(false);
             notifier.tell(new Role.Follower(now.leader()));

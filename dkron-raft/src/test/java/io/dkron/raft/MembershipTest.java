@@ -154,11 +154,7 @@ class MembershipTest extends SeveralServers {
 
     @Test
     void p22AServerThatGossipForgotIsRemovedButNeverBelowThree() {
-        for (String name : List.of("a", "b", "c", "d")) {
-            server(name).expecting(4).start();
-        }
-        TestServer leader = leader();
-        committed(leader.put("k", "1"));
+        TestServer leader = leaderOfFour();
         List<TestServer> others = servers.stream().filter(s -> s != leader).toList();
         others.get(0).kill();
         gossip.remove(others.get(0).name);
@@ -170,6 +166,30 @@ class MembershipTest extends SeveralServers {
                 .atMost(20, TimeUnit.SECONDS)
                 .until(() -> leader.member().members().size() == 3);
         committed(leader.put("l", "1"));
+    }
+
+    @Test
+    void p22ALeaderThatGossipForgotIsRemovedByTheNextOne() {
+        TestServer first = leaderOfFour();
+
+        first.kill();
+        gossip.remove(first.name);
+
+        voters(leader(), 3);
+    }
+
+    /** Returns once all four take part, so that the loss of one leaves a majority. */
+    private TestServer leaderOfFour() {
+        for (String name : List.of("a", "b", "c", "d")) {
+            server(name).expecting(4).start();
+        }
+        TestServer leader = leader();
+        committed(leader.put("k", "1"));
+        copied("k");
+        await("each to know its role")
+                .atMost(20, TimeUnit.SECONDS)
+                .until(() -> servers.stream().noneMatch(server -> server.told.isEmpty()));
+        return leader;
     }
 
     @Tag("F48")
