@@ -26,4 +26,20 @@ public record RunKey(String jobUid, String cause, String node, int attempt) {
     public RunKey next() {
         return new RunKey(jobUid, cause, node, attempt + 1);
     }
+
+    // Written out, since this is a key of many maps, and the first compiler makes slow code of the generated methods.
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof RunKey that
+                && attempt == that.attempt
+                && jobUid.equals(that.jobUid)
+                && cause.equals(that.cause)
+                && node.equals(that.node);
+    }
+
+    @Override
+    public int hashCode() {
+        return ((jobUid.hashCode() * 31 + cause.hashCode()) * 31 + node.hashCode()) * 31 + attempt;
+    }
 }

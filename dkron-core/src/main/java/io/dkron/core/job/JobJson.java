@@ -156,7 +156,7 @@ public final class JobJson {
 
     /** The job as JSON; {@code dependents} are the jobs that follow it, in the order in which they were added. */
     public static byte[] write(Job job, List<JobName> dependents, Profile profile) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
+        ByteArrayOutputStream out = new ByteArrayOutputStream(0); // most jobs are written in one piece
         append(out, job, dependents, profile);
         return out.toByteArray();
     }
@@ -189,7 +189,7 @@ public final class JobJson {
      * @throws InvalidInputException if the bytes are not a job
      */
     public static Job read(byte[] stored) {
-        return JobRecord.read(Json.readObject(stored));
+        return JobRecord.read(stored);
     }
 
     private static Map<String, Object> merged(Map<String, Object> target, Map<String, Object> patch) {

@@ -23,4 +23,16 @@ public record JobName(String value) implements Comparable<JobName> {
     public String toString() {
         return value;
     }
+
+    // Written out, since this is a key of many maps, and the first compiler makes slow code of the generated methods.
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof JobName that && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+        return value.hashCode();
+    }
 }

@@ -6,7 +6,6 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -96,15 +95,7 @@ final class JobRecord {
             s.watch().write(json.name("watch"));
         }
         if (!s.recent().isEmpty()) {
-            json.name("recent").startArray();
-            s.recent()
-                    .forEach(g -> json.startObject()
-                            .number("group", g.group())
-                            .time("at", g.at())
-                            .text("status", g.status().text())
-                            .number("ns", g.took().toNanos())
-                            .endObject());
-            json.endArray();
+            RecentGroups.of(s.recent()).write(json.name("recent"));
         }
         if (!s.missed().isEmpty()) {
             json.name("missed").startArray();
@@ -119,7 +110,8 @@ final class JobRecord {
         }
     }
 
-    static Job read(Map<String, Object> stored) {
+    static Job read(byte[] record) {
+        Map<String, Object> stored = Json.readObject(record, "recent", RecentGroups::read);
         Problems problems = new Problems();
         Map<String, Object> fields = withoutOldCommand(stored);
         JsonFields in = new JsonFields(fields, KNOWN, "", problems);
@@ -193,19 +185,9 @@ final class JobRecord {
     }
 
     private static List<RecentGroup> recent(JsonFields in) {
-        List<RecentGroup> groups = new ArrayList<>();
-        for (Object each : in.list("recent")) {
-            Problems wrong = new Problems();
-            JsonFields g = new JsonFields(Json.object(each), Set.of("group", "at", "status", "ns"), "", wrong);
-            groups.add(new RecentGroup(
-                    g.integer("group", Long.MIN_VALUE, Long.MAX_VALUE, 0),
-                    g.time("at").orElse(Instant.EPOCH),
-                    Words.find(JobStatus.values(), JobStatus::text, g.text("status", ""))
-                            .orElse(JobStatus.FAILED),
-                    Duration.ofNanos(g.integer("ns", Long.MIN_VALUE, Long.MAX_VALUE, 0))));
-            wrong.orThrow();
-        }
-        return groups;
+        return in.raw("recent").orElse(Json.NULL) instanceof RecentGroups read
+                ? read
+                : RecentGroups.read(in.list("recent"));
     }
 
     private static List<MissedFirings> missed(JsonFields in) {
@@ -249,7 +231,8 @@ final class JobRecord {
 
     /** Removes the leader's name, which Dkron 1.x adds to the configuration of each processor. */
     private static JobDefinition withoutReportingNode(JobDefinition job) {
-        if (job.processors().values().stream().noneMatch(config -> config.containsKey("reporting_node"))) {
+        if (job.processors().isEmpty()
+                || job.processors().values().stream().noneMatch(config -> config.containsKey("reporting_node"))) {
             return job;
         }
         Map<String, SortedMap<String, String>> cleaned = new LinkedHashMap<>();

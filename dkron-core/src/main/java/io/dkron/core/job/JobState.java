@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -56,7 +57,7 @@ public record JobState(
         Objects.requireNonNull(lastSuccess, "lastSuccess");
         Objects.requireNonNull(lastError, "lastError");
         live = List.copyOf(live);
-        recent = List.copyOf(recent);
+        recent = RecentGroups.of(recent);
         missed = List.copyOf(missed);
         unknown = unknown.isEmpty()
                 ? Collections.emptySortedMap()
@@ -219,6 +220,16 @@ public record JobState(
         public Builder recent(List<RecentGroup> value) {
             recent = value;
             return this;
+        }
+
+        /** Adds a group to the recent ones, of which the newest {@code most} stay. */
+        public Builder addRecent(RecentGroup newest, int most) {
+            return recent(RecentGroups.of(recent).plus(newest, most));
+        }
+
+        /** Sets the result of a group, if it is among the recent ones. */
+        public Builder changeRecent(long group, JobStatus result, Duration took) {
+            return recent(RecentGroups.of(recent).with(group, result, took));
         }
 
         public Builder missed(List<MissedFirings> value) {

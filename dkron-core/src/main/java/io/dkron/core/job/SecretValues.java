@@ -61,6 +61,9 @@ public final class SecretValues {
      * four characters are left out.
      */
     public List<String> forms() {
+        if (byName.isEmpty()) {
+            return List.of();
+        }
         return byName.values().stream()
                 .flatMap(String::lines)
                 .flatMap(line -> Stream.of(line, line.strip()))

@@ -54,7 +54,7 @@ public final class Tally {
     }
 
     public byte[] bytes() {
-        return bytes.clone();
+        return Arrays.copyOf(bytes, bytes.length);
     }
 
     public boolean isEmpty() {

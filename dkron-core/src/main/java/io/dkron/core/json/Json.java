@@ -137,6 +137,28 @@ public final class Json {
     }
 
     /**
+     * As {@link #readObject(byte[])}, but faster for a text with a large array of a known form.
+     *
+     * @param rows creates the value of the field {@code name}; if that has another form, it is read as all others
+     */
+    public static Map<String, Object> readObject(byte[] text, String name, JsonRows.Reading rows) {
+        try (JsonParser parser = FACTORY.createParser(text)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                return readObject(text);
+            }
+            Map<String, Object> fields = new LinkedHashMap<>(64);
+            while (parser.nextToken() != JsonToken.END_OBJECT) {
+                String field = wellFormed(parser.currentName());
+                parser.nextToken();
+                put(fields, field, field.equals(name) ? rows.read(new JsonRows(parser)) : value(parser));
+            }
+            return parser.nextToken() == null ? fields : readObject(text);
+        } catch (IOException otherForm) {
+            return readObject(text); // which takes any form, and says what is wrong
+        }
+    }
+
+    /**
      * Reads an array from a client element by element, with only one of them in memory at a time.
      *
      * @param each called for each element with its index, from 0
@@ -259,13 +281,16 @@ public final class Json {
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String name = wellFormed(parser.currentName());
             parser.nextToken();
-            Object value = value(parser);
-            if (value != NULL || !fields.containsKey(name)) {
-                fields.remove(name); // the last duplicate wins and keeps its own place in the order
-                fields.put(name, value);
-            }
+            put(fields, name, value(parser));
         }
         return fields;
+    }
+
+    private static void put(Map<String, Object> fields, String name, Object value) {
+        if (fields.putIfAbsent(name, value) != null && value != NULL) {
+            fields.remove(name); // the last duplicate wins and keeps its own place in the order
+            fields.put(name, value);
+        }
     }
 
     /** Replaces each lone surrogate by U+FFFD. */

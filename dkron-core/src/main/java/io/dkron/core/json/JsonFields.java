@@ -21,7 +21,7 @@ import java.util.function.BiFunction;
  * finds all of them. Not thread-safe.
  */
 public final class JsonFields {
-    private final Map<String, Object> values = new HashMap<>();
+    private final Map<String, Object> values;
     private final List<String> unknown = new ArrayList<>();
     private final String prefix;
     private final Problems wrongTypes;
@@ -34,11 +34,13 @@ public final class JsonFields {
     public JsonFields(Map<String, Object> object, Collection<String> known, String prefix, Problems wrongTypes) {
         this.prefix = prefix;
         this.wrongTypes = wrongTypes;
+        values = new HashMap<>(2 * object.size());
         object.forEach((name, value) -> {
-            String folded = known.contains(name) ? name : name.toLowerCase(Locale.ROOT);
-            if (!known.contains(folded)) {
+            boolean exact = known.contains(name);
+            String folded = exact ? name : name.toLowerCase(Locale.ROOT);
+            if (!exact && !known.contains(folded)) {
                 unknown.add(prefix + name);
-            } else if (value != Json.NULL && (name.equals(folded) || !object.containsKey(folded))) {
+            } else if (value != Json.NULL && (exact || !object.containsKey(folded))) {
                 values.put(folded, value);
             }
         });

@@ -26,6 +26,7 @@ public final class JsonOut implements AutoCloseable {
     }
 
     // Steps capture nothing: code of the first compiler creates a capturing lambda by a slow call into the JVM.
+    // Names, texts and numbers are most of all calls, and do without a step.
 
     /** One call of the generator. */
     private interface Step {
@@ -67,15 +68,39 @@ public final class JsonOut implements AutoCloseable {
     }
 
     public JsonOut name(String name) {
-        return step(JsonGenerator::writeFieldName, name);
+        try {
+            json.writeFieldName(name);
+            return this;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public JsonOut name(JsonName name) {
+        try {
+            json.writeFieldName(name.encoded());
+            return this;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public JsonOut text(String value) {
-        return step(JsonGenerator::writeString, value);
+        try {
+            json.writeString(value);
+            return this;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public JsonOut number(long value) {
-        return step((generator, it) -> generator.writeNumber(it.longValue()), value);
+        try {
+            json.writeNumber(value);
+            return this;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Bytes as a base64 string. */
@@ -113,7 +138,10 @@ public final class JsonOut implements AutoCloseable {
     }
 
     public JsonOut time(String name, Instant value) {
-        name(name);
+        return name(name).time(value);
+    }
+
+    public JsonOut time(Instant value) {
         try {
             json.writeRawUTF8String(time, 0, Rfc3339.write(value, time));
             return this;

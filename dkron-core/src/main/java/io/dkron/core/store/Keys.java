@@ -13,10 +13,14 @@ import java.util.Optional;
  */
 public final class Keys {
     private final String keyspace;
+    private final String jobs;
+    private final String executions;
 
     /** @param keyspace prefix of all keys, without surrounding slashes; the setting {@code keyspace} */
     public Keys(String keyspace) {
         this.keyspace = Objects.requireNonNull(keyspace, "keyspace");
+        jobs = keyspace + "/jobs/";
+        executions = keyspace + "/executions/";
     }
 
     /** @throws IllegalArgumentException if no store takes this key: it is empty, or has NUL or half a surrogate pair */
@@ -129,7 +133,7 @@ public final class Keys {
 
     /** Prefix of all jobs. */
     public String jobs() {
-        return keyspace + "/jobs/";
+        return jobs;
     }
 
     public String job(JobName name) {
@@ -145,7 +149,7 @@ public final class Keys {
 
     /** Prefix of all executions. */
     public String executions() {
-        return keyspace + "/executions/";
+        return executions;
     }
 
     /** Prefix of the executions of this job. */

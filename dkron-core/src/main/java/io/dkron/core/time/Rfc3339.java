@@ -3,7 +3,8 @@ package io.dkron.core.time;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.YearMonth;
+import java.time.Month;
+import java.time.Year;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -84,6 +85,10 @@ public final class Rfc3339 {
         if (text.length() > LONGEST) {
             return Optional.empty();
         }
+        Optional<Instant> exact = parse(text); // as all stored times are
+        if (exact.isPresent()) {
+            return exact;
+        }
         Matcher parts = WRITTEN.matcher(text);
         if (parts.matches()) {
             String offset = Optional.ofNullable(parts.group(3)).orElse("");
@@ -157,7 +162,7 @@ public final class Rfc3339 {
                 && month >= 1
                 && month <= 12
                 && day >= 1
-                && day <= YearMonth.of(year, month).lengthOfMonth()
+                && day <= Month.of(month).length(Year.isLeap(year))
                 && hour >= 0
                 && hour <= 23
                 && minute >= 0
@@ -194,10 +199,11 @@ public final class Rfc3339 {
     private static int number(String text, int at, int digits) {
         int value = 0;
         for (int i = at; i < at + digits; i++) {
-            if (!isDigit(text.charAt(i))) {
+            char c = text.charAt(i);
+            if (!isDigit(c)) {
                 return -1;
             }
-            value = value * 10 + digit(text, i);
+            value = value * 10 + (c - '0');
         }
         return value;
     }

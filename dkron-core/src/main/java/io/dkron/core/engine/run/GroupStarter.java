@@ -14,12 +14,10 @@ import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Trigger;
-import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.RecentGroup;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -168,14 +166,12 @@ public final class GroupStarter {
 
     private void started(JobEntry entry, RunGroup group, Instant now) {
         results.books().started(entry, group, now);
-        JobState state = entry.state();
-        List<RecentGroup> recent = new ArrayList<>(state.recent());
-        recent.add(new RecentGroup(group.number(), now, JobStatus.RUNNING, Duration.ZERO));
-        entry.set(state.with()
+        entry.set(entry.state()
+                .with()
                 .lastGroup(group.number())
                 .status(JobStatus.RUNNING)
                 .live(entry.live())
-                .recent(recent.subList(Math.max(0, recent.size() - RECENT), recent.size())));
+                .addRecent(new RecentGroup(group.number(), now, JobStatus.RUNNING, Duration.ZERO), RECENT));
         retention.prune(entry);
         writes.put(entry.job());
     }

@@ -13,9 +13,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
-import io.dkron.core.job.RecentGroup;
 import java.time.Instant;
-import java.util.List;
 
 /** Records how executions ended, with all that follows: the job's counters, a retry, the end of the group. */
 public final class Results implements Endings {
@@ -113,13 +111,11 @@ public final class Results implements Endings {
         }
         jobs.lookAgain(entry);
         JobState state = entry.state();
-        List<RecentGroup> recent = state.recent().stream()
-                .map(r -> r.group() == group.number() ? new RecentGroup(r.group(), r.at(), status, group.took()) : r)
-                .toList();
+
         entry.set(state.with()
                 .status(state.lastGroup() == group.number() ? status : state.status())
                 .live(entry.live())
-                .recent(recent));
+                .changeRecent(group.number(), status, group.took()));
         retention.prune(entry);
         writes.put(entry.job());
         if (ended) {

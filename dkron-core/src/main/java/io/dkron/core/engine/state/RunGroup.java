@@ -71,7 +71,7 @@ public final class RunGroup {
 
     /** Whether an execution was cancelled: then no dependents run. */
     public boolean cancelled() {
-        return executions.values().stream().anyMatch(e -> e.state() == ExecutionState.CANCELLED);
+        return !all(state -> state != ExecutionState.CANCELLED);
     }
 
     /** From its recording to the end of its last execution; zero while it runs. */
@@ -80,11 +80,12 @@ public final class RunGroup {
             return Duration.ZERO;
         }
         Instant start = at();
-        Instant end = executions.values().stream()
-                .map(e -> e.finishedAt().orElse(start))
-                .max(Instant::compareTo)
-                .orElse(start);
-        return end.isBefore(start) ? Duration.ZERO : Duration.between(start, end);
+        Instant end = start;
+        for (Execution execution : executions.values()) {
+            Instant finished = execution.finishedAt().orElse(start);
+            end = finished.isAfter(end) ? finished : end;
+        }
+        return Duration.between(start, end);
     }
 
     /**
@@ -105,7 +106,10 @@ public final class RunGroup {
         if (last.isEmpty()) {
             return JobStatus.CANCELLED;
         }
-        long good = last.values().stream().filter(Execution::success).count();
+        int good = 0;
+        for (Execution execution : last.values()) {
+            good += execution.success() ? 1 : 0;
+        }
         if (good == last.size()) {
             return JobStatus.SUCCESS;
         }
