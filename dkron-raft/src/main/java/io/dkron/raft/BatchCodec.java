@@ -129,7 +129,9 @@ final class BatchCodec {
         if (length < 0 || length > in.available()) {
             throw new IOException("cut short");
         }
-        return in.readNBytes((int) length);
+        byte[] bytes = new byte[(int) length];
+        in.readFully(bytes);
+        return bytes;
     }
 
     private static void number(DataOutputStream out, long value) throws IOException {

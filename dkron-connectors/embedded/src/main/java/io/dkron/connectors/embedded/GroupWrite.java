@@ -62,10 +62,13 @@ final class GroupWrite {
     private void advance(Pending pending, Optional<CommitResult.Refused> refusal) {
         Applied next = applied.after(pending.batch(), refusal.isPresent());
         if (refusal.isEmpty()) {
-            pending.batch()
-                    .writes()
-                    .forEach((key, value) -> value.ifPresentOrElse(
-                            bytes -> file.put(key, new StoredValue(next.index(), bytes)), () -> file.delete(key)));
+            pending.batch().writes().forEach((key, value) -> {
+                if (value.isPresent()) {
+                    file.put(key, new StoredValue(next.index(), value.get()));
+                } else {
+                    file.delete(key);
+                }
+            });
         }
         applied = next;
         pending.hash(next.hash());

@@ -2,6 +2,7 @@ package io.dkron.connectors.embedded;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.WriteBuffer;
 import org.h2.mvstore.type.BasicDataType;
@@ -9,31 +10,29 @@ import org.h2.mvstore.type.BasicDataType;
 /**
  * Keys: text in UTF-8, ordered by its bytes, which is the order of code points. A checksum follows each page's keys.
  */
-final class KeyType extends BasicDataType<String> {
+final class KeyType extends BasicDataType<byte[]> {
     static final KeyType INSTANCE = new KeyType();
 
-    /** UTF-16 sorts surrogates before U+E000 to U+FFFF, UTF-8 after. */
+    static byte[] bytes(String key) {
+        return key.getBytes(StandardCharsets.UTF_8);
+    }
+
+    static String text(byte[] key) {
+        return new String(key, StandardCharsets.UTF_8);
+    }
+
     static int compareKeys(String a, String b) {
-        int common = Math.min(a.length(), b.length());
-        for (int i = 0; i < common; i++) {
-            char x = a.charAt(i);
-            char y = b.charAt(i);
-            if (x != y) {
-                boolean surrogate = Character.isSurrogate(x);
-                return surrogate == Character.isSurrogate(y) ? Character.compare(x, y) : surrogate ? 1 : -1;
-            }
-        }
-        return Integer.compare(a.length(), b.length());
+        return INSTANCE.compare(bytes(a), bytes(b));
     }
 
     @Override
-    public int compare(String a, String b) {
-        return compareKeys(a, b);
+    public int compare(byte[] a, byte[] b) {
+        return Arrays.compareUnsigned(a, b);
     }
 
     @Override
-    public int getMemory(String key) {
-        return 56 + key.length();
+    public int getMemory(byte[] key) {
+        return 56 + key.length;
     }
 
     @Override
@@ -42,16 +41,15 @@ final class KeyType extends BasicDataType<String> {
     }
 
     @Override
-    public void write(WriteBuffer buff, String key) {
-        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        buff.putVarInt(bytes.length).put(bytes);
+    public void write(WriteBuffer buff, byte[] key) {
+        buff.putVarInt(key.length).put(key);
     }
 
     @Override
-    public String read(ByteBuffer buff) {
+    public byte[] read(ByteBuffer buff) {
         byte[] bytes = new byte[LengthChecks.checkedLength(DataUtils.readVarInt(buff), buff)];
         buff.get(bytes);
-        return new String(bytes, StandardCharsets.UTF_8);
+        return bytes;
     }
 
     @Override
@@ -69,7 +67,7 @@ final class KeyType extends BasicDataType<String> {
     }
 
     @Override
-    public String[] createStorage(int size) {
-        return new String[LengthChecks.entries(size)];
+    public byte[][] createStorage(int size) {
+        return new byte[LengthChecks.entries(size)][];
     }
 }

@@ -47,7 +47,7 @@ final class StoreFile implements AutoCloseable {
     private static final int MIN_FILL = 50;
 
     private final MVStore store;
-    private final MVMap<String, StoredValue> data;
+    private final MVMap<byte[], StoredValue> data;
     private final MVMap<String, byte[]> state;
     private volatile Published published;
     /** Protects the last forced version from being overwritten. */
@@ -61,14 +61,14 @@ final class StoreFile implements AutoCloseable {
      * A version that readers see. MVStore does not overwrite it while it is the newest one, or while a reader uses it.
      */
     private static final class Published {
-        final RootReference<String, StoredValue> root;
+        final RootReference<byte[], StoredValue> root;
         final Applied applied;
         private final MVStore store;
         private final MVStore.TxCounter usage;
         private final AtomicInteger users = new AtomicInteger(1);
 
         /** Must be created by the writing thread, before that makes further changes. */
-        Published(MVStore store, MVMap<String, StoredValue> data, Applied applied) {
+        Published(MVStore store, MVMap<byte[], StoredValue> data, Applied applied) {
             this.store = store;
             this.usage = store.registerVersionUsage();
             this.root = data.flushAndGetRoot();
@@ -92,7 +92,7 @@ final class StoreFile implements AutoCloseable {
         store.setRetentionTime(0);
         data = store.openMap(
                 "data",
-                new MVMap.Builder<String, StoredValue>()
+                new MVMap.Builder<byte[], StoredValue>()
                         .keyType(KeyType.INSTANCE)
                         .valueType(ValueType.INSTANCE));
         state = store.openMap(
@@ -175,16 +175,16 @@ final class StoreFile implements AutoCloseable {
 
     /** The value as batches see it, including uncommitted changes. Only for the writing thread. */
     Optional<StoredValue> current(String key) {
-        return Optional.ofNullable(data.get(key));
+        return Optional.ofNullable(data.get(KeyType.bytes(key)));
     }
 
     void put(String key, StoredValue value) {
-        data.put(key, value);
+        data.put(KeyType.bytes(key), value);
         writtenSinceCompaction += PAGE + value.bytes().length;
     }
 
     void delete(String key) {
-        data.remove(key);
+        data.remove(KeyType.bytes(key));
     }
 
     /** Commits all puts and deletes since the last commit, together with the index that the store then has. */
@@ -215,16 +215,16 @@ final class StoreFile implements AutoCloseable {
     }
 
     Optional<StoredValue> get(String key) {
-        return reading(now -> Optional.ofNullable(data.get(now.root.root, key)));
+        return reading(now -> Optional.ofNullable(data.get(now.root.root, KeyType.bytes(key))));
     }
 
     /** Visits entries from a key on, in order, as long as the visitor wants more. */
     <T> List<T> scan(String from, Scan<T> scan) {
         return reading(now -> {
             List<T> found = new ArrayList<>();
-            Cursor<String, StoredValue> cursor = data.cursor(now.root, from, null, false);
+            Cursor<byte[], StoredValue> cursor = data.cursor(now.root, KeyType.bytes(from), null, false);
             while (cursor.hasNext()) {
-                String key = cursor.next();
+                String key = KeyType.text(cursor.next());
                 if (!scan.visit(key, cursor.getValue(), found)) {
                     break;
                 }
@@ -242,9 +242,9 @@ final class StoreFile implements AutoCloseable {
         Published now = newest();
         try {
             begin.at(now.applied);
-            Cursor<String, StoredValue> cursor = data.cursor(now.root, null, null, false);
+            Cursor<byte[], StoredValue> cursor = data.cursor(now.root, null, null, false);
             while (cursor.hasNext()) {
-                String key = cursor.next();
+                String key = KeyType.text(cursor.next());
                 each.entry(key, cursor.getValue());
             }
         } finally {
@@ -344,7 +344,7 @@ final class StoreFile implements AutoCloseable {
         }
 
         void put(String key, StoredValue value) {
-            file.data.put(key, value);
+            file.data.put(KeyType.bytes(key), value);
             bytes += PAGE / 8 + value.bytes().length;
             if (bytes > PART) {
                 bytes = 0;
