@@ -19,22 +19,25 @@ final class Tombstones {
     static final Duration KEPT = Duration.ofHours(24);
     static final int MOST = 200_000;
 
+    private static final ThreadLocal<MessageDigest> SHA = ThreadLocal.withInitial(() -> {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e); // every Java platform has SHA-256
+        }
+    });
+
     /** 128 bits of the key's SHA-256: a collision would take some 2^64 runs. */
     record Print(long high, long low) {
         static Print of(RunKey key) {
-            try {
-                MessageDigest sha = MessageDigest.getInstance("SHA-256");
-                for (String part : new String[] {key.jobUid(), key.cause(), key.node()}) {
-                    byte[] bytes = part.getBytes(StandardCharsets.UTF_8);
-                    sha.update(ByteBuffer.allocate(4).putInt(bytes.length).flip());
-                    sha.update(bytes);
-                }
-                ByteBuffer digest = ByteBuffer.wrap(
-                        sha.digest(ByteBuffer.allocate(4).putInt(key.attempt()).array()));
-                return new Print(digest.getLong(), digest.getLong());
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException(e); // every Java platform has SHA-256
-            }
+            byte[] uid = key.jobUid().getBytes(StandardCharsets.UTF_8);
+            byte[] cause = key.cause().getBytes(StandardCharsets.UTF_8);
+            byte[] node = key.node().getBytes(StandardCharsets.UTF_8);
+            ByteBuffer all = ByteBuffer.allocate(4 * Integer.BYTES + uid.length + cause.length + node.length);
+            all.putInt(uid.length).put(uid).putInt(cause.length).put(cause);
+            all.putInt(node.length).put(node).putInt(key.attempt());
+            ByteBuffer digest = ByteBuffer.wrap(SHA.get().digest(all.array()));
+            return new Print(digest.getLong(), digest.getLong());
         }
     }
 

@@ -10,6 +10,7 @@ import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.RecentGroup;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,15 +77,20 @@ public final class JobMetrics {
         places.clear();
     }
 
-    private synchronized Optional<Runs> of(JobName job) {
-        return hasPlace(job) ? Optional.of(places.get(job)) : Optional.empty();
+    /** The jobs that have a place. */
+    private synchronized List<Map.Entry<Job, Runs>> placed(List<Job> jobs) {
+        List<Map.Entry<Job, Runs>> placed = new ArrayList<>();
+        for (Job job : jobs) {
+            if (hasPlace(job.name())) {
+                placed.add(Map.entry(job, places.get(job.name())));
+            }
+        }
+        return placed;
     }
 
     /** Adds the metrics of those jobs that have a place. */
     void write(MetricSet out, List<Job> jobs) {
-        List<Map.Entry<Job, Runs>> shown = jobs.stream()
-                .flatMap(job -> of(job.name()).map(runs -> Map.entry(job, runs)).stream())
-                .toList();
+        List<Map.Entry<Job, Runs>> shown = placed(jobs);
         out.single(
                 Kind.GAUGE,
                 "dkron_jobs_without_metrics",

@@ -348,15 +348,9 @@ public final class ReadModel implements BatchListener {
                 .map(known -> known.job().state().missedCount())
                 .orElse(0L);
         long missedNow = job.state().missedCount() - missedBefore;
-        List<Alert> alerts = job.state().watch().alerts().isEmpty()
-                ? List.of()
-                : catalog.find(job.name())
-                        .map(before -> before.job().state().watch().alerts())
-                        .orElse(List.of());
-        job.state().watch().alerts().stream()
-                .filter(alert -> !alert.isUntold() && !alerts.contains(alert))
-                .forEach(alert -> events.add(
-                        new LiveEvent.Draft(LiveEvent.Type.ALERT, job.name(), parts.text.alert(job.name(), alert))));
+        if (!job.state().watch().alerts().isEmpty()) {
+            newAlerts(job, events);
+        }
         catalog.put(job);
         events.add(new LiveEvent.Draft(LiveEvent.Type.JOB, job.name(), parts.text.job(job)));
         if (missedNow > 0) {
@@ -365,6 +359,16 @@ public final class ReadModel implements BatchListener {
                 parts.metrics.firingsMissed(missedNow);
             }
         }
+    }
+
+    private void newAlerts(Job job, List<LiveEvent.Draft> events) {
+        List<Alert> known = catalog.find(job.name())
+                .map(before -> before.job().state().watch().alerts())
+                .orElse(List.of());
+        job.state().watch().alerts().stream()
+                .filter(alert -> !alert.isUntold() && !known.contains(alert))
+                .forEach(alert -> events.add(
+                        new LiveEvent.Draft(LiveEvent.Type.ALERT, job.name(), parts.text.alert(job.name(), alert))));
     }
 
     private void count(List<Execution> results) {

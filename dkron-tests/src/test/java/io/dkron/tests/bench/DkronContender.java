@@ -39,6 +39,7 @@ final class DkronContender implements Contender {
         this.postgres = postgres;
         List<String> flags =
                 new ArrayList<>(List.of("--max-runs=1000000")); // more than the usual 10,000 are due at once
+        flags.add("--metrics-jobs=0"); // the count of executions is read ten times a second
         postgres.ifPresent(store -> flags.addAll(List.of(store.flags())));
         cluster = Cluster.of(base, 1, 0, Optional.empty(), flags.toArray(String[]::new));
         cluster.start();

@@ -42,6 +42,7 @@ final class HttpJobsBench {
         site.createContext("/", call -> {
             try (call) {
                 calls.add(System.currentTimeMillis());
+                call.getResponseHeaders().set("Connection", "close"); // as it was asked to, and as web servers say
                 call.sendResponseHeaders(200, ANSWER.length);
                 call.getResponseBody().write(ANSWER);
             }

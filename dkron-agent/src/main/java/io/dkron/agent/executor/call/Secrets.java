@@ -39,6 +39,9 @@ public final class Secrets {
 
     /** An address without user, password and the values of parameters whose names speak of secrets. */
     public static String url(String url) {
+        if (url.indexOf('@') < 0 && url.indexOf('=') < 0) {
+            return url;
+        }
         String withoutUser = USER.matcher(url).replaceAll(MASK + "@");
         return PARAMETER.matcher(withoutUser).replaceAll("$1=" + MASK);
     }

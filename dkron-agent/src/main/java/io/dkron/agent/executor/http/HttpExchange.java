@@ -135,7 +135,7 @@ final class HttpExchange {
                     : Optional.empty();
             long length = length(step, info);
             return new ResponseBody(run, copy, length, () -> {
-                sent.end(length >= 0);
+                sent.end(length >= 0 && !closes(info));
                 judge(info.statusCode(), copy);
             });
         } catch (BadConfigException e) {
@@ -143,6 +143,11 @@ final class HttpExchange {
         } catch (IOException e) {
             return new DiscardedBody(() -> run.fail("the response cannot be kept: " + e.getMessage()));
         }
+    }
+
+    /** Whether the client closes the connection by itself after this response, which costs less than to abort it. */
+    private static boolean closes(ResponseInfo info) {
+        return info.headers().firstValue("Connection").orElse("").equalsIgnoreCase("close");
     }
 
     private static long length(HttpStep step, ResponseInfo info) {
