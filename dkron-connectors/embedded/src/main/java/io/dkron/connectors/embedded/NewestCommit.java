@@ -19,9 +19,6 @@ final class NewestCommit {
     private static final System.Logger LOG = System.getLogger(NewestCommit.class.getName());
     private static final int CACHE_MB = 12;
 
-    /** A third of the default: executions lie in the order of their jobs, so each one rewrites a page of its own. */
-    private static final int KEYS_PER_PAGE = 16;
-
     private NewestCommit() {}
 
     /**
@@ -87,7 +84,6 @@ final class NewestCommit {
                         .autoCommitDisabled()
                         .autoCommitBufferSize(0)
                         .cacheSize(CACHE_MB)
-                        .keysPerPage(KEYS_PER_PAGE)
                         .open());
     }
 }
