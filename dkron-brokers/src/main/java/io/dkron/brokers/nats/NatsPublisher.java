@@ -7,15 +7,12 @@ import io.dkron.agent.executor.broker.Publisher;
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.core.config.ListText;
 import io.nats.client.Connection;
-import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Publishes a message, and waits until the server has handled it. Safe for many threads. */
@@ -64,26 +61,13 @@ public final class NatsPublisher implements Publisher {
         return options;
     }
 
-    /** The client tells the reason of a failure only to its listener. */
     private static Connection connect(Options.Builder options) throws IOException, InterruptedException {
-        CompletableFuture<Exception> reason = new CompletableFuture<>();
-        options.errorListener(new ErrorListener() {
-            @Override
-            public void exceptionOccurred(Connection connection, Exception failure) {
-                reason.complete(failure instanceof TimeoutException ? new IOException("no answer in time") : failure);
+        try (Handshake handshake = new Handshake()) {
+            try {
+                return Nats.connect(options.errorListener(handshake).build());
+            } catch (IOException e) {
+                throw new IOException("error connecting to NATS", handshake.reason(e));
             }
-
-            @Override
-            public void errorOccurred(Connection connection, String error) {
-                reason.complete(new IOException(error));
-            }
-        });
-        try {
-            return Nats.connect(options.build());
-        } catch (IOException e) {
-            throw new IOException(
-                    "error connecting to NATS",
-                    reason.completeOnTimeout(e, 1, TimeUnit.SECONDS).join());
         }
     }
 }

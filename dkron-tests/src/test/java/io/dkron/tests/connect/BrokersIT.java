@@ -158,9 +158,20 @@ class BrokersIT {
             } finally {
                 consumer.close();
             }
-            post.with("password=wrong").fails("Authorization Violation");
+            post.with("password=wrong", "timeout=3600").fails("Authorization Violation"); // not only after an hour
             post.with("subject=closed").fails("Permissions Violation");
             post.failsWithout(broker);
+        }
+    }
+
+    @Test
+    void natsGoesOnToTheNextServerAfterARefusal() {
+        try (ServerProcess strict = Servers.nats("");
+                ServerProcess other = Servers.nats("")) {
+            String both = "url=nats://jobs:wrong@" + strict.machine() + ",nats://" + other.machine();
+            for (int i = 0; i < 8; i++) { // the client shuffles them
+                nats(other, "nats").with(both, "timeout=3600").succeeds();
+            }
         }
     }
 

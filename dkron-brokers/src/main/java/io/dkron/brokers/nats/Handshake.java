@@ -1,0 +1,43 @@
+package io.dkron.brokers.nats;
+
+import io.nats.client.Connection;
+import io.nats.client.ErrorListener;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Watches the thread that creates it connect. The client tells the reason of a failure only to its listener, and after a
+ * server's refusal it still waits for that server until its time is up. So a refusal interrupts the wait, and the client
+ * goes on to the next server. Safe for many threads.
+ */
+final class Handshake implements ErrorListener, AutoCloseable {
+    private final Thread connecting = Thread.currentThread();
+    private final CompletableFuture<Exception> reason = new CompletableFuture<>();
+    private boolean over;
+
+    @Override
+    public void exceptionOccurred(Connection connection, Exception failure) {
+        reason.complete(failure instanceof TimeoutException ? new IOException("no answer in time") : failure);
+    }
+
+    @Override
+    public synchronized void errorOccurred(Connection connection, String error) {
+        reason.complete(new IOException(error));
+        if (!over && connection.getStatus() == Connection.Status.CONNECTING) {
+            connecting.interrupt();
+        }
+    }
+
+    /** The first failure that the client told of, or the given one if it tells none within a second. */
+    Exception reason(Exception otherwise) {
+        return reason.completeOnTimeout(otherwise, 1, TimeUnit.SECONDS).join();
+    }
+
+    /** Nothing is interrupted from now on. */
+    @Override
+    public synchronized void close() {
+        over = true;
+    }
+}
