@@ -45,7 +45,7 @@
         <!-- Whether what tests start is there; ./test says false while it installs that, and holds a lock on target/installing. -->
         <dkron.tests.installed>true</dkron.tests.installed>
         <!-- Tests live shortly: the second compiler and parallel collectors would take half of their processor time. -->
-        <dkron.tests.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</dkron.tests.jvm>
+        <dkron.tests.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:Tier3LoadFeedback=1000</dkron.tests.jvm>
         <!-- JVMs that share the test classes of a module. -->
         <dkron.tests.forks>2</dkron.tests.forks>
         <!-- Whether the distribution is left without the class-data archive that makes starts faster. -->

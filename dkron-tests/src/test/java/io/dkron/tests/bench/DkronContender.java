@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 final class DkronContender implements Contender {
     private static final Duration LONGEST_SILENCE = Duration.ofSeconds(60);
     private static final int MOST_ASKED = 1_000;
+    private static final int ABOVE_ANY_RATE = 15_000; // executions a second
 
     private final Optional<OwnPostgres> postgres;
     private final Cluster cluster;
@@ -39,7 +40,7 @@ final class DkronContender implements Contender {
         this.postgres = postgres;
         List<String> flags =
                 new ArrayList<>(List.of("--max-runs=1000000")); // more than the usual 10,000 are due at once
-        flags.add("--metrics-jobs=0"); // the count of executions is read ten times a second
+        flags.add("--metrics-jobs=0"); // the count of executions is read often
         postgres.ifPresent(store -> flags.addAll(List.of(store.flags())));
         cluster = Cluster.of(base, 1, 0, Optional.empty(), flags.toArray(String[]::new));
         cluster.start();
@@ -78,7 +79,9 @@ final class DkronContender implements Contender {
         long ran = ran();
         Instant last = Instant.now();
         while (ran < expected) {
-            Clock.sleepUntil(Instant.now().plusMillis(100)); // to ask takes processor time too
+            // To ask takes processor time too, so it asks often only near the end.
+            long pause = (expected - ran) * 1_000 / ABOVE_ANY_RATE;
+            Clock.sleepUntil(Instant.now().plusMillis(Math.max(50, pause)));
             long now = ran();
             if (now > ran) {
                 ran = now;

@@ -83,6 +83,7 @@ class StockLibertyIT {
         var environment = builder.environment();
         environment.keySet().removeIf(name -> name.startsWith("DKRON_"));
         environment.put("WLP_USER_DIR", folder.resolve("usr").toString());
+        environment.put("JVM_ARGS", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1"); // half the processor time
         environment.put("DKRON_SERVER", "true");
         environment.put("DKRON_NODE_NAME", "stock1");
         environment.put("DKRON_HTTP_HOST", "127.0.0.1");
