@@ -10,6 +10,7 @@ import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.DkronProcess;
 import io.dkron.tests.support.ManyJobs;
+import io.dkron.tests.support.Shared;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,10 +22,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server with a heap of 256 MB and many jobs: so many in profile {@code long}, a twentieth of them else. */
+@Order(Shared.LAST)
 class ManyJobsIT {
     private static DkronProcess server;
     private static Api api;

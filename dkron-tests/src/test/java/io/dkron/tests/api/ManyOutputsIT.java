@@ -10,6 +10,7 @@ import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.DkronProcess;
 import io.dkron.tests.support.KeptOutputs;
+import io.dkron.tests.support.Shared;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -31,10 +32,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server with a heap of 256 MB, which is the usual one, that keeps a hundred outputs of 255 kB of each of two jobs. */
+@Order(Shared.LAST)
 class ManyOutputsIT {
     private static final int KEPT = 100;
     private static final int AT_ONCE = 6;

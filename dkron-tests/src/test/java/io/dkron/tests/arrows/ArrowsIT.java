@@ -12,15 +12,18 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.dkron.agent.process.Programs;
 import io.dkron.tests.support.Distribution;
+import io.dkron.tests.support.Shared;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Which module may know which. Reads the compiled classes of every module, those in WARs and the RAR too. */
+@Order(Shared.LAST)
 class ArrowsIT {
     private static final List<String> MODULES = List.of(
             "dkron-core",

@@ -11,6 +11,7 @@ import io.dkron.core.json.Profile;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
+import io.dkron.tests.support.Shared;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -20,10 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Firings under calendars, against those that python-dateutil finds. Past years, on whose zones all machines agree. */
+@Order(Shared.LAST)
 class CalendarOracleIT {
     private static final Instant FROM = Instant.parse("2022-12-31T23:59:59Z");
     private static final Instant TO = Instant.parse("2024-12-31T23:59:59Z");

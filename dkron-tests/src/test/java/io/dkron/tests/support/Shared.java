@@ -24,6 +24,9 @@ import org.junit.platform.launcher.TestPlan;
  * from the tests that follow. The classes are those with the same {@link ResourceLock}. JUnit loads this class by itself.
  */
 public final class Shared implements TestExecutionListener {
+    /** The {@link Order} of short classes that compute and hardly wait: they keep the processors busy to the end of a run. */
+    public static final int LAST = Order.DEFAULT + 1;
+
     private static final Map<String, Integer> CLASSES = new HashMap<>(); // by lock, those that have not ended
     private static final Map<String, List<Runnable>> STOPS = new HashMap<>();
 
