@@ -26,6 +26,7 @@ public final class NatsPublisher implements Publisher {
         try {
             job.debug("server " + connection.getServerInfo().getServerName() + " "
                     + connection.getServerInfo().getVersion());
+            connection.clearLastError(); // of another server, which refused the login
             connection.publish(subject, job.text("message").getBytes(UTF_8));
             connection.flush(Duration.ofMillis(job.millisLeft()));
             String refusal = connection.getLastError(); // comes before the answer to the flush
