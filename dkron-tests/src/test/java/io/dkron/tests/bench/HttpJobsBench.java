@@ -99,24 +99,35 @@ final class HttpJobsBench {
 
     private void account(Api api, Instant from) {
         Clock.sleepUntil(Instant.now().plusSeconds(PERIOD)); // for the last results
+        JsonNode stored = api.get("/v1/jobs").json();
+        System.out.printf(
+                Locale.ROOT,
+                "%,d calls due, %,d arrived, %s; recorded: %,d successes, %,d errors, %,d missed%n",
+                (long) jobs * rounds,
+                calls.size(),
+                lateness(from),
+                sum(stored, "success_count"),
+                sum(stored, "error_count"),
+                sum(stored, "missed_count"));
+    }
+
+    /** A call's place among all tells when it was due, but only if none is missing. */
+    private String lateness(Instant from) {
+        if (calls.size() != jobs * rounds) {
+            return "lateness unknown";
+        }
         List<Double> late = new ArrayList<>();
         for (long at : calls) {
             int round = late.size() / jobs;
             late.add(at - from.toEpochMilli() - round * PERIOD * 1e3);
         }
         Samples all = new Samples(late);
-        JsonNode stored = api.get("/v1/jobs").json();
-        System.out.printf(
+        return String.format(
                 Locale.ROOT,
-                "%,d calls due, %,d arrived, late by p50 %.0f, p99 %.0f, max %.0f ms; recorded: %,d successes, %,d errors, %,d missed%n",
-                (long) jobs * rounds,
-                late.size(),
+                "late by p50 %.0f, p99 %.0f, max %.0f ms",
                 all.median(),
                 all.quantile(0.99),
-                all.quantile(1),
-                sum(stored, "success_count"),
-                sum(stored, "error_count"),
-                sum(stored, "missed_count"));
+                all.quantile(1));
     }
 
     private static long sum(JsonNode jobs, String field) {
