@@ -229,8 +229,10 @@ class AccessIT {
         String shown = lastUse("idle").asText();
         assertThat(Instant.parse(shown)).isBetween(before, Instant.now()).isEqualTo(hour(shown));
 
-        server.terminate();
-        server.start();
+        if (Distribution.longRuns()) { // ServerTest stops a server too
+            server.terminate();
+            server.start();
+        }
         assertThat(lastUse("idle").asText()).isEqualTo(shown);
         assertThat(dkron("", "token", "list").output().lines())
                 .anySatisfy(line -> assertThat(line)

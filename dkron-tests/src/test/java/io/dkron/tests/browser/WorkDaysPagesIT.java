@@ -7,17 +7,20 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.DkronProcess;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Calendars, alerts and reports in the dashboard. */
+/** Calendars, alerts and reports in the dashboard, and the same on the command line. */
 @ResourceLock(Chromium.ONE_AT_A_TIME)
 class WorkDaysPagesIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
@@ -36,6 +39,13 @@ class WorkDaysPagesIT {
 
     private void press(String words) {
         visitor.at("button:text-is('" + words + "')").last().click();
+    }
+
+    private Command.Outcome dkron(String... words) {
+        List<String> command = new ArrayList<>(List.of(Distribution.home() + "/bin/dkron"));
+        command.addAll(List.of(words));
+        command.addAll(List.of("--server", server.url()));
+        return Command.attempt(command.toArray(String[]::new));
     }
 
     private void look(String name) {
@@ -61,8 +71,7 @@ class WorkDaysPagesIT {
         editor();
         alert();
         report();
-        org.assertj.core.api.Assertions.assertThat(visitor.complaintsButRequests())
-                .isEmpty();
+        Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
     private void calendar() {
@@ -107,6 +116,9 @@ class WorkDaysPagesIT {
         job.putObject("expect").put("start_within", "1s");
         server.api().save(job);
         assertThat(visitor.at("#alerts")).containsText("did not start within 1s");
+        Command.Outcome open = dkron("alerts");
+        Assertions.assertThat(open.exit()).isOne();
+        Assertions.assertThat(open.output()).contains("unplaced");
         look("calendar");
         press("Acknowledge");
         field("Note").fill(MARKUP);
@@ -120,6 +132,7 @@ class WorkDaysPagesIT {
         assertThat(visitor.at("dk-reports tbody tr")).hasCount(9);
         assertThat(visitor.at("dk-reports tbody tr").first()).containsText("nightly-invoices");
         assertThat(visitor.at("tr:has-text('nightly-backup-0')")).containsText("slower");
+        Assertions.assertThat(dkron("report", "--search", "nightly").output()).contains("nightly-invoices");
         look("report");
         visitor.page.pdf(new Page.PdfOptions()
                 .setPath(Distribution.root().resolve("dkron-tests/target/screenshots/report.pdf")));

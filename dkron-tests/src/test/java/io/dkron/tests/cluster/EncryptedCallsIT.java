@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.core.testing.Overheard;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Command;
@@ -57,6 +58,7 @@ class EncryptedCallsIT {
         }
     }
 
+    @WholeRun // AgentKeyNodeTest and AgentKeyCallsTest show it without processes
     @Test
     void anAgentKeyIsEnoughForAnAgentAndNotForAServer() {
         String dkron = Distribution.home().resolve("bin/dkron").toString();

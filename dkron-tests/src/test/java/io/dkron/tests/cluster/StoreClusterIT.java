@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Three servers and two agents on each store that others operate, which asks for a password: the leader killed and stopped, a
  * server with a wrong password, the store away, full, hung, slow and cut off, every node killed at once, all under load,
- * and the checker finds nothing. The usual run takes one store, and of the faults that it is away at the start and that
- * the leader is killed; profile {@code long} takes them all.
+ * and the checker finds nothing. The usual run takes one store, two servers and one agent, and of the faults that the store
+ * is away at the start and that the leader is killed; profile {@code long} takes them all.
  */
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class StoreClusterIT {
@@ -100,7 +100,8 @@ class StoreClusterIT {
             if (OF_DKRON_1.contains(backend)) {
                 storeAJobOfDkron1(backend, way.machine(), flags);
             }
-            try (Cluster cluster = Cluster.of(base, 3, 2, Optional.empty(), flags.toArray(String[]::new))) {
+            try (Cluster cluster =
+                    Cluster.of(base, LONG ? 3 : 2, LONG ? 2 : 1, Optional.empty(), flags.toArray(String[]::new))) {
                 aStoreThatIsAwayAtTheStartIsWaitedFor(cluster, way);
                 if (OF_DKRON_1.contains(backend)) {
                     theJobOfDkron1IsListedAndFires(cluster);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Command;
@@ -33,7 +34,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Calendars and expectations on three servers, whose leader is killed, and an agent, which is stopped. */
+/**
+ * Calendars and expectations on three servers, whose leader is killed, and an agent, which is stopped. The usual run has
+ * the change of leader in {@code AlertsTest} and {@code CalendarsTest}, and a real server in {@code WorkDaysPagesIT}.
+ */
+@WholeRun
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class WorkDaysIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);

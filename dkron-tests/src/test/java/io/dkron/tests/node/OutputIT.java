@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.DkronProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -111,9 +112,11 @@ class OutputIT {
                                 .asBoolean());
             }
             executions.forEach(OutputIT::awaitMore);
-            server.kill();
-            server.start();
-            executions.forEach(OutputIT::awaitMore);
+            if (Distribution.longRuns()) { // LeftBehindTest restarts a node too
+                server.kill();
+                server.start();
+                executions.forEach(OutputIT::awaitMore);
+            }
         } finally {
             for (String name : names) {
                 service(pid(name)).ifPresent(ProcessHandle::destroyForcibly);
