@@ -64,7 +64,7 @@ public final class DkronProcess extends NodeProcess {
         AtomicReference<String> answer = new AtomicReference<>("none");
         try {
             await("the server to be ready")
-                    .atMost(Duration.ofSeconds(60))
+                    .atMost(Duration.ofMinutes(3)) // when to give up on a busy machine, no claim of speed
                     .pollInterval(Duration.ofMillis(50))
                     .failFast("the server ended", () -> !alive())
                     .until(() -> ready(answer));
