@@ -38,6 +38,7 @@ record Evidence(List<Watched> jobs, List<Line> written, Map<String, View> server
      * An execution as a server shows it.
      *
      * @param due the instant of its firing; empty for a run by hand
+     * @param finished in the year 1 while it has not ended
      * @param token of the process whose output this is; empty where the output shows none
      * @param reason the output, where the run failed
      */
@@ -48,6 +49,7 @@ record Evidence(List<Watched> jobs, List<Line> written, Map<String, View> server
             long group,
             int attempt,
             Optional<Instant> due,
+            Instant finished,
             String state,
             Optional<String> token,
             String reason) {
@@ -66,15 +68,17 @@ record Evidence(List<Watched> jobs, List<Line> written, Map<String, View> server
             return state.equals("failed") && reason.contains("runs it instead");
         }
 
-        /** Whether its leader went between the record and the order, and no other led before it was too late to start it. */
+        /**
+         * Whether its leader went between the record and the order, and the next one found it too late to start it. The grace
+         * counts from the due instant until that leader has asked the node, which is when the execution ended.
+         */
         boolean orphaned() {
             Matcher told = ORPHANED.matcher(reason.strip());
             return state.equals("failed")
                     && token.isEmpty()
                     && told.matches()
-                    && Duration.between(Instant.parse(told.group(1)), Instant.parse(told.group(2)))
-                                    .compareTo(GRACE)
-                            >= 0;
+                    && !Instant.parse(told.group(1)).isAfter(Instant.parse(told.group(2)))
+                    && due.filter(at -> at.plus(GRACE).isBefore(finished)).isPresent();
         }
     }
 

@@ -66,6 +66,7 @@ class HistoryCheckTest {
                 100 + second,
                 1,
                 Optional.of(at(second)),
+                at(second + 1),
                 state,
                 token,
                 state.equals("success") ? "" : "outcome unknown");
@@ -164,7 +165,7 @@ class HistoryCheckTest {
     @Test
     void aFiringTwiceOnOneNodeIsFound() {
         String token = "again";
-        runs.add(new Run("j", "id-again", "a1", 103, 1, Optional.of(at(3)), "success", Optional.of(token), ""));
+        runs.add(new Run("j", "id-again", "a1", 103, 1, Optional.of(at(3)), at(4), "success", Optional.of(token), ""));
         written.add(new Line("j", token, "a1", false, 9));
         written.add(new Line("j", token, "a1", true, 9));
         finds("twice on a1");
@@ -172,7 +173,7 @@ class HistoryCheckTest {
 
     @Test
     void aFiringInTwoGroupsIsFound() {
-        runs.add(new Run("j", "id-x", "a2", 999, 1, Optional.of(at(3)), "failed", Optional.empty(), "why"));
+        runs.add(new Run("j", "id-x", "a2", 999, 1, Optional.of(at(3)), at(4), "failed", Optional.empty(), "why"));
         finds("was recorded twice");
     }
 
@@ -200,6 +201,7 @@ class HistoryCheckTest {
                 103,
                 1,
                 Optional.of(at(3)),
+                at(4),
                 "failed",
                 Optional.empty(),
                 "no way; node a1 runs it instead"));
@@ -216,8 +218,8 @@ class HistoryCheckTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, false", "2, true"})
-    void aRunThatNobodyOrderedMayFailOnlyIfNoServerLedForTheGrace(int seconds, boolean found) {
+    @CsvSource({"4, false", "3, true"})
+    void aRunThatNobodyOrderedMayFailOnlyIfItsGraceWasOver(int seconds, boolean found) {
         Run first = runs.get(0);
         runs.set(
                 0,
@@ -228,9 +230,10 @@ class HistoryCheckTest {
                         first.group(),
                         1,
                         first.due(),
+                        at(seconds),
                         "failed",
                         Optional.empty(),
-                        "never started: recorded at " + at(0) + ", and no server led until " + at(seconds) + "\n"));
+                        "never started: recorded at " + at(0) + ", and no server led until " + at(1) + "\n"));
         written.removeIf(line -> Optional.of(line.token()).equals(first.token()));
         if (found) {
             finds("nothing should fail it");
@@ -306,7 +309,7 @@ class HistoryCheckTest {
         told = new Told(Set.of(), Set.of(), Map.of(), Map.of(), Map.of("j", Map.of("k", 5L)), Map.of("j", 1));
         finds("which is not there");
         told = new Told(Set.of(), Set.of(), Map.of(), Map.of(), Map.of("j", Map.of("k", 5L)), Map.of("j", 0));
-        runs.add(new Run("j", "id-h", "a1", 5, 1, Optional.empty(), "success", Optional.of("h"), ""));
+        runs.add(new Run("j", "id-h", "a1", 5, 1, Optional.empty(), at(1), "success", Optional.of("h"), ""));
         written.add(new Line("j", "h", "a1", false, 9));
         written.add(new Line("j", "h", "a1", true, 9));
         finds("0 runs by hand were asked for, 1 happened");

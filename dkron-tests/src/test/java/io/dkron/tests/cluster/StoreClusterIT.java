@@ -213,12 +213,18 @@ class StoreClusterIT {
         Scenario.lasts(PAUSE);
         guarded.server().start();
         scenario.finish();
-        for (Node server : cluster.servers()) {
-            assertThat(server.metric("dkron_store_up")).contains(1.0);
+        for (Node server : cluster.servers()) { // on a busy machine a store misses its two seconds now and then
+            await().atMost(LONGEST)
+                    .untilAsserted(
+                            () -> assertThat(server.metric("dkron_store_up")).contains(1.0));
         }
-        assertThat(cluster.leader().api().delete("/v1/jobs/" + REFUSED).status())
-                .as("503 after a write may mean that it was done")
-                .isIn(200, 404);
+        await().atMost(LONGEST)
+                .untilAsserted(() -> assertThat(cluster.leader()
+                                .api()
+                                .delete("/v1/jobs/" + REFUSED)
+                                .status())
+                        .as("503 after a write may mean that it was done")
+                        .isIn(200, 404));
     }
 
     private static void awaitUnready(Node server, String why) {

@@ -112,6 +112,7 @@ final class Witness {
                 Long.parseLong(e.path("group").asText()),
                 e.path("attempt").asInt(),
                 due,
+                Instant.parse(e.path("finished_at").asText()),
                 state,
                 token.find() ? Optional.of(token.group(1)) : Optional.empty(),
                 state.equals("success") ? "" : output);
