@@ -13,7 +13,6 @@ import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
-import io.dkron.core.execution.RunOrder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -65,7 +64,7 @@ public final class Delivery {
         jobs.lookAgain(entry);
         OpenOrder order = new OpenOrder(Orders.of(execution, entry.definition(), deadline(now)), now);
         orders.add(order, execution);
-        send(order.order);
+        send(order);
     }
 
     private Instant deadline(Instant now) {
@@ -187,11 +186,12 @@ public final class Delivery {
         } else if (execution.get().cancelAsked()) {
             giveUp(sent, "cancelled before it started", now);
         } else {
-            send(sent.order);
+            send(sent);
         }
     }
 
-    private void send(RunOrder order) {
-        writes.hold(new Effect.Dispatch(context.fence(), order.key().node(), List.of(order)));
+    private void send(OpenOrder open) {
+        open.sent = true;
+        writes.hold(new Effect.Dispatch(context.fence(), open.key().node(), List.of(open.order)));
     }
 }

@@ -11,6 +11,7 @@ final class OpenOrder {
     RunOrder order;
     Optional<Instant> askingSince = Optional.empty();
     long question; // only the answer to this question or to a later one counts
+    boolean sent; // by this leader, whose copies no fence keeps from arriving late
     boolean arrived; // the agent had it once
     Instant underWayUntil = Instant.MIN; // until then an unanswered copy may still arrive
     Optional<String> refusal = Optional.empty(); // why it will not be sent again

@@ -63,20 +63,25 @@ public final class Reconciliation {
 
     /** An execution of an earlier leader: its agent is asked before anything is decided (protocol P1). */
     public void recover(JobEntry entry, Execution execution, Instant now) {
-        ask(entry, execution, false, now);
+        ask(open(entry, execution, now), execution, now);
     }
 
     /** An execution of this leader that its agent may have forgotten, or whose agent is out of reach. */
     public void doubt(JobEntry entry, Execution execution, Instant now) {
-        boolean arrived =
-                orders.find(execution.key()).map(before -> before.arrived).orElse(true);
-        ask(entry, execution, arrived, now);
+        OpenOrder order = open(entry, execution, now);
+        Optional<OpenOrder> before = orders.find(execution.key());
+        order.arrived = before.map(o -> o.arrived).orElse(true);
+        order.sent = before.map(o -> o.sent).orElse(true);
+        before.ifPresent(o -> order.underWayUntil = o.underWayUntil);
+        ask(order, execution, now);
     }
 
-    private void ask(JobEntry entry, Execution execution, boolean arrived, Instant now) {
+    private OpenOrder open(JobEntry entry, Execution execution, Instant now) {
         Instant deadline = now.plus(context.settings().dispatchFor());
-        OpenOrder order = new OpenOrder(Orders.of(execution, entry.definition(), deadline), now);
-        order.arrived = arrived;
+        return new OpenOrder(Orders.of(execution, entry.definition(), deadline), now);
+    }
+
+    private void ask(OpenOrder order, Execution execution, Instant now) {
         orders.add(order, execution);
         orders.ask(order, now);
     }
@@ -165,7 +170,7 @@ public final class Reconciliation {
             delivery.giveUp(order, order.refusal.get(), event.now());
         } else if (execution.state() == ExecutionState.LOST) {
             delivery.giveUp(order, "never started: it did not reach node " + event.node(), event.now());
-        } else if (tooLate(execution, event.now())) {
+        } else if (!order.sent && tooLate(execution, event.now())) {
             String reason = "never started: recorded at " + execution.startedAt() + ", and no server led until "
                     + context.electedAt();
             fail(order, reason, true, event.now());
@@ -233,7 +238,10 @@ public final class Reconciliation {
         });
     }
 
-    /** A firing that never arrived may run as late as its job's grace says, like one that was missed. */
+    /**
+     * A firing that never arrived may run as late as its job's grace says, like one that was missed. That it never arrives is
+     * certain only for copies of earlier leaders: the question has raised the agent's fence.
+     */
     private boolean tooLate(Execution execution, Instant now) {
         if (execution.trigger() != Trigger.SCHEDULE || !context.beforeElection(execution.startedAt())) {
             return false;
