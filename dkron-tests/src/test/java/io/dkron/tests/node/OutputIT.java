@@ -84,9 +84,7 @@ class OutputIT {
         JsonNode execution = api.executions("flood").get(0);
         assertThat(execution.path("output").asText()).endsWith("y\ny\n");
         assertThat(execution.path("output_size").asLong()).isGreaterThan(1L << 30);
-        await("the node to give the space back, which it does once the result is stored")
-                .atMost(LONG)
-                .untilAsserted(() -> assertThat(bytes(runs)).isLessThan(100L << 20));
+        assertThat(bytes(runs)).isLessThan(100L << 20);
     }
 
     @Test
