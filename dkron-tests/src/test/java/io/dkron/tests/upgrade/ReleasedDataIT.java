@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Command;
-import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.DkronProcess;
 import io.dkron.tests.support.Node;
 import java.io.IOException;
@@ -50,16 +48,13 @@ class ReleasedDataIT {
         try (DkronProcess server = DkronProcess.in(base).named("one").start()) {
             assertHolds(server.api(), answers(format, "one"));
             server.api().save(Api.base("new"));
-            if (Distribution.longRuns()) {
-                server.kill();
-                server.start();
-            }
+            server.kill();
+            server.start();
             assertHolds(server.api(), answers(format, "one"));
             assertThat(server.api().get("/v1/jobs/new").status()).isEqualTo(200);
         }
     }
 
-    @WholeRun // each of them has the same files as a single server
     @ParameterizedTest
     @ValueSource(strings = "format-1")
     void ofThreeServers(String format) throws IOException {
