@@ -2,18 +2,17 @@ package io.dkron.agent.run;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * Cuts outputs while processes write them. A thread checks the sizes of all outputs again and again. After each check
- * it pauses for 50 times the processor time that the check took, at least 10 ms, so checks take 2 % of a core however
+ * it pauses for 50 times the processor time that a check takes, at least 10 ms, so checks take 2 % of a core however
  * many outputs there are. Outputs that it had to cut are checked every 10 ms, and all of them at once when much of the
  * free disk space is gone since the last check. On a small disk an output may have less than its limit: a sixteenth of
  * the space that is free beyond {@link #SPARE}, but at least {@code least}. With less than {@link #TIGHT} free, outputs
@@ -37,19 +36,22 @@ final class OutputLimiter implements AutoCloseable {
     private final Supplier<Collection<OutputFile>> outputs;
     private final OutputDisk disk;
     private final long least;
-    private final ThreadMXBean times = ManagementFactory.getThreadMXBean();
+    private final LongSupplier processorTime;
     private final Thread thread = new Thread(this::run, "dkron-outputs");
     private final Map<OutputFile, Long> busy = new HashMap<>(); // with the time of the last cut
     private long nextLook = System.nanoTime();
     private long freeThen;
+    private long lastCost;
     private volatile boolean asleep;
     private volatile boolean closed;
 
     /**
      * @param outputs all that may grow; called on the thread of this limiter
      * @param least how many bytes each output may have, however little space there is
+     * @param processorTime nanoseconds that the calling thread has computed
      */
-    OutputLimiter(Supplier<Collection<OutputFile>> outputs, OutputDisk disk, long least) {
+    OutputLimiter(Supplier<Collection<OutputFile>> outputs, OutputDisk disk, long least, LongSupplier processorTime) {
+        this.processorTime = processorTime;
         this.outputs = outputs;
         this.disk = disk;
         this.least = least;
@@ -80,10 +82,10 @@ final class OutputLimiter implements AutoCloseable {
 
     private void turn() {
         long free = disk.free();
-        long room = Math.max(least, (free - SPARE) / 16);
+        long room = room(free);
         long now = System.nanoTime();
         if (now - nextLook >= 0 || free < freeThen - freeThen / 4) {
-            long before = times.getCurrentThreadCpuTime();
+            long before = processorTime.getAsLong();
             Collection<OutputFile> all = outputs.get();
             if (all.isEmpty()) {
                 sleep();
@@ -93,7 +95,10 @@ final class OutputLimiter implements AutoCloseable {
             if (disk.full()) {
                 all.forEach(output -> output.lost(FULL));
             }
-            nextLook = now + Math.max(TURN, PAUSE * (times.getCurrentThreadCpuTime() - before));
+            // One costly check, such as the first, which loads classes, must not leave a flood alone for seconds.
+            long cost = processorTime.getAsLong() - before;
+            nextLook = now + Math.max(TURN, PAUSE * Math.min(cost, lastCost));
+            lastCost = cost;
             freeThen = free;
         }
         busy.values().removeIf(cut -> now - cut > QUIET);
@@ -106,8 +111,13 @@ final class OutputLimiter implements AutoCloseable {
         LockSupport.parkNanos(this, !busy.isEmpty() && disk.free() < TIGHT ? TURN / 10 : TURN);
     }
 
+    private long room(long free) {
+        return Math.max(least, (free - SPARE) / 16);
+    }
+
     private void sleep() {
         busy.clear();
+        lastCost = 0;
         asleep = true;
         if (outputs.get().isEmpty() && !closed) { // else a run began before it could wake this thread
             LockSupport.park(this);
@@ -115,10 +125,17 @@ final class OutputLimiter implements AutoCloseable {
         asleep = false;
     }
 
-    /** Notes in the output of a run that just ended if the disk is full. */
+    /**
+     * Notes in the output of a run that just ended if the disk is full, and cuts what was printed beyond the limit since
+     * the last check. That starts a process and waits for it; an output within its limit costs some microseconds.
+     */
     void ended(OutputFile output) {
         if (disk.full()) {
             output.lost(FULL);
+        }
+        long free = disk.free();
+        if (output.isOver(room(free))) {
+            output.cut(room(free), free < TIGHT);
         }
     }
 

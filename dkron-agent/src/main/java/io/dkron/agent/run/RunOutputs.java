@@ -76,7 +76,10 @@ final class RunOutputs {
             ended.ended(directory, new OutputFile(directory, settings.outputMax()), metadata(run, report));
         }
         limiter = Optional.of(new OutputLimiter(
-                this::growing, OutputDisk.of(settings.directory()), Math.max(LEAST_OUTPUT, settings.outputLimit())));
+                this::growing,
+                OutputDisk.of(settings.directory()),
+                Math.max(LEAST_OUTPUT, settings.outputLimit()),
+                ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime));
         settle();
     }
 
