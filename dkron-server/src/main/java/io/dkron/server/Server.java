@@ -261,7 +261,9 @@ public final class Server {
             parts.cluster().leaving(leaving);
             access.saveLastUses();
         }
-        leading.resign();
+        if (life.state().compareTo(LifeCycle.State.STOPPING) < 0) { // later, gossip may be closed
+            leading.resign();
+        }
         life.stop();
         return killed;
     }

@@ -175,6 +175,12 @@ class ServerTest {
     }
 
     @Test
+    void aSecondStopLeavesTheElectionAlone() {
+        int killed = server.stop();
+        assertThat(server.stop()).isEqualTo(killed);
+    }
+
+    @Test
     void theTermIsRaisedAtEachStartAndJobsAreThereAgain() {
         save(JobDefinition.named("a").schedule("@manually").build());
         long term = server.cluster().term();

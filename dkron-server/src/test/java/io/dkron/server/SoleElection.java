@@ -9,6 +9,7 @@ import java.util.Optional;
 /** Where there is no other server: the only one is elected at once and for good. */
 public final class SoleElection implements Election {
     private final Store store;
+    private volatile boolean stopped;
 
     public SoleElection(Store store) {
         this.store = Objects.requireNonNull(store, "store");
@@ -36,11 +37,14 @@ public final class SoleElection implements Election {
 
     @Override
     public boolean handOver(Duration atMost) {
+        if (stopped) { // as a real one, whose gossip is closed by then
+            throw new IllegalStateException("the election is stopped");
+        }
         return false;
     }
 
     @Override
     public void stop() {
-        // nothing is held
+        stopped = true;
     }
 }
