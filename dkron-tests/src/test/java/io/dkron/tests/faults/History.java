@@ -52,9 +52,10 @@ final class History {
     /**
      * Checks a job {@code @every <period>} whose executions have all ended and which no longer fires.
      *
+     * @param first the instant at which it was due first, as the answer to its save said
      * @return how many of its firings ran
      */
-    int check(Api api, String job, Duration period) {
+    int check(Api api, String job, Instant first, Duration period) {
         JsonNode executions = api.executions(job);
         Map<String, String> executionOfToken = new HashMap<>();
         TreeSet<Instant> fired = new TreeSet<>();
@@ -63,7 +64,7 @@ final class History {
             checkExecution(job, execution, executionOfToken, fired, ids);
         }
         tokensAgree(job, executionOfToken);
-        everyDueInstantHasItsVerdict(api, job, period, fired);
+        everyDueInstantHasItsVerdict(api, job, first, period, fired);
         countersAgree(api, job, executions);
         return fired.size();
     }
@@ -121,7 +122,8 @@ final class History {
         }
     }
 
-    private void everyDueInstantHasItsVerdict(Api api, String job, Duration period, TreeSet<Instant> fired) {
+    private void everyDueInstantHasItsVerdict(
+            Api api, String job, Instant first, Duration period, TreeSet<Instant> fired) {
         List<Instant[]> missed = new ArrayList<>();
         JsonNode stored = api.job(job); // counts all; the list below has the newest records
         long missedCount = stored.path("missed_count").asLong()
@@ -141,13 +143,16 @@ final class History {
             faults.add(job + ": neither fired nor missed anything");
             return;
         }
-        long due = Duration.between(ends.first(), ends.last()).dividedBy(period) + 1;
+        if (ends.first().isBefore(first)) {
+            faults.add(job + ": a verdict on " + ends.first() + ", before it was due first at " + first);
+        }
+        long due = Duration.between(first, ends.last()).dividedBy(period) + 1;
         if (due != fired.size() + missedCount) {
-            faults.add(job + ": " + due + " due from " + ends.first() + " to " + ends.last() + ", but " + fired.size()
+            faults.add(job + ": " + due + " due from " + first + " to " + ends.last() + ", but " + fired.size()
                     + " fired and " + missedCount + " missed");
         }
         for (Instant instant : fired) {
-            if (Duration.between(ends.first(), instant).toNanos() % period.toNanos() != 0) {
+            if (Duration.between(first, instant).toNanos() % period.toNanos() != 0) {
                 faults.add(job + ": fired off its grid at " + instant);
             }
         }

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
@@ -33,13 +34,16 @@ class KillLoopIT {
     @TempDir
     Path base;
 
+    /** The instants at which a job is due. */
+    private record Grid(Instant first, Duration period) {}
+
     @Test
     void aServerKilledAtAnyMomentLosesNothingAndDoublesNothing() {
         long seed = Long.getLong("dkron.tests.seed", System.nanoTime());
         System.out.println("kill loop: seed " + seed + ", " + ROUNDS + " rounds (-Ddkron.tests.seed)");
         Random random = new Random(seed);
         History history = new History(base);
-        Map<String, Duration> checked = new LinkedHashMap<>();
+        Map<String, Grid> checked = new LinkedHashMap<>();
         Set<String> acknowledged = new TreeSet<>();
         try (DkronProcess server =
                 DkronProcess.in(base).with("--executions-kept=1000000").start()) {
@@ -51,8 +55,12 @@ class KillLoopIT {
             }
             settle(server.api(), checked.keySet());
             int fired = 0;
-            for (Map.Entry<String, Duration> job : checked.entrySet()) {
-                fired += history.check(server.api(), job.getKey(), job.getValue());
+            for (Map.Entry<String, Grid> job : checked.entrySet()) {
+                fired += history.check(
+                        server.api(),
+                        job.getKey(),
+                        job.getValue().first(),
+                        job.getValue().period());
             }
             System.out.println("kill loop: " + fired + " firings ran, " + acknowledged.size() + " jobs acknowledged");
             assertThat(fired).isGreaterThan(ROUNDS);
@@ -60,7 +68,7 @@ class KillLoopIT {
         assertThat(history.faults()).isEmpty();
     }
 
-    private void post(Api api, History history, Map<String, Duration> checked) {
+    private void post(Api api, History history, Map<String, Grid> checked) {
         String[][] jobs = {
             {"quick", "1", "0"},
             {"second", "1", "0.4"},
@@ -73,8 +81,8 @@ class KillLoopIT {
             if (job[0].equals("alone")) {
                 body.put("concurrency", "forbid");
             }
-            api.save(body);
-            checked.put(job[0], Duration.ofSeconds(Long.parseLong(job[1])));
+            Instant first = Instant.parse(api.save(body).path("next").asText());
+            checked.put(job[0], new Grid(first, Duration.ofSeconds(Long.parseLong(job[1]))));
         }
     }
 
