@@ -9,6 +9,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
 import io.dkron.core.testing.LastWords;
 import io.dkron.tests.support.Distribution;
 import java.nio.file.Path;
@@ -41,6 +42,8 @@ final class Visitor implements AutoCloseable {
                 .newContext(new Browser.NewContextOptions()
                         .setViewportSize(width, width < 640 ? 844 : width > 1600 ? 1080 : 800)
                         .setColorScheme(scheme)
+                        // Without a graphics card one running job keeps the browser drawing all the time.
+                        .setReducedMotion(Distribution.longRuns() ? ReducedMotion.NO_PREFERENCE : ReducedMotion.REDUCE)
                         .setLocale("en-GB")
                         .setIgnoreHTTPSErrors(true) // certificates are of the tests' own authorities
                         .setTimezoneId(zone));

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.dkron.core.testing.Claims;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Distribution;
-import io.dkron.tests.support.Shared;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -19,12 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Any Jakarta EE server's way: EAR and server.xml in a user directory, settings by the environment, {@code server run}. */
-@Order(Shared.LAST)
 class StockLibertyIT {
     @TempDir
     Path folder;

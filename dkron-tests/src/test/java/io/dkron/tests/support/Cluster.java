@@ -108,12 +108,14 @@ public final class Cluster implements AutoCloseable {
 
     /** Waits until each node runs and is ready, and each server shows the same leader, and each node as alive. */
     public void awaitWhole() {
+        List<Node> starting = new ArrayList<>(nodes()); // questions to the others would only slow these down
         await("the cluster to be whole; consoles in " + base)
                 .atMost(Duration.ofSeconds(240))
                 .pollInterval(Duration.ofMillis(200))
                 .failFast("a node ended by itself", () -> nodes().stream().anyMatch(n -> !n.alive()))
                 .untilAsserted(() -> {
-                    Optional<String> lacking = lacking();
+                    starting.removeIf(Node::ready);
+                    Optional<String> lacking = starting.isEmpty() ? lacking() : Optional.of("not ready: " + starting);
                     if (lacking.isPresent()) {
                         throw new AssertionError(lacking.get());
                     }

@@ -65,7 +65,7 @@ public final class DkronProcess extends NodeProcess {
         try {
             await("the server to be ready")
                     .atMost(Duration.ofMinutes(3)) // when to give up on a busy machine, no claim of speed
-                    .pollInterval(Duration.ofMillis(50))
+                    .pollInterval(Duration.ofMillis(100))
                     .failFast("the server ended", () -> !alive())
                     .until(() -> ready(answer));
         } catch (ConditionTimeoutException | TerminalFailureException e) {

@@ -129,9 +129,15 @@ abstract class NodeProcess implements AutoCloseable {
         return all.length() <= LAST ? all : "..." + all.substring(all.length() - LAST);
     }
 
+    /**
+     * Ends it when a test needs it no more. The usual run kills it, since fifty stops in order take half a minute of
+     * processor time; a test of the stop calls {@link #terminate}.
+     */
     @Override
     public void close() {
-        if (alive()) {
+        if (alive() && !Distribution.longRuns()) {
+            kill();
+        } else if (alive()) {
             process.destroy();
             try {
                 if (!process.waitFor(20, SECONDS)) {
