@@ -180,6 +180,18 @@ class AlertsTest {
     }
 
     @Test
+    void aClockThatIsSetBackMakesNoLongRunGood() {
+        bench.save(job(ENDS).schedule("@manually"));
+        bench.run("a");
+        assertThat(after(31)).containsExactly("Alert: a has run for more than 30s");
+        bench.now = bench.now.minusSeconds(20);
+        bench.save(job(ENDS).schedule("@manually").owner("anna")); // so that the job is looked at
+        assertThat(after(40)).hasSize(1);
+        bench.finishAll(ExecutionState.SUCCESS);
+        assertThat(after(2)).hasSize(2).last().asString().startsWith("Good again");
+    }
+
+    @Test
     void failuresInARowAreCountedAndGoByTheirRoute() {
         NoticeRoute route = NoticeRoute.parse("owner=R&D & status=failed -> https://hooks.example/secret");
         telling(NoticeRules.NONE.with(

@@ -62,7 +62,7 @@ record WatchRules(JobEntry job, Instant now) {
         boolean held = job.state()
                 .next()
                 .flatMap(due -> expect().startLimit().map(due::plus))
-                .filter(this::isOver)
+                .filter(limit -> isStillOver(Kind.START_WITHIN, limit))
                 .isPresent();
         return (held ? judged : judged.good(Kind.START_WITHIN, now)).awaiting(Optional.empty());
     }
@@ -99,7 +99,9 @@ record WatchRules(JobEntry job, Instant now) {
         if (odd) {
             return counted.broken(Kind.UNUSUAL, "took " + text(took) + ", but usually takes " + text(usual), now);
         }
-        return usualEnd().filter(this::isOver).isPresent() ? counted : counted.good(Kind.UNUSUAL, now);
+        return usualEnd().filter(limit -> isStillOver(Kind.UNUSUAL, limit)).isPresent()
+                ? counted
+                : counted.good(Kind.UNUSUAL, now);
     }
 
     /** Opens the alerts whose time has come, and closes those that have lost their cause. */
@@ -123,7 +125,9 @@ record WatchRules(JobEntry job, Instant now) {
                     "runs far longer than its usual " + text(watch.usual().orElseThrow()),
                     now);
         }
-        return endBy().filter(this::isOver).isPresent() ? tooLong(watch) : watch.good(Kind.LONGEST, now);
+        return endBy().filter(limit -> isStillOver(Kind.LONGEST, limit)).isPresent()
+                ? tooLong(watch)
+                : watch.good(Kind.LONGEST, now);
     }
 
     /** When {@link #elapsed} may find something new. */
@@ -136,6 +140,15 @@ record WatchRules(JobEntry job, Instant now) {
 
     private boolean isOver(Instant limit) {
         return !now.isBefore(limit);
+    }
+
+    /** A limit that had passed when the open alert of that kind began stays passed, also if the clock is set back. */
+    private boolean isStillOver(Kind kind, Instant limit) {
+        return isOver(limit)
+                || watch().alerts().stream()
+                        .anyMatch(alert -> alert.isOpen()
+                                && alert.kind() == kind
+                                && !alert.opened().isBefore(limit));
     }
 
     /** A firing that waits for its nodes is still the job's next one. */
