@@ -64,6 +64,7 @@ final class HistoryChecker {
     private final Timetable.Factory timetables;
     private final MemoryStore store;
     private final BiPredicate<String, JobDefinition> shouldBeWaitedFor;
+    private final Set<String> rescheduled = new HashSet<>(); // job and instant
     private final Predicate<String> wasThere;
     private final Map<String, Job> jobs = new TreeMap<>();
     private final Map<String, Execution> executions = new TreeMap<>();
@@ -462,6 +463,13 @@ final class HistoryChecker {
         }
     }
 
+    /** A leader handles a save. If it changes the schedule, what waits for its nodes is decided at that instant. */
+    void saving(JobDefinition definition, Instant now) {
+        Optional.ofNullable(jobs.get(definition.name().value()))
+                .filter(job -> !job.definition().schedule().equals(definition.schedule()))
+                .ifPresent(job -> rescheduled.add(definition.name() + " " + now));
+    }
+
     /** While the nodes of a firing may come back it is not given up before it is late (protocol P18). */
     private void checkPatience(Execution now) {
         Duration late = Duration.between(now.scheduledAt().orElse(now.startedAt()), now.startedAt());
@@ -474,7 +482,11 @@ final class HistoryChecker {
                         .filter(grace -> late.compareTo(grace) >= 0)
                         .isEmpty();
         String leader = fence.map(LeaderRecord::node).orElse("");
-        if (nobody && soon && job.filter(j -> shouldBeWaitedFor.test(leader, j)).isPresent()) {
+        boolean excused = rescheduled.contains(now.job() + " " + now.startedAt());
+        if (nobody
+                && soon
+                && !excused
+                && job.filter(j -> shouldBeWaitedFor.test(leader, j)).isPresent()) {
             violation("P18 given up though its nodes may come back: " + now);
         }
         boolean first = now.trigger() == Trigger.SCHEDULE && now.state() == ExecutionState.RUNNING;

@@ -228,6 +228,9 @@ final class SimulatedServer {
     }
 
     void step(Event event) {
+        if (event instanceof Event.Save save) {
+            cluster.history.saving(save.definition(), save.now());
+        }
         engine.ifPresent(e -> e.step(event).forEach(this::perform));
     }
 
