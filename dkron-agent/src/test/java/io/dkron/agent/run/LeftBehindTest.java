@@ -115,7 +115,11 @@ class LeftBehindTest {
             assertThat(node.runner.output(order.key(), 0, 9).orElseThrow().from())
                     .isGreaterThan(100L * MOST);
             endService(node);
-            assertThat(directory.resolve("runs/1")).doesNotExist();
+            // The process of a last cut may have the output open during a search; the next search finds it gone.
+            await("its files to go").atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+                node.runner.settle();
+                assertThat(directory.resolve("runs/1")).doesNotExist();
+            });
         }
     }
 
