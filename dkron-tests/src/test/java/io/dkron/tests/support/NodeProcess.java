@@ -130,7 +130,7 @@ abstract class NodeProcess implements AutoCloseable {
     }
 
     /**
-     * Ends it when a test needs it no more. The usual run kills it, since fifty stops in order take half a minute of
+     * Ends it when a test needs it no more. The usual run kills it, since a stop in order costs
      * processor time; a test of the stop calls {@link #terminate}.
      */
     @Override
