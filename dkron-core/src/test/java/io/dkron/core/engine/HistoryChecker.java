@@ -463,10 +463,20 @@ final class HistoryChecker {
         }
     }
 
-    /** A leader handles a save. If it changes the schedule, what waits for its nodes is decided at that instant. */
-    void saving(JobDefinition definition, Instant now) {
+    /** A leader handles an event. If it changes a job's times or disables it, the job's wait for nodes ends there. */
+    void handling(Event event) {
+        if (event instanceof Event.Save save) {
+            saving(save.definition(), save.now());
+        } else if (event instanceof Event.Restore restore) {
+            restore.jobs().forEach(job -> saving(job.definition(), restore.now()));
+        } else if (event instanceof Event.Toggle toggle) {
+            rescheduled.add(toggle.job() + " " + toggle.now());
+        }
+    }
+
+    private void saving(JobDefinition definition, Instant now) {
         Optional.ofNullable(jobs.get(definition.name().value()))
-                .filter(job -> !job.definition().schedule().equals(definition.schedule()))
+                .filter(job -> retimed(job.definition(), definition))
                 .ifPresent(job -> rescheduled.add(definition.name() + " " + now));
     }
 

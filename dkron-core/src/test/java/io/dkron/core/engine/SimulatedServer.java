@@ -228,9 +228,7 @@ final class SimulatedServer {
     }
 
     void step(Event event) {
-        if (event instanceof Event.Save save) {
-            cluster.history.saving(save.definition(), save.now());
-        }
+        cluster.history.handling(event);
         engine.ifPresent(e -> e.step(event).forEach(this::perform));
     }
 
