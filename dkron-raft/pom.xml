@@ -15,7 +15,9 @@
 
     <properties>
         <!-- Its tests mostly wait, and the next modules for them. -->
-        <dkron.tests.forks>4</dkron.tests.forks>
+        <dkron.tests.forks>5</dkron.tests.forks>
+        <!-- The longest classes come early in the alphabet. -->
+        <surefire.runOrder>alphabetical</surefire.runOrder>
     </properties>
 
     <dependencies>
