@@ -1,6 +1,7 @@
-"""Prints 200 random jobs with calendars and their firings in 2023 and 2024, found with dateutil: a JSON object a line."""
+"""firings.py N prints N random jobs with calendars and their firings in 2023 and 2024, by dateutil: a JSON object a line."""
 import json
 import random
+import sys
 from datetime import date, datetime, timedelta
 
 from dateutil import tz
@@ -67,7 +68,7 @@ def free(at, calendars):
     return all(verdicts)
 
 
-for number in range(200):
+for number in range(int(sys.argv[1])):
     name = ZONES[number % len(ZONES)]
     zone = tz.gettz(name)
     fields, weeks, dates = days()

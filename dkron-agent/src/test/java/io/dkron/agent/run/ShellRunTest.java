@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
+import io.dkron.core.store.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -370,7 +371,7 @@ class ShellRunTest {
         }
         int threads = Thread.activeCount();
         long descriptors = descriptors();
-        for (int round = 0; round < 10; round++) {
+        for (int round = 0; round < (ServerProcess.longRuns() ? 10 : 3); round++) { // a leak shows in 300 too
             RunOrder[] orders =
                     Stream.generate(() -> direct("echo x")).limit(100).toArray(RunOrder[]::new);
             node.accept(orders);

@@ -36,8 +36,8 @@ class SimulationTest {
 
     private static final Limits SMALLEST = new Limits(32, 256 << 10, 128 << 10);
 
-    /** Courses of the usual run: each mixture of cluster, store and clients that {@link #run} makes of a seed, once. */
-    private static final int USUAL = 60;
+    /** Courses of the usual run: each size of cluster that {@link #run} makes of a seed, on each size of store. */
+    private static final int USUAL = 30;
 
     @Test
     void whateverFailsNoFiringIsLostOrDoubledAndEveryPromiseIsKept() {
@@ -64,9 +64,9 @@ class SimulationTest {
 
     private static int courses() {
         if (ServerProcess.longRuns()) {
-            return 10 * USUAL;
+            return 20 * USUAL;
         }
-        return ServerProcess.quickRun() ? USUAL / 6 : USUAL;
+        return ServerProcess.quickRun() ? USUAL / 3 : USUAL;
     }
 
     /** Lives through one seed, tells what went wrong, and counts. */

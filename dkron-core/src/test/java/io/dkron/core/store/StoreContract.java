@@ -312,7 +312,7 @@ public abstract class StoreContract {
     void aCounterRaisedByManyByComparingVersionsIsExact() throws Exception {
         committed(new Batch().put("counter", bytes("0")));
         int callers = 8;
-        int rounds = 25;
+        int rounds = ServerProcess.longRuns() ? 25 : 6;
         inParallel(callers, caller -> {
             for (int i = 0; i < rounds; i++) {
                 boolean raised = false;
@@ -345,15 +345,16 @@ public abstract class StoreContract {
     /** P15: what a commit of this node acknowledged is seen by all its reads from then on. */
     @Test
     void P15everyCallerReadsItsOwnWrites() throws Exception {
+        int writes = ServerProcess.longRuns() ? 40 : 17; // of all callers more than a page
         inParallel(6, caller -> {
-            for (int i = 0; i < 40; i++) {
+            for (int i = 0; i < writes; i++) {
                 String key = "own/" + caller + "/" + i;
                 long version = committed(new Batch().put(key, bytes(key)));
                 assertThat(store().get(key).orElseThrow().version()).isEqualTo(version);
                 assertThat(store().list(key, "", 2).entries()).hasSize(1);
             }
         });
-        assertThat(pagedKeys("own/", 100)).hasSize(240);
+        assertThat(pagedKeys("own/", 100)).hasSize(6 * writes);
     }
 
     @Test

@@ -42,12 +42,14 @@ public final class LoginProvider implements AutoCloseable {
     public static final String CLIENT = "dkron";
     public static final String SECRET = "s3cret & more";
 
+    private static final Key FIRST = Key.rsa("first"); // making one takes a second
+
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<String, Map<String, String>> codes = new ConcurrentHashMap<>();
     private final Map<String, Boolean> renewals = new ConcurrentHashMap<>();
     private final List<String> asked = new CopyOnWriteArrayList<>();
-    private volatile Key key = Key.rsa("first");
+    private volatile Key key = FIRST;
     private volatile String name = "anna";
     private volatile List<String> groups = List.of("ops");
     private volatile Duration lasts = Duration.ofMinutes(5);

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 class AuthenticationTest {
     private static final Instant START = Instant.parse("2026-01-15T10:00:00Z");
     private static final Credentials ANNA = new Credentials.Password("anna", "correct horse");
+    private static final String ANNAS_HASH = new Secrets().ofPassword("correct horse"); // slow on purpose
     private static final List<Grant> ADMIN = List.of(new Grant(Role.ADMIN, ""));
 
     private final Keys keys = new Keys("dkron");
@@ -46,7 +47,7 @@ class AuthenticationTest {
     }
 
     private Account anna() {
-        return account(Kind.USER, "anna", secrets.ofPassword("correct horse"), Optional.empty(), ADMIN);
+        return account(Kind.USER, "anna", ANNAS_HASH, Optional.empty(), ADMIN);
     }
 
     private void put(Account account) {

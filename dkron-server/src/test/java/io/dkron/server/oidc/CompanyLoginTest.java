@@ -160,8 +160,9 @@ class CompanyLoginTest {
         nanos += Kept.PAUSE.toNanos();
         person(login.check(provider.token(claims -> {})));
         long before = askedForKeys();
+        Key foreign = Key.rsa("unknown");
         for (int i = 0; i < 5; i++) {
-            refused(provider.token(Key.rsa("unknown" + i), claims -> {}));
+            refused(provider.token(new Key("unknown" + i, foreign.algorithm(), foreign.pair()), claims -> {}));
         }
         assertThat(askedForKeys()).isEqualTo(before);
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.LoginServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -136,8 +137,10 @@ class ChangeHistoryIT {
                 .isEqualTo("rw-------");
         Path rotated = Files.move(file, file.resolveSibling("audit.jsonl.1"));
         as(admin, "POST", "/v1/jobs/history-d/toggle", "");
-        LoginServer.get().terminate();
-        LoginServer.get().start();
+        if (Distribution.longRuns()) { // ChangeWriterTest restarts too
+            LoginServer.get().terminate();
+            LoginServer.get().start();
+        }
         as(admin, "DELETE", "/v1/jobs/history-d", "");
         await().atMost(20, TimeUnit.SECONDS)
                 .until(() -> lines(file, "history-d").size() >= 2);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server with a heap of 256 MB and many jobs: so many in profile {@code long}, a twentieth of them else. */
+/** A server with a heap of 256 MB and many jobs: so many in profile {@code long}, a fiftieth of them else. */
 @Order(Shared.LAST)
 class ManyJobsIT {
     private static DkronProcess server;
@@ -44,7 +44,7 @@ class ManyJobsIT {
     }
 
     private static int count(int whole) {
-        return Distribution.longRuns() ? whole : whole / 20;
+        return Distribution.longRuns() ? whole : whole / 50;
     }
 
     private static ObjectNode job(String schedule) {

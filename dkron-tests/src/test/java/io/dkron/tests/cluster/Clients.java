@@ -30,7 +30,7 @@ import java.util.function.Function;
  */
 final class Clients implements AutoCloseable {
     /** The usual run leaves the two cores to the servers. */
-    private static final int SLOWNESS = Distribution.longRuns() ? 1 : 3;
+    private static final int SLOWNESS = Distribution.longRuns() ? 1 : 4;
 
     /** Twice the time within which a server that runs answers something, also while its store hangs. */
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -148,7 +148,7 @@ final class Clients implements AutoCloseable {
             while (!stopped && !askedToRun(random, key)) {
                 rest(50);
             }
-            rest(200);
+            rest(200 * SLOWNESS);
         }
     }
 

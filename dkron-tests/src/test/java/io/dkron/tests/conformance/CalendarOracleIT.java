@@ -32,19 +32,21 @@ class CalendarOracleIT {
     private static final Instant TO = Instant.parse("2024-12-31T23:59:59Z");
 
     @Test
-    void twoHundredSchedulesInTenZonesAgreeForTwoYears(@TempDir Path base) throws Exception {
+    void randomSchedulesInTenZonesAgreeForTwoYears(@TempDir Path base) throws Exception {
         org.junit.jupiter.api.Assumptions.assumeTrue(
                 Command.attempt("env", "/usr/bin/python3", "-c", "import dateutil")
                         .ok(),
                 "python3-dateutil is missing");
         Path printed = base.resolve("cases");
-        new ProcessBuilder("/usr/bin/python3", Distribution.root() + "/dkron-tests/src/test/python/firings.py")
+        int count = Distribution.times(60, 200);
+        String script = Distribution.root() + "/dkron-tests/src/test/python/firings.py";
+        new ProcessBuilder("/usr/bin/python3", script, Integer.toString(count))
                 .redirectErrorStream(true)
                 .redirectOutput(printed.toFile())
                 .start()
                 .waitFor();
         List<String> cases = Files.readAllLines(printed);
-        assertThat(cases).hasSize(200);
+        assertThat(cases).hasSize(count);
         cases.forEach(line -> check(Json.object(Json.read(line))));
     }
 

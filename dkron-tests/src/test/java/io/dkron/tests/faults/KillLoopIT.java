@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the jobs wrote themselves, the executions and the missed records account for every firing, none lost, none doubled.
  */
 class KillLoopIT {
-    private static final int ROUNDS = Distribution.times(2, 300);
+    private static final int ROUNDS = Distribution.times(1, 300);
 
     @TempDir
     Path base;

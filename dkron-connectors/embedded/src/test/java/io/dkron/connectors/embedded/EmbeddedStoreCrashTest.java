@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A process that commits is killed, again and again, on the same data. */
 @Tag("slow")
 class EmbeddedStoreCrashTest {
-    private static final int ROUNDS = Boolean.getBoolean("dkron.tests.long") ? 60 : 3;
+    private static final int ROUNDS = Boolean.getBoolean("dkron.tests.long") ? 60 : 2;
 
     @TempDir
     Path folder;

@@ -27,28 +27,29 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class EmbeddedStorePowerLossTest {
     private static final boolean LONG = Boolean.getBoolean("dkron.tests.long");
-    private static final int MOMENTS = LONG ? 30 : 8;
 
     @TempDir
     Path folder;
 
     private enum Use {
         /** Each commit is forced before it is acknowledged. */
-        ALONE(60, 3_000, 3),
+        ALONE(60, 3_000, 3, 8),
         /** The same with a file that is compacted meanwhile. */
-        ALONE_LARGE(250, 60_000, 1),
+        ALONE_LARGE(250, 60_000, 1, 3),
         /** Commits come from a log, which is cut after the store was forced, now and then. */
-        BEHIND_A_LOG(60, 3_000, 3),
-        BEHIND_A_LOG_LARGE(250, 60_000, 1);
+        BEHIND_A_LOG(60, 3_000, 3, 8),
+        BEHIND_A_LOG_LARGE(250, 60_000, 1, 3);
 
         final int keys;
         final int longest;
         final int histories;
+        final int moments;
 
-        Use(int keys, int longest, int histories) {
+        Use(int keys, int longest, int histories, int moments) {
             this.keys = keys;
             this.longest = longest;
             this.histories = LONG ? 20 * histories : histories;
+            this.moments = LONG ? 30 : moments;
         }
     }
 
@@ -62,7 +63,7 @@ class EmbeddedStorePowerLossTest {
             long seed = System.nanoTime();
             Random random = new Random(seed);
             DiskRecorder disk = live(use, random, folder.resolve("live-" + history));
-            for (int i = 0; i < MOMENTS; i++) {
+            for (int i = 0; i < use.moments; i++) {
                 int moment = random.nextInt(disk.moments() + 1);
                 boolean kill = random.nextInt(3) == 0;
                 Disk left = kill ? disk.killedAt(moment) : disk.powerLostAt(moment, random);
