@@ -46,7 +46,8 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <!-- H2 asserts what it reads from a file, before it finds the damage that it would report: as shipped -->
-                    <argLine>${dkron.tests.jvm} -da:org.h2...</argLine>
+                    <!-- It throws for each block that is no chunk; JUnit's deep stack would make that slow. -->
+                    <argLine>${dkron.tests.jvm} -da:org.h2... -XX:MaxJavaStackTraceDepth=30</argLine>
                 </configuration>
             </plugin>
         </plugins>
