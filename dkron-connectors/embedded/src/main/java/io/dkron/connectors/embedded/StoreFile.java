@@ -43,8 +43,8 @@ final class StoreFile implements AutoCloseable {
     private static final long COMPACT_UNFORCED_AFTER = 128L << 20;
     /** What a put writes besides its value: the page that contains it. */
     private static final int PAGE = 4096;
-    /** Chunks with less live data than this are rewritten, in percent. */
-    private static final int MIN_FILL = 50;
+    /** Chunks with less live data than this are rewritten, in percent. At 50 the file outgrows three times its content. */
+    private static final int MIN_FILL = 75;
 
     private final MVStore store;
     private final MVMap<byte[], StoredValue> data;
