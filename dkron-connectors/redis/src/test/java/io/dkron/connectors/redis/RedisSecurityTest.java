@@ -115,8 +115,8 @@ class RedisSecurityTest {
     }
 
     private static StoreRequest request(String machine, String user, String password, Tls tls) {
-        return new StoreRequest(
-                "redis", List.of(machine), "dkron", user, password, tls, "", "", "", true, Duration.ofSeconds(15));
+        Duration timeout = Duration.ofMinutes(2); // no test waits for it; the first call loads Netty and TLS
+        return new StoreRequest("redis", List.of(machine), "dkron", user, password, tls, "", "", "", true, timeout);
     }
 
     static String file(String name) throws URISyntaxException {
