@@ -89,19 +89,22 @@ final class DiskRecorder implements AutoCloseable {
     }
 
     private Disk rest(int sure, int moment, Random random) {
-        byte[] content = new byte[0];
+        byte[] content = new byte[0]; // zeros from the length on
+        int length = 0;
         long acknowledged = 0;
         for (int i = 0; i < moment; i++) {
             Event event = events.get(i);
             if (event instanceof Written written && !isDropped(i, moment)) {
                 content = written(content, written, i < sure ? null : random);
+                length = Math.max(length, (int) written.at + written.bytes.length);
             } else if (event instanceof Cut cut && (i < sure || random.nextBoolean())) {
-                content = Arrays.copyOf(content, (int) cut.size);
+                length = (int) cut.size;
+                content = Arrays.copyOf(content, length);
             } else if (event instanceof Acknowledged a) {
                 acknowledged = a.index;
             }
         }
-        return new Disk(content, acknowledged);
+        return new Disk(Arrays.copyOf(content, length), acknowledged);
     }
 
     private boolean isDropped(int write, int moment) {
@@ -118,7 +121,7 @@ final class DiskRecorder implements AutoCloseable {
 
     private static byte[] written(byte[] before, Written written, Random loses) {
         int end = (int) written.at + written.bytes.length;
-        byte[] content = end > before.length ? Arrays.copyOf(before, end) : before;
+        byte[] content = end > before.length ? Arrays.copyOf(before, 2 * end) : before; // room for the next ones
         for (int from = (int) written.at; from < end; from = (from / PAGE + 1) * PAGE) {
             int to = Math.min(end, (from / PAGE + 1) * PAGE);
             if (loses == null || loses.nextInt(4) > 0) {
