@@ -206,7 +206,8 @@ public abstract class StoreFaultContract {
         for (Future<Void> run : runs) {
             run.get(60, TimeUnit.SECONDS);
         }
-        StoreClient fresh = openServing(server().machine());
+        StoreClient fresh = open(patient(request(server().machine()))); // it reads all that was written, by large pages
+        awaitService(fresh);
         for (FencedCaller leader : leaders) {
             leader.check(fresh);
         }
@@ -565,6 +566,21 @@ public abstract class StoreFaultContract {
 
     private StoreRequest request(String machine) {
         return request(List.of(machine), keyspace);
+    }
+
+    private static StoreRequest patient(StoreRequest request) {
+        return new StoreRequest(
+                request.backend(),
+                request.machines(),
+                request.keyspace(),
+                request.username(),
+                request.password(),
+                request.tls(),
+                request.region(),
+                request.endpoint(),
+                request.dataDir(),
+                request.fsync(),
+                RECOVERY);
     }
 
     private StoreClient openServing(String machine) {
