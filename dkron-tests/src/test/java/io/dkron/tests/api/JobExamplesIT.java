@@ -1,6 +1,7 @@
 package io.dkron.tests.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,6 +11,8 @@ import io.dkron.tests.support.SharedServer;
 import io.dkron.tests.support.Workbench;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -30,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
 class JobExamplesIT {
     private static final String PAGE = "jobs.md";
+    private static final Duration CHECKING = Duration.ofSeconds(20);
     private static final List<String> OF_ALL_BROKERS =
             List.of("timeout", "tlsNoVerifyPeer", "tlsCertificateFile", "tlsCertificateKeyFile", "tlsRootCAsFile");
 
@@ -80,8 +84,22 @@ class JobExamplesIT {
             assertThat(warnings.get(i).asText()).contains(told.get(i));
         }
         taken(job, checked.json().path("job"));
-        taken(job, bench.save(job));
+        taken(job, savedClearOfItsFiring(job));
         taken(job, api.job(example.name()));
+    }
+
+    /** A job that is about to fire, as an hourly one at the full hour, would have more runs than its result says. */
+    private JsonNode savedClearOfItsFiring(ObjectNode job) {
+        JsonNode saved = bench.save(job);
+        Instant next = Workbench.at(saved, "next");
+        boolean soon =
+                next.isAfter(Instant.EPOCH) && next.isBefore(Instant.now().plus(CHECKING));
+        if (!soon || job.path("schedule").asText().startsWith("@every")) { // that counts from the save
+            return saved;
+        }
+        assertThat(api.delete("/v1/jobs/" + job.path("name").asText()).status()).isIn(200, 404);
+        await("its firing to pass").atMost(CHECKING.multipliedBy(3)).until(() -> next.isBefore(Instant.now()));
+        return bench.save(job);
     }
 
     private String here(String text) {
