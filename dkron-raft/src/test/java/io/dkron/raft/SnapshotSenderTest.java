@@ -18,6 +18,7 @@ import io.dkron.agent.rpc.proto.GroupGrpc.GroupBlockingStub;
 import io.dkron.raft.RaftOperations.Answer;
 import io.dkron.raft.Snapshots.Snapshot;
 import io.dkron.raft.log.SnapshotReference;
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -89,10 +90,13 @@ class SnapshotSenderTest {
     }
 
     @Test
-    void aReceiverThatGoesAwayLeavesNothingBehind() {
-        Iterator<GroupFetchPart> parts = leader.withDeadlineAfter(1, TimeUnit.SECONDS)
-                .fetch(GroupFetchRequest.newBuilder().setCluster("cluster").build());
-        parts.next(); // and reads no more
+    void aReceiverThatGoesAwayLeavesNothingBehind() throws Exception {
+        Iterator<GroupFetchPart> parts;
+        try (Context.CancellableContext receiver = Context.current().withCancellation()) {
+            parts = receiver.call(() -> fetch("cluster"));
+            parts.next(); // and reads no more
+            assertThat(file).exists();
+        }
         await().atMost(20, TimeUnit.SECONDS).until(() -> !Files.exists(file));
         assertThatThrownBy(() -> parts.forEachRemaining(part -> {})).isInstanceOf(StatusRuntimeException.class);
     }
