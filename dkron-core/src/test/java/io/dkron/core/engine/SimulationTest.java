@@ -74,7 +74,7 @@ class SimulationTest {
         SimulatedCluster cluster = run(seed, Sabotage.NONE);
         HistoryChecker seen = cluster.history;
         seen.violations.forEach(violation -> violations.add("seed " + seed + ": " + violation));
-        // At once: thousands of seeds take half an hour, and the first bad one can be studied meanwhile.
+        // At once: thousands of seeds take long, and the first bad one can be studied meanwhile.
         seen.violations.stream().limit(1).forEach(first -> System.out.printf("seed %d fails: %s%n", seed, first));
         return new long[] {
             seen.fired,

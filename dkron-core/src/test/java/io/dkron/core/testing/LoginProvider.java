@@ -42,7 +42,7 @@ public final class LoginProvider implements AutoCloseable {
     public static final String CLIENT = "dkron";
     public static final String SECRET = "s3cret & more";
 
-    private static final Key FIRST = Key.rsa("first"); // making one takes a second
+    private static final Key FIRST = Key.rsa("first"); // making one is slow
 
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
