@@ -10,6 +10,7 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.SocketOptions;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.SslVerifyMode;
+import io.lettuce.core.StaticCredentialsProvider;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.protocol.ProtocolVersion;
@@ -35,6 +36,11 @@ final class Dialer implements AutoCloseable {
     private static final Duration QUIET = Duration.ZERO;
     private static final Duration LONGEST_CLOSE = Duration.ofSeconds(3);
     private static final int THREADS = 2;
+
+    /** What Lettuce says if the server refused before Lettuce listened. Only another attempt tells the reason. */
+    private static final String REASON_MISSED = "RedisHandshakeHandler not registered";
+
+    private static final int ATTEMPTS = 5;
 
     private final StoreRequest request;
     private final boolean tls;
@@ -119,8 +125,15 @@ final class Dialer implements AutoCloseable {
 
     private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> begin(
             Address address, int database, boolean authenticated) {
-        return client.connectAsync(ByteArrayCodec.INSTANCE, uri(address, database, authenticated))
-                .toCompletableFuture();
+        return begin(uri(address, database, authenticated), ATTEMPTS);
+    }
+
+    private CompletableFuture<StatefulRedisConnection<byte[], byte[]>> begin(RedisURI uri, int attempts) {
+        return client.connectAsync(ByteArrayCodec.INSTANCE, uri)
+                .toCompletableFuture()
+                .exceptionallyCompose(failure -> attempts > 1 && reason(failure).equals(REASON_MISSED)
+                        ? begin(uri, attempts - 1)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private Link await(
@@ -150,11 +163,11 @@ final class Dialer implements AutoCloseable {
                 .withSsl(tls)
                 .withVerifyPeer(SslVerifyMode.FULL);
         if (authenticated && !request.password().isEmpty()) {
-            if (request.username().isEmpty()) {
-                uri.withPassword(request.password().toCharArray());
-            } else {
-                uri.withAuthentication(request.username(), request.password().toCharArray());
-            }
+            // With any other provider Lettuce logs in on a second thread. Closing a refused connection can then
+            // overtake the refusal, and its reason is lost.
+            String user = request.username().isEmpty() ? null : request.username();
+            uri.withAuthentication(
+                    new StaticCredentialsProvider(user, request.password().toCharArray()));
         }
         return uri.build();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
+import io.dkron.core.store.Deadline;
 import io.dkron.core.store.Health;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.StoreRequest;
@@ -14,6 +15,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -107,6 +109,20 @@ class RedisSecurityTest {
                     .isInstanceOfSatisfying(
                             CommitResult.Failed.class,
                             failed -> assertThat(failed.reason()).contains("this user lacks permissions"));
+        }
+    }
+
+    /** The client closes a refused connection itself. That must never hide the server's reason. */
+    @Test
+    void everyRefusalOfAPasswordNamesIt() {
+        StoreRequest wrong = request(users.machine(), "dkron", "wrong-secret", Tls.OFF);
+        Address address = Machines.of(wrong.machines()).addresses().get(0);
+        try (Dialer dialer = new Dialer(wrong, false)) {
+            IntStream.range(0, 500)
+                    .parallel()
+                    .forEach(attempt -> assertThatThrownBy(
+                                    () -> dialer.dial(address, 0, true, Deadline.in(wrong.timeout(), System::nanoTime)))
+                            .hasMessageContainingAll("WRONGPASS", "check backend-username and backend-password"));
         }
     }
 
