@@ -36,8 +36,11 @@ class SimulationTest {
 
     private static final Limits SMALLEST = new Limits(32, 256 << 10, 128 << 10);
 
-    /** Courses of the usual run: each size of cluster that {@link #run} makes of a seed, on each size of store. */
-    private static final int USUAL = 30;
+    /** Courses of the usual run: each size of cluster, and the smallest store under two, three and five servers. */
+    private static final int USUAL = 13;
+
+    private static final int QUICK = 10;
+    private static final int WHOLE = 600;
 
     @Test
     void whateverFailsNoFiringIsLostOrDoubledAndEveryPromiseIsKept() {
@@ -64,9 +67,9 @@ class SimulationTest {
 
     private static int courses() {
         if (ServerProcess.longRuns()) {
-            return 20 * USUAL;
+            return WHOLE;
         }
-        return ServerProcess.quickRun() ? USUAL / 3 : USUAL;
+        return ServerProcess.quickRun() ? QUICK : USUAL;
     }
 
     /** Lives through one seed, tells what went wrong, and counts. */

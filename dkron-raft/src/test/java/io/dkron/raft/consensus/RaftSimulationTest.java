@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
  * repeats one, {@code -Ddkron.simulation.seeds=N} says how many are tried.
  */
 class RaftSimulationTest {
-    private static final int USUAL = 300;
+    private static final int USUAL = 100;
+
+    private static final int QUICK = 30;
+    private static final int WHOLE = 300;
 
     @Test
     void whateverFailsMembersApplyTheSameAndWhatWasAcknowledgedStays() {
@@ -20,13 +23,20 @@ class RaftSimulationTest {
         int asked = Integer.getInteger("dkron.simulation.seeds", 0);
         // The usual run tries the same courses each time; new ones are for the runs that ask for a number of them.
         long first = one.orElseGet(() -> asked > 0 ? System.nanoTime() & 0xffffffL : 1);
-        int count = one.isPresent() ? 1 : asked > 0 ? asked : ServerProcess.quickRun() ? USUAL / 10 : USUAL;
+        int count = one.isPresent() ? 1 : asked > 0 ? asked : courses();
         long acknowledged = LongStream.range(first, first + count)
                 .parallel()
                 .map(RaftSimulationTest::acknowledged)
                 .sum();
         System.out.printf("raft simulation: %d seeds from %d: %d commands acknowledged%n", count, first, acknowledged);
         assertThat(acknowledged).isPositive();
+    }
+
+    private static int courses() {
+        if (ServerProcess.longRuns()) {
+            return WHOLE;
+        }
+        return ServerProcess.quickRun() ? QUICK : USUAL;
     }
 
     @Test
