@@ -27,7 +27,9 @@ import org.junit.jupiter.api.Test;
 class AuthenticationTest {
     private static final Instant START = Instant.parse("2026-01-15T10:00:00Z");
     private static final Credentials ANNA = new Credentials.Password("anna", "correct horse");
-    private static final String ANNAS_HASH = new Secrets().ofPassword("correct horse"); // slow on purpose
+    /** Of that password with the salt "salt". One iteration, since a real hash is slow on purpose. */
+    private static final String ANNAS_HASH = "pbkdf2-sha512$1$c2FsdA==$JBwuFBbGAQrRq/aO3rL7nkCQHfkS4qpfFbDrLDRXEI4=";
+
     private static final List<Grant> ADMIN = List.of(new Grant(Role.ADMIN, ""));
 
     private final Keys keys = new Keys("dkron");
@@ -89,7 +91,7 @@ class AuthenticationTest {
 
     @Test
     void aUserIsKnownByNameAndPassword() {
-        put(anna());
+        put(account(Kind.USER, "anna", secrets.ofPassword("correct horse"), Optional.empty(), ADMIN));
         Identification.Known known = (Identification.Known) identify(ANNA);
         assertThat(known.caller()).isEqualTo(new Caller("anna", ADMIN));
         assertThat(identify(ANNA)).isEqualTo(known);

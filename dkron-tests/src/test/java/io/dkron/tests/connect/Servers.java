@@ -82,7 +82,7 @@ final class Servers {
     export ERL_EPMD_PORT=$SPARE ERL_EPMD_ADDRESS=127.0.0.1 RABBITMQ_DIST_PORT=%d RABBITMQ_NODENAME=test@localhost
     export RABBITMQ_CONFIG_FILE=$PWD/rabbit.conf RABBITMQ_MNESIA_BASE=$PWD/data RABBITMQ_LOG_BASE=$PWD
     export RABBITMQ_ENABLED_PLUGINS_FILE=$PWD/plugins RABBITMQ_CONF_ENV_FILE=$PWD/none
-    export RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='-kernel inet_dist_use_interface {127,0,0,1}'
+    export RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='+sbwt none +sbwtdcpu none +sbwtdio none -kernel inet_dist_use_interface {127,0,0,1}'
     epmd &
     until epmd -names; do sleep 0.1; done
     %s/*/sbin/rabbitmq-server""".formatted(

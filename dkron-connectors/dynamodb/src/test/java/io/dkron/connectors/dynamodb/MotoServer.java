@@ -13,7 +13,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -109,11 +108,6 @@ final class MotoServer implements StoreServer {
         @Override
         protected List<String> command() {
             return List.of(python, script.toString(), Integer.toString(port()));
-        }
-
-        @Override
-        protected Map<String, String> environment() {
-            return Map.of("PYTHONDONTWRITEBYTECODE", "1");
         }
 
         /** It loads what is to be DynamoDB with the first call for that, which takes seconds. */
