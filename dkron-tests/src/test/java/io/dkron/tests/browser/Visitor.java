@@ -2,6 +2,7 @@ package io.dkron.tests.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.deque.html.axecore.args.AxeRunOptions;
 import com.deque.html.axecore.playwright.AxeBuilder;
 import com.deque.html.axecore.results.Rule;
 import com.microsoft.playwright.Browser;
@@ -96,10 +97,23 @@ final class Visitor implements AutoCloseable {
 
     /** No violation of level A or AA. */
     void findsItAccessible() {
-        List<Rule> violations = new AxeBuilder(page).withTags(LEVELS).analyze().getViolations();
+        List<Rule> violations = analysis().withTags(LEVELS).analyze().getViolations();
         assertThat(violations.stream().map(v -> v.getId() + ": " + v.getNodes()).toList())
                 .as(page.url())
                 .isEmpty();
+    }
+
+    /**
+     * The usual run checks the same rules for a third of the cost. It describes nothing that passed, and opens no second
+     * window, which only frames of other sites need.
+     */
+    private AxeBuilder analysis() {
+        if (Distribution.longRuns()) {
+            return new AxeBuilder(page);
+        }
+        AxeRunOptions options = new AxeRunOptions();
+        options.setResultTypes(List.of("violations"));
+        return new AxeBuilder(page).options(options).setLegacyMode(true);
     }
 
     /** The page is not wider than the window. */
