@@ -1,10 +1,16 @@
 package io.dkron.tests.support;
 
+import static org.awaitility.Awaitility.await;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 
 /** Where the built distribution is, and what tests need of this machine. */
 public final class Distribution {
+    private static boolean trained;
+
     private Distribution() {}
 
     /** The unpacked distribution, given by the build as {@code dkron.home}. */
@@ -16,6 +22,23 @@ public final class Distribution {
             throw new IllegalStateException("no distribution at " + home + "; build it, or set -Ddkron.home");
         }
         return home;
+    }
+
+    /**
+     * Waits while the build still makes the class-data archive, which {@code ./test} has it do aside. A node that starts
+     * without the archive takes far more processor time.
+     */
+    static synchronized void awaitTraining() {
+        if (!trained) {
+            String training = home().resolve("bin/dkron") + " optimize";
+            List<ProcessHandle> running = ProcessHandle.allProcesses()
+                    .filter(process -> process.info().commandLine().orElse("").endsWith(training))
+                    .toList();
+            trained = true; // one that hangs fails one test
+            await(training)
+                    .atMost(Duration.ofMinutes(5))
+                    .until(() -> running.stream().noneMatch(ProcessHandle::isAlive));
+        }
     }
 
     /** The checkout's root. */

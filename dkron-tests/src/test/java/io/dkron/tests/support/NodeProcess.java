@@ -34,6 +34,7 @@ abstract class NodeProcess implements AutoCloseable {
 
     /** Starts a process and returns at once; of this one's environment no {@code DKRON_} variable is passed on. */
     void run(List<String> command, Map<String, String> environment) {
+        Distribution.awaitTraining();
         try {
             Files.createDirectories(base);
             ProcessBuilder builder =
