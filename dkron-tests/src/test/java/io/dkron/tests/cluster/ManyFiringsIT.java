@@ -1,6 +1,7 @@
 package io.dkron.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -82,9 +83,9 @@ class ManyFiringsIT {
         Instant last = Instant.MIN;
         for (JsonNode run : runs) {
             Instant due = Instant.parse(run.path("scheduled_at").asText());
-            assertThat(last.equals(Instant.MIN) || last.plus(EVERY).equals(due))
-                    .as("%s at %s, after %s", job, due, last)
-                    .isTrue();
+            if (!last.equals(Instant.MIN) && !last.plus(EVERY).equals(due)) {
+                fail("%s at %s, after %s; missed: %s", job, due, last, api.get("/v1/jobs/" + job + "/missed"));
+            }
             last = due;
             late.computeIfAbsent(due, any -> new ArrayList<>())
                     .add(Duration.between(
