@@ -1,6 +1,7 @@
 package io.dkron.tests.browser;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -167,6 +168,10 @@ class PagesIT {
             visitor.open("/ui/nope");
             assertThat(visitor.at("h1")).hasText("There is no such page");
             visitor.findsItAccessible();
+
+            // The check itself can fail.
+            visitor.at("main").evaluate("main => main.append(document.createElement('button'))");
+            assertThatThrownBy(visitor::findsItAccessible).hasMessageContaining("button-name");
         }
     }
 
