@@ -14,7 +14,7 @@
     <description>Domain, schedules, engine and SPIs. No Jakarta, no I/O, no clock of its own.</description>
 
     <properties>
-        <!-- How many seeds the simulation tries; 0: as many as a minute allows, 200 at most. -->
+        <!-- How many new seeds the simulation tries; 0: a few, and the same each time. -->
         <dkron.simulation.seeds>0</dkron.simulation.seeds>
     </properties>
 

@@ -78,6 +78,7 @@ final class HistoryChecker {
     private final Set<String> groups = new HashSet<>(); // of which an execution was recorded
     private final Map<String, String> owedRecords = new TreeMap<>(); // keys of executions that a job names, to its uid
     private final Map<String, JobDefinition> owedDependents = new TreeMap<>(); // child and cause, to what it was then
+    private final Map<String, JobDefinition> unread = new HashMap<>(); // as they were before a foreign write
     private final Map<String, Notice> notices = new TreeMap<>(); // that wait in the store
     private final Map<String, String> promisedTo = new HashMap<>(); // messages to the key of their notice
     private final Set<String> due = new HashSet<>(); // messages of which one is to arrive
@@ -258,6 +259,7 @@ final class HistoryChecker {
         }
         put.forEach(e -> groups.add(e.key().jobUid() + ":" + e.group()));
         checkOwed(changedJobs, put);
+        unread.keySet().removeAll(changedJobs); // a leader writes only over the version that it has read
     }
 
     private void promised(String key, Notice notice) {
@@ -393,6 +395,9 @@ final class HistoryChecker {
             CommitResult unused = store.commit(batch);
         }
         foreign++;
+        jobs.values().stream()
+                .filter(job -> batch.writes().containsKey(layout.keys().job(job.name())))
+                .forEach(job -> unread.putIfAbsent(job.name().value(), job.definition()));
         batch.writes()
                 .forEach((key, value) -> layout.keys()
                         .jobOf(key)
@@ -634,15 +639,20 @@ final class HistoryChecker {
                             || Optional.ofNullable(oldJobs.get(j.name().value()))
                                     .filter(o -> o.definition().equals(j.definition()))
                                     .isPresent())
-                    .filter(j -> !j.definition().disabled())
-                    .filter(j -> j.definition().startsAt().isEmpty()
-                            && j.definition().expiresAt().isEmpty())
-                    .filter(j -> j.definition().concurrency() != Concurrency.FORBID)
+                    .filter(j -> alwaysFollows(j.definition()))
+                    .filter(j -> alwaysFollows(unread.getOrDefault(j.name().value(), j.definition()))) // P21
                     .filter(j -> put.stream()
                             .noneMatch(e ->
                                     e.job().equals(j.name()) && e.key().cause().equals(cause)))
                     .forEach(j -> owedDependents.put(j.name() + " " + cause, j.definition()));
         }
+    }
+
+    private static boolean alwaysFollows(JobDefinition child) {
+        return !child.disabled()
+                && child.startsAt().isEmpty()
+                && child.expiresAt().isEmpty()
+                && child.concurrency() != Concurrency.FORBID;
     }
 
     private static boolean retimed(JobDefinition a, JobDefinition b) {

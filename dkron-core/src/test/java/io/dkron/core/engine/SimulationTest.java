@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Minutes of a cluster's life with everything failing that can, many times over. Every seed is one course of events;
@@ -99,6 +100,13 @@ class SimulationTest {
         return IntStream.range(0, some.length)
                 .mapToLong(i -> some[i] + others[i])
                 .toArray();
+    }
+
+    /** P21: Dkron 1.x drops the start or the expiry of a dependent, and its parent succeeds before the leader knows. */
+    @ParameterizedTest
+    @ValueSource(longs = {16_375_565, 16_376_817})
+    void aLeaderMayDecideByAJobAsItWasBeforeAForeignWrite(long seed) {
+        assertThat(run(seed, Sabotage.NONE).history.violations).isEmpty();
     }
 
     /** @param first where to begin: a seed that showed it soon, for many show nothing */
