@@ -31,6 +31,9 @@ final class SimulatedClient {
     /** Runs that were acknowledged: job uid and group. */
     final List<String> runs = new ArrayList<>();
 
+    /** Names that somebody else wrote since the present request was first sent, perhaps after it was stored. */
+    private final Set<JobName> overtaken = new HashSet<>();
+
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private long ids;
@@ -44,6 +47,7 @@ final class SimulatedClient {
 
     private void next() {
         if (!stopped) {
+            overtaken.clear();
             JobName name = anyName();
             Request request = new Request("r" + ++ids, simulation.oneIn(3));
             submit(request, any(request, name), name, 0);
@@ -57,6 +61,7 @@ final class SimulatedClient {
     /** Somebody else may have written that job: what was acknowledged of it need not stand. */
     void foreign(JobName name) {
         uncertain.add(name);
+        overtaken.add(name);
     }
 
     private Function<Instant, Event.Asked> any(Request request, JobName name) {
@@ -177,7 +182,9 @@ final class SimulatedClient {
     private void note(JobName name, Outcome outcome, Event.Asked asked) {
         if (outcome instanceof Outcome.Saved saved) {
             acknowledged.put(name, Optional.of(saved.job().definition()));
-            uncertain.remove(name);
+            if (!overtaken.contains(name)) {
+                uncertain.remove(name);
+            }
         } else if (outcome instanceof Outcome.Deleted deleted) {
             acknowledged.put(name, Optional.empty());
             deleted.others().forEach(o -> acknowledged.put(o, Optional.empty()));

@@ -109,6 +109,12 @@ class SimulationTest {
         assertThat(run(seed, Sabotage.NONE).history.violations).isEmpty();
     }
 
+    /** P21: Dkron 1.x writes a job after a save of it was stored, and before the client has the answer. */
+    @Test
+    void aForeignWriteMayOvertakeTheAnswerToASave() {
+        assertThat(run(16_377_061, Sabotage.NONE).history.violations).isEmpty();
+    }
+
     /** @param first where to begin: a seed that showed it soon, for many show nothing */
     @ParameterizedTest
     @CsvSource({"FENCE, 8", "BINDING, 43", "JOURNAL_NAMES, 68", "RESULT_ONCE, 2", "TODO, 2", "OUTBOX, 2", "MEMORY, 10"})
