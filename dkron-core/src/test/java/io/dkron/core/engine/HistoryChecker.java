@@ -395,9 +395,10 @@ final class HistoryChecker {
             CommitResult unused = store.commit(batch);
         }
         foreign++;
-        jobs.values().stream()
+        List<Job> overwritten = jobs.values().stream()
                 .filter(job -> batch.writes().containsKey(layout.keys().job(job.name())))
-                .forEach(job -> unread.putIfAbsent(job.name().value(), job.definition()));
+                .toList();
+        overwritten.forEach(job -> unread.putIfAbsent(job.name().value(), job.definition()));
         batch.writes()
                 .forEach((key, value) -> layout.keys()
                         .jobOf(key)
@@ -407,6 +408,23 @@ final class HistoryChecker {
                                                 name.value(), layout.jobs().read(v)),
                                         () -> jobs.remove(name.value())),
                                 () -> executions.remove(key)));
+        overwritten.stream()
+                .map(job -> job.state().uid())
+                .filter(uid -> jobs.values().stream()
+                        .noneMatch(job -> job.state().uid().equals(uid)))
+                .forEach(this::stateErased);
+    }
+
+    /** Only its stored executions still tell what fired: with the clock set back, the others may fire again. */
+    private void stateErased(String uid) {
+        List<Execution> kept = executions.values().stream()
+                .filter(e -> e.key().jobUid().equals(uid))
+                .toList();
+        groups.removeIf(group -> group.startsWith(uid + ":"));
+        kept.forEach(e -> groups.add(uid + ":" + e.group()));
+        firedByUid
+                .computeIfAbsent(uid, any -> new HashSet<>())
+                .retainAll(kept.stream().flatMap(e -> e.scheduledAt().stream()).toList());
     }
 
     /** What fired before a save that came into the same batch was decided by the job of before. */

@@ -115,6 +115,15 @@ class SimulationTest {
         assertThat(run(16_377_061, Sabotage.NONE).history.violations).isEmpty();
     }
 
+    /**
+     * P21: Dkron 1.x erases the state of a job whose executions were deleted, and the clock is set back. The time of its
+     * last result went with the executions, so no record is left of the instant.
+     */
+    @Test
+    void anInstantMayFireAgainIfNoRecordOfItIsLeft() {
+        assertThat(run(8_657_625, Sabotage.NONE).history.violations).isEmpty();
+    }
+
     /** @param first where to begin: a seed that showed it soon, for many show nothing */
     @ParameterizedTest
     @CsvSource({"FENCE, 8", "BINDING, 43", "JOURNAL_NAMES, 68", "RESULT_ONCE, 2", "TODO, 2", "OUTBOX, 2", "MEMORY, 10"})
