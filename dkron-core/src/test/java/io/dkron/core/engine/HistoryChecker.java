@@ -79,6 +79,7 @@ final class HistoryChecker {
     private final Map<String, String> owedRecords = new TreeMap<>(); // keys of executions that a job names, to its uid
     private final Map<String, JobDefinition> owedDependents = new TreeMap<>(); // child and cause, to what it was then
     private final Map<String, JobDefinition> unread = new HashMap<>(); // as they were before a foreign write
+    private final Map<String, List<Job>> restoring = new HashMap<>(); // by request, until that is stored as done
     private final Map<String, Notice> notices = new TreeMap<>(); // that wait in the store
     private final Map<String, String> promisedTo = new HashMap<>(); // messages to the key of their notice
     private final Set<String> due = new HashSet<>(); // messages of which one is to arrive
@@ -188,6 +189,7 @@ final class HistoryChecker {
         Map<String, Job> oldJobs = new TreeMap<>();
         Map<String, Execution> oldExecutions = new TreeMap<>();
         Set<RequestRecord.Kind> kinds = new HashSet<>();
+        Set<String> done = new HashSet<>(); // ids of requests
         Set<String> changedJobs = new HashSet<>();
         Set<String> prunedAtOnce = new HashSet<>(); // jobs a result of which is not kept
         List<Execution> put = new ArrayList<>();
@@ -201,7 +203,10 @@ final class HistoryChecker {
             } else if (key.startsWith(layout.keys().notices())) {
                 value.ifPresentOrElse(v -> promised(key, NoticeJson.read(v)), () -> notices.remove(key));
             } else if (key.startsWith(layout.keys().requests()) && value.isPresent()) {
-                RequestRecordJson.REQUESTS.read(value.get()).forEach(r -> kinds.add(r.kind()));
+                RequestRecordJson.REQUESTS.read(value.get()).forEach(r -> {
+                    kinds.add(r.kind());
+                    done.add(r.id());
+                });
             } else if (key.startsWith(layout.keys().jobs())) {
                 String name = key.substring(prefix);
                 changedJobs.add(name);
@@ -259,6 +264,7 @@ final class HistoryChecker {
         }
         put.forEach(e -> groups.add(e.key().jobUid() + ":" + e.group()));
         checkOwed(changedJobs, put);
+        restoring.keySet().removeAll(done);
         unread.keySet().removeAll(changedJobs); // a leader writes only over the version that it has read
     }
 
@@ -491,6 +497,7 @@ final class HistoryChecker {
         if (event instanceof Event.Save save) {
             saving(save.definition(), save.now());
         } else if (event instanceof Event.Restore restore) {
+            restoring.put(restore.request().id(), restore.jobs());
             restore.jobs().forEach(job -> saving(job.definition(), restore.now()));
         } else if (event instanceof Event.Toggle toggle) {
             rescheduled.add(toggle.job() + " " + toggle.now());
@@ -607,13 +614,27 @@ final class HistoryChecker {
                 bad -= wasLost && !failed && old.state().errorCount() > 0 ? 1 : 0;
             }
         }
-        if (now.state().successCount() - old.state().successCount() != good
-                || now.state().errorCount() - old.state().errorCount() != bad) {
+        boolean successes = now.state().successCount() - old.state().successCount() == good || restored(old, now, good);
+        if (!successes || now.state().errorCount() - old.state().errorCount() != bad) {
             violation("counters are not the results: " + now.name() + " " + good + " good, " + bad + " bad, from "
                     + old.state().successCount() + "/" + old.state().errorCount() + " to "
                     + now.state().successCount() + "/" + now.state().errorCount() + " live "
                     + old.state().live());
         }
+    }
+
+    /**
+     * Whether a restore raised the successes to those of its file, before or after the results of that batch. Each job is a
+     * step of its own and the request is stored last, so it may come a batch later.
+     */
+    private boolean restored(Job old, Job now, long good) {
+        long has = now.state().successCount();
+        return has > old.state().successCount() + good
+                && restoring.values().stream()
+                        .flatMap(List::stream)
+                        .filter(file -> file.definition().equals(now.definition()))
+                        .map(file -> file.state().successCount())
+                        .anyMatch(offered -> has >= offered && has <= offered + good);
     }
 
     private void checkForbid(Job old, Job now, List<Execution> put, Map<String, Execution> oldExecutions) {

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Minutes of a cluster's life with everything failing that can, many times over. Every seed is one course of events;
  * {@code -Ddkron.simulation.seed=N} repeats one, {@code -Ddkron.simulation.seeds=N} says how many are tried.
+ * Both together repeat a whole run.
  */
 class SimulationTest {
     /** Of histories without a rule, of which one in twenty or so is bad enough to show that. */
@@ -49,7 +50,7 @@ class SimulationTest {
         int asked = Integer.getInteger("dkron.simulation.seeds", 0);
         // The usual run tries the same courses each time; new ones are for the runs that ask for a number of them.
         long first = one.orElseGet(() -> asked > 0 ? System.nanoTime() & 0xffffffL : 1);
-        int count = one.isPresent() ? 1 : asked > 0 ? asked : courses();
+        int count = asked > 0 ? asked : one.isPresent() ? 1 : courses();
         Queue<String> violations = new ConcurrentLinkedQueue<>();
         long[] sums = LongStream.range(first, first + count)
                 .parallel()
@@ -122,6 +123,12 @@ class SimulationTest {
     @Test
     void anInstantMayFireAgainIfNoRecordOfItIsLeft() {
         assertThat(run(8_657_625, Sabotage.NONE).history.violations).isEmpty();
+    }
+
+    /** The job of a restore fills a batch of the smallest store, and the record of the request comes in the next. */
+    @Test
+    void aRestoreMayRaiseCountersBeforeItsRequestIsStored() {
+        assertThat(run(4_626_205, Sabotage.NONE).history.violations).isEmpty();
     }
 
     /** @param first where to begin: a seed that showed it soon, for many show nothing */
