@@ -421,16 +421,31 @@ final class HistoryChecker {
                 .forEach(this::stateErased);
     }
 
-    /** Only its stored executions still tell what fired: with the clock set back, the others may fire again. */
+    /** Only its stored executions still tell what fired: with the clock set back, later instants may fire again. */
     private void stateErased(String uid) {
         List<Execution> kept = executions.values().stream()
                 .filter(e -> e.key().jobUid().equals(uid))
                 .toList();
-        groups.removeIf(group -> group.startsWith(uid + ":"));
-        kept.forEach(e -> groups.add(uid + ":" + e.group()));
-        firedByUid
-                .computeIfAbsent(uid, any -> new HashSet<>())
-                .retainAll(kept.stream().flatMap(e -> e.scheduledAt().stream()).toList());
+        long lastGroup = kept.stream().mapToLong(Execution::group).max().orElse(0);
+        Instant lastDue = kept.stream()
+                .flatMap(e -> e.scheduledAt().stream())
+                .max(Instant::compareTo)
+                .orElse(Instant.MIN);
+        firedByUid.computeIfAbsent(uid, any -> new HashSet<>()).removeIf(lastDue::isBefore);
+        for (Execution run : recorded.values()) {
+            if (run.key().jobUid().equals(uid) && run.group() > lastGroup) {
+                groups.remove(uid + ":" + run.group());
+            }
+            if (run.key().jobUid().equals(uid)
+                    && run.scheduledAt().filter(lastDue::isBefore).isPresent()) {
+                started.remove(run.key());
+                List<String> sent = promisedTo.keySet().stream()
+                        .filter(m -> m.startsWith(run.key() + " ") && delivered.contains(promisedTo.get(m)))
+                        .toList();
+                sent.forEach(promisedTo::remove);
+                sent.forEach(due::remove);
+            }
+        }
     }
 
     /** What fired before a save that came into the same batch was decided by the job of before. */

@@ -127,6 +127,9 @@ final class SimulatedAgent {
             return new Handover(order.key(), Handover.Result.REFUSED, "stale term");
         }
         highest = Math.max(highest, fence.term());
+        if (journal.containsKey(order.key()) && journal.get(order.key()).acknowledged) {
+            return new Handover(order.key(), Handover.Result.REFUSED, "it ran already");
+        }
         if (!journal.containsKey(order.key())) {
             if (!order.journal().equals(ids.getFirst())) {
                 return new Handover(order.key(), Handover.Result.OTHER_JOURNAL, "another journal");

@@ -125,6 +125,12 @@ class SimulationTest {
         assertThat(run(8_657_625, Sabotage.NONE).history.violations).isEmpty();
     }
 
+    /** P19, P21: such an instant is sent to the agent that ran it before, which refuses it. The execution must end. */
+    @Test
+    void anInstantThatFiresAgainDoesNotStayRunning() {
+        assertThat(run(8_440_865, Sabotage.NONE).history.violations).isEmpty();
+    }
+
     /** The job of a restore fills a batch of the smallest store, and the record of the request comes in the next. */
     @Test
     void aRestoreMayRaiseCountersBeforeItsRequestIsStored() {
