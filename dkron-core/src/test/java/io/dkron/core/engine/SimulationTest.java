@@ -131,6 +131,12 @@ class SimulationTest {
         assertThat(run(8_440_865, Sabotage.NONE).history.violations).isEmpty();
     }
 
+    /** P4: a deposed server raised the term, and the leader has nothing to commit until the last requests come. */
+    @Test
+    void anIdleLeaderWhoseTermIsOverTakesARepeatedRequest() {
+        assertThat(run(8_726_162, Sabotage.NONE).history.violations).isEmpty();
+    }
+
     /** The job of a restore fills a batch of the smallest store, and the record of the request comes in the next. */
     @Test
     void aRestoreMayRaiseCountersBeforeItsRequestIsStored() {
@@ -254,13 +260,21 @@ class SimulationTest {
         cluster.jobsFail = false;
         int id = 0;
         for (Job job : List.copyOf(cluster.history.jobs().values())) {
-            Request request = new Request("end" + id++, false);
-            cluster.ask(
-                    now -> new Event.Toggle(now, request, job.name(), Condition.NONE, Optional.of(Boolean.TRUE)),
-                    outcome -> {});
+            disable(cluster, new Request("end" + id++, false), job);
         }
         // A clock that is set back by up to ten minutes takes the engine's waits with it.
         cluster.simulation.runFor(Duration.ofMinutes(16));
+    }
+
+    /** Asks again as a client does: an idle leader learns only by its next commit that another has raised the term. */
+    private static void disable(SimulatedCluster cluster, Request request, Job job) {
+        cluster.ask(
+                now -> new Event.Toggle(now, request, job.name(), Condition.NONE, Optional.of(Boolean.TRUE)),
+                outcome -> {
+                    if (outcome instanceof Outcome.Unavailable || outcome instanceof Outcome.NoLeader) {
+                        cluster.simulation.after(Duration.ofSeconds(1), () -> disable(cluster, request, job));
+                    }
+                });
     }
 
     private static void check(SimulatedCluster cluster, SimulatedClient client) {
