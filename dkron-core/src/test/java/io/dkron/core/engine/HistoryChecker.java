@@ -439,8 +439,9 @@ final class HistoryChecker {
             if (run.key().jobUid().equals(uid)
                     && run.scheduledAt().filter(lastDue::isBefore).isPresent()) {
                 started.remove(run.key());
+                String about = run.key() + " ";
                 List<String> sent = promisedTo.keySet().stream()
-                        .filter(m -> m.startsWith(run.key() + " ") && delivered.contains(promisedTo.get(m)))
+                        .filter(m -> m.startsWith(about) && delivered.contains(promisedTo.get(m)))
                         .toList();
                 sent.forEach(promisedTo::remove);
                 sent.forEach(due::remove);

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,7 @@ final class SimulatedAgent {
     private final Simulation simulation;
     private final Map<RunKey, Run> journal = new LinkedHashMap<>();
     private final Deque<String> ids = new ArrayDeque<>(); // of its journal, newest first
+    private final Map<MemberStatus, Member> shown = new EnumMap<>(MemberStatus.class); // with the newest journal
     private Optional<Disk> copy = Optional.empty();
     private int journals;
     private long highest;
@@ -67,7 +69,12 @@ final class SimulatedAgent {
         report();
     }
 
+    /** The same object while nothing changes: each server compares all members every second. */
     Member member(MemberStatus status) {
+        return shown.computeIfAbsent(status, this::describe);
+    }
+
+    private Member describe(MemberStatus status) {
         TreeMap<String, String> tags = new TreeMap<>(Map.of("role", "dkron", "n", node.name));
         return new Member(
                 "id-" + node.name, node.name, "127.0.0.1", 8946, 6868, node.server, tags, status, ids.getFirst());
@@ -91,6 +98,7 @@ final class SimulatedAgent {
 
     /** A process begins with this journal. */
     void started() {
+        shown.clear();
         if (ids.isEmpty() || cluster.sabotage != SimulatedCluster.Sabotage.JOURNAL_NAMES) {
             ids.addFirst(node.name + "-j" + ++journals);
         }
