@@ -28,6 +28,7 @@ import io.dkron.core.store.MemoryStore;
 import io.dkron.core.store.Page;
 import io.dkron.core.store.Store;
 import io.dkron.core.time.GoDuration;
+import io.dkron.core.time.Nanos;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,6 +83,7 @@ final class HistoryChecker {
     private final Map<String, List<Job>> restoring = new HashMap<>(); // by request, until that is stored as done
     private final Map<String, Notice> notices = new TreeMap<>(); // that wait in the store
     private final Map<String, String> promisedTo = new HashMap<>(); // messages to the key of their notice
+    private final Map<String, Integer> alertsTold = new HashMap<>(); // how often, by message
     private final Set<String> due = new HashSet<>(); // messages of which one is to arrive
     private final Set<String> delivered = new HashSet<>(); // keys of notices that a receiver took
     private final Set<String> cancelled = new HashSet<>(); // groups of which something was, perhaps deleted since
@@ -193,6 +195,7 @@ final class HistoryChecker {
         Set<String> changedJobs = new HashSet<>();
         Set<String> prunedAtOnce = new HashSet<>(); // jobs a result of which is not kept
         List<Execution> put = new ArrayList<>();
+        Map<String, Notice> newAlerts = new TreeMap<>();
         int prefix = layout.keys().jobs().length();
         batch.writes().forEach((key, value) -> {
             if (key.equals(layout.keys().todo())) {
@@ -201,7 +204,7 @@ final class HistoryChecker {
             } else if (key.equals(layout.keys().leader())) {
                 checkFence(LeaderRecords.JSON.read(value.orElseThrow()));
             } else if (key.startsWith(layout.keys().notices())) {
-                value.ifPresentOrElse(v -> promised(key, NoticeJson.read(v)), () -> notices.remove(key));
+                value.ifPresentOrElse(v -> promised(key, NoticeJson.read(v), newAlerts), () -> notices.remove(key));
             } else if (key.startsWith(layout.keys().requests()) && value.isPresent()) {
                 RequestRecordJson.REQUESTS.read(value.get()).forEach(r -> {
                     kinds.add(r.kind());
@@ -248,6 +251,7 @@ final class HistoryChecker {
             }
         }
         checkNotices(put, oldExecutions, prunedAtOnce);
+        newAlerts.forEach(this::checkAlert);
         for (String name : changedJobs) {
             Job old = oldJobs.get(name);
             Job now = jobs.get(name);
@@ -268,14 +272,30 @@ final class HistoryChecker {
         unread.keySet().removeAll(changedJobs); // a leader writes only over the version that it has read
     }
 
-    private void promised(String key, Notice notice) {
+    /** An alert is known by its kind and the time at which it opened; results that come together can open several. */
+    private void checkAlert(String key, Notice notice) {
+        Notice.Subject about = notice.subject();
+        String message = about.job() + " " + about.execution() + " " + notice.channel() + " " + notice.moment();
+        int times = alertsTold.merge(message, 1, Integer::sum);
+        promisedTo.put(message + " " + times, key);
+        owe(message + " " + times);
+        long opened = Optional.ofNullable(jobs.get(about.job().value())).stream()
+                .flatMap(job -> job.state().watch().alerts().stream())
+                .filter(alert ->
+                        new ExecutionId(Nanos.of(alert.opened()), alert.kind().text()).equals(about.execution()))
+                .count();
+        if (times > Math.max(1, opened)) {
+            violation("P24 an alert is told twice: " + notice);
+        }
+    }
+
+    /** @param newAlerts gets a message about an alert, to be checked when the job is read too */
+    private void promised(String key, Notice notice, Map<String, Notice> newAlerts) {
         boolean known = notices.put(key, notice) != null;
         ExecutionId id = notice.subject().execution();
         if (notice.moment() == Moment.ALERT || notice.moment() == Moment.RESOLVED) {
-            String message = notice.subject().job() + " " + id + " " + notice.channel() + " " + notice.moment();
-            due.add(message);
-            if (promisedTo.put(message, key) != null && !known) {
-                violation("P24 an alert is told twice: " + notice);
+            if (!known) {
+                newAlerts.put(key, notice);
             }
             return;
         }

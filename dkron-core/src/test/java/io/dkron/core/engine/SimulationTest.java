@@ -137,6 +137,12 @@ class SimulationTest {
         assertThat(run(8_726_162, Sabotage.NONE).history.violations).isEmpty();
     }
 
+    /** P24: an unusual run, a usual one and another unusual one are reported together. */
+    @Test
+    void twoAlertsThatOpenAtOneInstantAreBothTold() {
+        assertThat(run(8_835_651, Sabotage.NONE).history.violations).isEmpty();
+    }
+
     /** The job of a restore fills a batch of the smallest store, and the record of the request comes in the next. */
     @Test
     void aRestoreMayRaiseCountersBeforeItsRequestIsStored() {
