@@ -127,9 +127,12 @@ final class SimulatedCluster {
     }
 
     EngineSettings settings(String name) {
-        EngineSettings usual = EngineSettings.of(name)
-                .keeping(60)
-                .telling(NoticeRules.NONE.on(EnumSet.of(Channel.PRE_WEBHOOK, Channel.WEBHOOK)));
+        NoticeRules unbounded = new NoticeRules( // the checker wants every message; OutboxTest has the bound
+                EnumSet.of(Channel.PRE_WEBHOOK, Channel.WEBHOOK),
+                NoticeRules.NONE.pauses(),
+                NoticeRules.NONE.atOnce(),
+                Integer.MAX_VALUE);
+        EngineSettings usual = EngineSettings.of(name).keeping(60).telling(unbounded);
         return smallBatches ? Bench.batching(usual, 4) : usual;
     }
 
