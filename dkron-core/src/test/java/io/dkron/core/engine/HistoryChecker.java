@@ -43,6 +43,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Sees every batch that applies, whatever its sender learnt of it, and holds each against the rules. */
 final class HistoryChecker {
@@ -443,8 +444,13 @@ final class HistoryChecker {
 
     /** Only its stored executions still tell what fired: with the clock set back, later instants may fire again. */
     private void stateErased(String uid) {
+        Set<String> deleted = notices.values().stream() // their records stay only until a message is sent
+                .filter(Notice::last)
+                .map(n -> layout.keys().execution(n.subject().job(), n.subject().execution()))
+                .collect(Collectors.toSet());
         List<Execution> kept = executions.values().stream()
                 .filter(e -> e.key().jobUid().equals(uid))
+                .filter(e -> !deleted.contains(layout.keys().execution(e.job(), e.id())))
                 .toList();
         long lastGroup = kept.stream().mapToLong(Execution::group).max().orElse(0);
         Instant lastDue = kept.stream()
