@@ -93,6 +93,9 @@ class PlainAgentTest {
         await("the agent to be ready")
                 .atMost(PATIENCE)
                 .until(() -> agent.notReady().isEmpty());
+        await("the server to know the agent")
+                .atMost(PATIENCE)
+                .until(() -> server.named("a1").isPresent());
     }
 
     @AfterEach
@@ -228,7 +231,7 @@ class PlainAgentTest {
                 .getRefusal();
         assertThat(refusal).isEmpty();
         await("the report").atMost(PATIENCE).until(() -> !taken.isEmpty());
-        assertThat(known().status()).isEqualTo(MemberStatus.LEAVING);
+        await("the others know that it leaves").atMost(PATIENCE).until(() -> known().status() == MemberStatus.LEAVING);
         assertThat(exit).isNotDone();
         member().acknowledge(List.of(order.key()));
         assertThat(exit.join()).isZero();
