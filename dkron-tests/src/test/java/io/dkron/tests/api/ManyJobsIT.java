@@ -14,6 +14,7 @@ import io.dkron.tests.support.Shared;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -59,28 +60,44 @@ class ManyJobsIT {
     @DisplayName("F13: of 5,000 jobs due at one second each has a record of it, and has run")
     void f13WhatFallsDueAtOneSecondAllRuns() {
         int count = count(5_000);
-        try (ManyJobs jobs = ManyJobs.stored(server.url(), "f13", count, job("*/10 * * * * *"))) {
-            Instant due = Instant.parse(api.job("f13-0").path("next").asText());
+        try (ManyJobs jobs = ManyJobs.stored(server.url(), "f13", count, job("@manually"))) {
+            Instant due = dueAtOneSecond(jobs);
             await("the second " + due)
-                    .atMost(Duration.ofSeconds(60))
-                    .pollInterval(Duration.ofMillis(100))
-                    .until(() -> Instant.now().isAfter(due.plusMillis(500)));
-            jobs.all("disable"); // what runs goes on; it is to be that second alone
+                    .atMost(Duration.between(Instant.now(), due).abs().plusSeconds(60))
+                    .until(() -> Instant.now().isAfter(due));
             await(count + " runs of " + due)
-                    .atMost(Duration.ofSeconds(Distribution.longRuns() ? 240 : 60))
+                    .atMost(Duration.ofSeconds(240))
                     .pollInterval(Duration.ofSeconds(1))
-                    .until(() -> allRan() && ended(due) == count);
+                    .untilAsserted(() -> assertThat(succeeded()).isEqualTo(count));
+            assertThat(ended(due)).isEqualTo(count);
         }
         assertThat(server.alive()).isTrue();
     }
 
-    private static boolean allRan() {
-        for (JsonNode job : api.get("/v1/jobs?q=f13-").json()) {
-            if (job.path("success_count").asInt() == 0) {
-                return false;
+    /**
+     * Gives all jobs one second that is still to come when the last is stored. They are due once: a slow machine would
+     * pile up further firings.
+     */
+    private static Instant dueAtOneSecond(ManyJobs jobs) {
+        Duration ahead = Duration.ofSeconds(20);
+        while (true) {
+            Instant due = Instant.now().plus(ahead).truncatedTo(ChronoUnit.SECONDS);
+            jobs.store(job("@at " + due));
+            if (Instant.now().isBefore(due)) {
+                return due;
             }
+            ahead = ahead.multipliedBy(2);
         }
-        return true;
+    }
+
+    private static int succeeded() {
+        int succeeded = 0;
+        for (JsonNode job : api.get("/v1/jobs?q=f13-").json()) {
+            boolean done = job.path("status").asText().equals("success")
+                    && job.path("next").asText().startsWith("0001-");
+            succeeded += done ? 1 : 0;
+        }
+        return succeeded;
     }
 
     /** How many of the jobs have ended the run of that instant. */

@@ -26,10 +26,15 @@ public final class ManyJobs implements AutoCloseable {
     /** Stores copies of a job, named {@code prefix-0} and so on. */
     public static ManyJobs stored(String url, String prefix, int count, ObjectNode like) {
         ManyJobs jobs = new ManyJobs(new Api(url, Duration.ofMinutes(4)), prefix, count);
-        JsonNode lines = jobs.restore(jobs.json(like));
+        jobs.store(like);
+        return jobs;
+    }
+
+    /** Makes each of them a copy of that job. */
+    public void store(ObjectNode like) {
+        JsonNode lines = restore(json(like));
         assertThat(lines).hasSize(count);
         lines.forEach(line -> assertThat(line.asText()).startsWith("success create " + prefix + "-"));
-        return jobs;
     }
 
     private String json(ObjectNode like) {
