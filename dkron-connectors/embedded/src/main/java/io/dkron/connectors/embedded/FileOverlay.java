@@ -1,5 +1,6 @@
 package io.dkron.connectors.embedded;
 
+import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -16,6 +17,7 @@ final class FileOverlay {
     private final byte[] header;
     private final ConcurrentNavigableMap<Long, Byte> shown = new ConcurrentSkipListMap<>(); // by place in the file
     private volatile boolean headerShown = true;
+    private volatile boolean opening = true;
 
     /**
      * @param header shown at the beginning of the file
@@ -41,6 +43,14 @@ final class FileOverlay {
         if (!shown.isEmpty()) {
             shown.subMap(at, at + count).forEach((place, value) -> read[offset + (int) (place - at)] = value);
         }
+        if (opening && LayoutPages.isTorn(ByteBuffer.wrap(read, offset, count))) {
+            read[offset] = NO_PAGE;
+        }
+    }
+
+    /** MVStore has chosen its commit. From now on it also reads bytes that only look like a page. */
+    void opened() {
+        opening = false;
     }
 
     /** Shows these bytes of the file itself from now on. */

@@ -53,6 +53,37 @@ final class LayoutPages {
         }
     }
 
+    /**
+     * Whether these bytes, as MVStore has just read them, begin with a damaged page of its map. It falls back on older
+     * commits by itself, and their pages may lie where {@link #torn} does not look: in space that was written over.
+     */
+    static boolean isTorn(ByteBuffer read) {
+        ByteBuffer page = read.slice();
+        int type;
+        try {
+            int length = page.getInt();
+            page.getShort(); // the check value; MVStore compares it, and reads no further if it is wrong
+            if (length < page.position() || length > page.limit()) {
+                return false;
+            }
+            ByteBuffer head = page.limit(length).duplicate();
+            DataUtils.readVarInt(head); // its number
+            if (DataUtils.readVarInt(head) != LAYOUT) {
+                return false;
+            }
+            DataUtils.readVarInt(head); // its keys
+            type = head.get();
+        } catch (BufferUnderflowException e) {
+            return false; // no page at all
+        }
+        try {
+            children(page, (type & 1) == DataUtils.PAGE_TYPE_LEAF);
+            return (type & DataUtils.PAGE_COMPRESSED) != 0; // no page is written so
+        } catch (BufferUnderflowException | MVStoreException e) {
+            return true;
+        }
+    }
+
     private void visit(long position) throws IOException {
         FoundChunk chunk = byId.get(DataUtils.getPageChunkId(position));
         if (chunk == null || !seen.add(position)) {

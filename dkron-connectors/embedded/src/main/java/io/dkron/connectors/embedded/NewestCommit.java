@@ -76,7 +76,7 @@ final class NewestCommit {
     }
 
     static MVStore openStore(Path file, FileOverlay view) {
-        return UninterruptibleFileScheme.viewing(
+        MVStore store = UninterruptibleFileScheme.viewing(
                 file,
                 view,
                 name -> new MVStore.Builder()
@@ -85,5 +85,7 @@ final class NewestCommit {
                         .autoCommitBufferSize(0)
                         .cacheSize(CACHE_MB)
                         .open());
+        view.opened();
+        return store;
     }
 }

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.store.Batch;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.h2.mvstore.DataUtils;
+import org.h2.mvstore.MVStore;
+import org.h2.mvstore.MVStoreException;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,16 +35,7 @@ class DamagedLengthTest {
     @DisplayName(
             "a length in a commit that was not forced may say anything: the store opens, and takes no memory for it")
     void whateverALengthSaysTheStoreOpens() throws IOException {
-        Path copy = Files.createDirectories(folder.resolve("copy")).resolve("dkron.store");
-        try (EmbeddedStore store = EmbeddedStore.open(folder.resolve("whole"), true, Duration.ofSeconds(10))) {
-            for (int i = 1; i <= FORCED + 2; i++) {
-                store.apply(i, List.of(new Batch().put("k" + i, new byte[] {1})));
-                if (i == FORCED) {
-                    store.sync();
-                }
-            }
-            Files.copy(folder.resolve("whole/dkron.store"), copy);
-        }
+        Path copy = killed();
         byte[] content = Files.readAllBytes(copy);
         Random random = new Random();
         for (FoundChunk chunk : FoundChunk.in(copy).subList(0, 2)) {
@@ -53,6 +48,51 @@ class DamagedLengthTest {
                 assertOpens(copy, chunk + " damaged at " + (at - begin));
             }
         }
+    }
+
+    @Test
+    @DisplayName("nor does MVStore take memory for a length in a page of its map that nobody examined before")
+    void aDamagedPageIsNoticedWhenItIsRead() throws IOException {
+        Path copy = killed();
+        byte[] content = Files.readAllBytes(copy);
+        FoundChunk newest = FoundChunk.in(copy).get(0);
+        int root;
+        try (RandomAccessFile file = new RandomAccessFile(copy.toFile(), "r")) {
+            root = (int) newest.block() * FoundChunk.BLOCK + DataUtils.getPageOffset(newest.layoutRoot(file));
+        }
+        int first = root + Integer.BYTES + Short.BYTES; // its length and check value stay right
+        int end = Math.min(root + ByteBuffer.wrap(content).getInt(root) - HUGE.length, first + TRIES);
+        int older = 0;
+        for (int at = first; at < end; at++) {
+            byte[] damaged = content.clone();
+            ByteBuffer.wrap(damaged).position(at).put(HUGE);
+            Files.write(copy, damaged);
+            try {
+                MVStore store = NewestCommit.openStore(copy, FileOverlay.plain());
+                older += store.getCurrentVersion() < newest.version() ? 1 : 0;
+                store.closeImmediately();
+            } catch (MVStoreException | IllegalArgumentException refused) {
+                older++; // NewestCommit then tries the commit before
+            } catch (OutOfMemoryError e) {
+                throw new AssertionError("damaged at " + (at - root), e);
+            }
+        }
+        assertThat(older).isPositive();
+    }
+
+    /** The file of a store whose last two commits are not forced. */
+    private Path killed() throws IOException {
+        Path copy = Files.createDirectories(folder.resolve("copy")).resolve("dkron.store");
+        try (EmbeddedStore store = EmbeddedStore.open(folder.resolve("whole"), true, Duration.ofSeconds(10))) {
+            for (int i = 1; i <= FORCED + 2; i++) {
+                store.apply(i, List.of(new Batch().put("k" + i, new byte[] {1})));
+                if (i == FORCED) {
+                    store.sync();
+                }
+            }
+            Files.copy(folder.resolve("whole/dkron.store"), copy);
+        }
+        return copy;
     }
 
     /** How much of a chunk is no padding. */
