@@ -113,6 +113,10 @@ class FollowerTest {
         await("the lead")
                 .atMost(20, TimeUnit.SECONDS)
                 .until(() -> leader.cluster().leads());
+        // The first call loads gRPC and connects. On a busy machine a follower gives up before that is done.
+        await("the follower's first answer from the leader")
+                .atMost(60, TimeUnit.SECONDS)
+                .until(() -> join(follower.barrier.barrier()).isEmpty());
     }
 
     @AfterEach
