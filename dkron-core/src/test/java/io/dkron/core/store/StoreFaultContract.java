@@ -45,6 +45,9 @@ public abstract class StoreFaultContract {
     /** How long a call may take; short, since many tests wait for its end. */
     protected static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    /** What {@code backend-timeout} is unless it is set. */
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+
     private static final Duration GRACE = Duration.ofSeconds(1);
     private static final Duration RECOVERY = Duration.ofSeconds(30);
     private static final AtomicInteger KEYSPACES = new AtomicInteger();
@@ -206,7 +209,8 @@ public abstract class StoreFaultContract {
         for (Future<Void> run : runs) {
             run.get(60, TimeUnit.SECONDS);
         }
-        StoreClient fresh = open(patient(request(server().machine()))); // it reads all that was written, by large pages
+        // It reads all that was written, by large pages.
+        StoreClient fresh = open(withTimeout(request(server().machine()), RECOVERY));
         awaitService(fresh);
         for (FencedCaller leader : leaders) {
             leader.check(fresh);
@@ -380,7 +384,9 @@ public abstract class StoreFaultContract {
         onOneStoreOfTheUsualRun();
         TcpProxy proxy = proxy();
         proxy.delay(Duration.ofMillis(100)); // each way
-        StoreClient client = openServing(proxy.machine());
+        // Connecting takes several round trips. The time is still too short for 32 commits one after the other.
+        StoreClient client = open(withTimeout(request(proxy.machine()), DEFAULT_TIMEOUT));
+        awaitService(client);
         int before = threads().size();
         List<Future<CommitResult>> commits = new ArrayList<>();
         for (int i = 0; i < 32; i++) {
@@ -568,7 +574,7 @@ public abstract class StoreFaultContract {
         return request(List.of(machine), keyspace);
     }
 
-    private static StoreRequest patient(StoreRequest request) {
+    private static StoreRequest withTimeout(StoreRequest request, Duration timeout) {
         return new StoreRequest(
                 request.backend(),
                 request.machines(),
@@ -580,7 +586,7 @@ public abstract class StoreFaultContract {
                 request.endpoint(),
                 request.dataDir(),
                 request.fsync(),
-                RECOVERY);
+                timeout);
     }
 
     private StoreClient openServing(String machine) {
