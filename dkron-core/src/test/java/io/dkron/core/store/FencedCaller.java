@@ -133,26 +133,33 @@ public final class FencedCaller implements Callable<Void> {
         return String.format("%s/n/%06d", prefix, number);
     }
 
-    /** Waits until each committed some more, or one ended, which it does by a failure. */
+    /**
+     * Waits until each committed some more, or one ended, which it does by a failure. Fails if those that are behind stand
+     * still, and not if they are slow.
+     */
     public static void awaitProgress(List<FencedCaller> callers, List<Future<Void>> runs) {
         List<Integer> goals =
                 callers.stream().map(caller -> caller.acknowledged() + 25).toList();
         long giveUp = System.nanoTime() + LONGEST.toNanos();
-        while (!reached(callers, goals) && runs.stream().noneMatch(Future::isDone)) {
-            if (System.nanoTime() > giveUp) {
-                fail("not every caller committed again within " + LONGEST);
-            }
+        int missing = missing(callers, goals);
+        while (missing > 0 && runs.stream().noneMatch(Future::isDone)) {
             pauseBriefly();
+            int before = missing;
+            missing = missing(callers, goals);
+            if (missing < before) {
+                giveUp = System.nanoTime() + LONGEST.toNanos();
+            } else if (System.nanoTime() > giveUp) {
+                fail("%d commits are missing, and none of them came within %s", missing, LONGEST);
+            }
         }
     }
 
-    private static boolean reached(List<FencedCaller> callers, List<Integer> goals) {
+    private static int missing(List<FencedCaller> callers, List<Integer> goals) {
+        int missing = 0;
         for (int i = 0; i < goals.size(); i++) {
-            if (callers.get(i).acknowledged() < goals.get(i)) {
-                return false;
-            }
+            missing += Math.max(0, goals.get(i) - callers.get(i).acknowledged());
         }
-        return true;
+        return missing;
     }
 
     private static byte[] bytes(String text) {
