@@ -413,12 +413,13 @@ class HttpExecutorTest {
                         Duration.ofSeconds(1),
                         Duration.ofSeconds(1)),
                 new HttpExecutor(Map.of()));
-        RunReport report = run("/long", "expectBody", "end$");
+        RunReport report = run("/long", "expectBody", "end$", "timeout", "0");
         assertThat(report.error())
                 .isEqualTo("received response body did not match the expected body in its first 4194304 bytes");
         assertThat(report.output().size()).isEqualTo((64L << 20) + 3);
         assertThat(text(report)).hasSize(1000).endsWith("aaaend");
-        assertThat(run("/long", "expectBody", "^a{1000}").state()).isEqualTo(ExecutionState.SUCCESS);
+        assertThat(run("/long", "expectBody", "^a{1000}", "timeout", "0").state())
+                .isEqualTo(ExecutionState.SUCCESS);
         assertThat(directory.resolve("runs/1/body")).doesNotExist();
     }
 
