@@ -44,6 +44,11 @@ final class ValueType extends BasicDataType<StoredValue> {
         int start = buff.position();
         LengthChecks.guarded(() -> super.read(buff, storage, len));
         LengthChecks.guarded(() -> PageChecksum.check(buff, start));
+        // The values end their page. After a power failure, those of an older page can stand behind a new head, with
+        // their own right checksum. Only their length gives them away.
+        if (buff.hasRemaining()) {
+            throw PageChecksum.corrupt(null);
+        }
     }
 
     @Override
