@@ -47,9 +47,13 @@ public final class RabbitPublisher implements Publisher {
                 }
                 AtomicBoolean returned = new AtomicBoolean();
                 channel.addReturnListener(message -> returned.set(true)); // comes before the confirmation
+                // The client forgets a message before it notes the refusal, so its own answer can be a wrong "taken".
+                // It calls listeners before both.
+                AtomicBoolean refused = new AtomicBoolean();
+                channel.addConfirmListener((taken, many) -> {}, (notTaken, many) -> refused.set(true));
                 channel.confirmSelect();
                 channel.basicPublish(job.text("exchange"), queue, true, properties, body);
-                if (!channel.waitForConfirms(job.millisLeft())) {
+                if (!channel.waitForConfirms(job.millisLeft()) || refused.get()) {
                     throw new IOException("the broker refused the message; the queue may be full");
                 }
                 if (returned.get()) {
