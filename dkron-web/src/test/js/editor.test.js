@@ -95,3 +95,27 @@ test('of questions that overtake each other the last one is answered', async (t)
     });
     assert.deepEqual(results, ['second']);
 });
+
+for (const [refused, missing] of [['/v1/jobs', 'schedule'], ['/v1/members', 'targets']]) {
+    test(`a check is repeated until ${refused} answers, and then no more`, async (t) => {
+        const waiting = [];
+        t.mock.method(globalThis, 'setTimeout', (then) => waiting.push(then));
+        let down = true;
+        const asked = server(t, (url) => {
+            if (down && url.startsWith(refused)) {
+                return { status: 503, data: { title: 'no leader' } };
+            }
+            return url.startsWith('/v1/members') ? { data: ['n1'] } : { data: { warnings: [], schedule: { next: [] } } };
+        });
+        let told;
+        const next = () => new Promise((resolve) => {
+            told = resolve;
+            waiting.shift()();
+        });
+        new Check(() => ({ name: 'a' }), (result) => told(result)).soon();
+        assert.equal((await next())[missing], null);
+        down = false;
+        assert.notEqual((await next())[missing], null);
+        assert.deepEqual([waiting.length, asked.length], [0, 4]);
+    });
+}

@@ -4,6 +4,7 @@ import { ApiError, request } from './api.js';
 import { chosen, mapOf } from './definition.js';
 
 const PAUSE = 200;
+const AGAIN = 2000;
 const FIRINGS = 6;
 const SCHEDULE_FIELDS = ['schedule', 'timezone', 'starts_at', 'expires_at'];
 
@@ -12,20 +13,17 @@ export function faultsOf(failure) {
     return (failure.problem?.errors ?? []).filter(({ field }) => typeof field === 'string');
 }
 
-async function post(url, body, signal) {
-    return request(url, { method: 'POST', body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' }, signal });
-}
-
 /**
  * Runs one check at a time; a new one cancels the one before. Calls back with
  * {faults, warnings, schedule, targets, failure}: schedule and targets are null if unknown, failure is an ApiError or
- * null.
+ * null. A check that the server could not answer is repeated.
  */
 export class Check {
     #job;
     #done;
     #timer = null;
     #asking = null;
+    #unanswered = false;
 
     /** @param job returns the present job */
     constructor(job, done) {
@@ -35,18 +33,29 @@ export class Check {
 
     /** Checks once the user pauses typing. */
     soon() {
+        this.#after(PAUSE);
+    }
+
+    #after(millis) {
         clearTimeout(this.#timer);
-        this.#timer = setTimeout(() => this.#ask(), PAUSE);
+        this.#timer = setTimeout(() => {
+            this.#timer = null;
+            this.#ask();
+        }, millis);
     }
 
     async #ask() {
         this.#asking?.abort();
         const asking = new AbortController();
         this.#asking = asking;
+        this.#unanswered = false;
         try {
             const job = this.#job();
             const [answer, targets] = await Promise.all([this.#validate(job, asking.signal), this.#match(job, asking.signal)]);
             if (!asking.signal.aborted) {
+                if (this.#unanswered && this.#timer === null) {
+                    this.#after(AGAIN);
+                }
                 this.#done({ ...answer, targets });
             }
         } catch (failure) {
@@ -56,10 +65,19 @@ export class Check {
         }
     }
 
+    async #post(url, body, signal) {
+        try {
+            return await request(url, { method: 'POST', body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' }, signal });
+        } catch (failure) {
+            this.#unanswered ||= failure instanceof ApiError && (failure.status === 0 || failure.status >= 500);
+            throw failure;
+        }
+    }
+
     async #validate(job, signal) {
         const clean = { faults: [], warnings: [], schedule: null, failure: null };
         try {
-            const { data } = await post(`/v1/jobs/validate?count=${FIRINGS}`, job, signal);
+            const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}`, job, signal);
             return { ...clean, warnings: data.warnings, schedule: job.disabled ? await this.#schedule(job, [], signal) : data.schedule };
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
@@ -79,7 +97,7 @@ export class Check {
         }
         const only = Object.fromEntries(SCHEDULE_FIELDS.map((field) => [field, job[field] ?? null]));
         try {
-            const { data } = await post(`/v1/jobs/validate?count=${FIRINGS}`, { ...only, name: wrong.has('name') ? 'preview' : job.name }, signal);
+            const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}`, { ...only, name: wrong.has('name') ? 'preview' : job.name }, signal);
             return data.schedule;
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
@@ -91,7 +109,7 @@ export class Check {
 
     async #match(job, signal) {
         try {
-            const { data } = await post('/v1/members/match', mapOf(job.tags), signal);
+            const { data } = await this.#post('/v1/members/match', mapOf(job.tags), signal);
             return { names: data, run: chosen(job.tags, data.length) };
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
