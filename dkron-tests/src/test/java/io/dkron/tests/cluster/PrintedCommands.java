@@ -3,6 +3,7 @@ package io.dkron.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dkron.core.testing.LastWords;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
 import java.io.IOException;
@@ -32,6 +33,7 @@ final class PrintedCommands implements AutoCloseable {
             Pattern.compile("(?ms)^<!-- run (\\d+): (\\w+)((?: \\S+)*) -->\\s*^```sh\\n(.*?)^```$");
     private static final Pattern NODE_NAME = Pattern.compile("--node-name[ =](\\S+)");
     private static final Duration MUCH_TIME = Duration.ofSeconds(120);
+    private static final int LAST_LINES = 25;
 
     /** One block: what to do with it, and the words that go with that. */
     private record Block(String kind, String words, String text) {}
@@ -147,6 +149,12 @@ final class PrintedCommands implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        LastWords.of(name.group(1), () -> lastLines(name.group(1)));
+    }
+
+    private String lastLines(String node) {
+        List<String> lines = printedBy(node).lines().toList();
+        return String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
     }
 
     private Path console(String node) {
