@@ -129,6 +129,18 @@ class ReleasedDataIT {
         }
     }
 
+    /** Format 5 has a checksum in each commit of the store. The server was killed, so the last ones are verified. */
+    @Test
+    void commitsWithChecksumsAreAccepted() throws IOException {
+        unpack("format-5", "one", base.resolve("data"));
+        try (DkronProcess server = DkronProcess.in(base).named("one").start()) {
+            assertThat(by("name", server.api().get("/v1/jobs").json())).containsOnlyKeys("first", "second", "third");
+            assertThat(server.api().executions("third").findValuesAsText("output"))
+                    .containsExactly("third\n");
+            assertThat(server.printed()).contains("store opened").doesNotContain("store commit unreadable");
+        }
+    }
+
     private static List<String> jobs(DkronProcess server, String authorization) {
         Api.Answer answer = server.api().send("GET", "/v1/jobs", new byte[0], "Authorization", authorization);
         return answer.json().findValuesAsText("name");

@@ -25,7 +25,12 @@ final class ChunkLine {
     /** Reads the line at an offset. It has no fields if there is none, or if its checksum is wrong. */
     static ChunkLine read(RandomAccessFile file, long at, int longest) throws IOException {
         byte[] bytes = new byte[longest];
-        String text = new String(bytes, 0, readFully(file, bytes, at), StandardCharsets.ISO_8859_1);
+        return of(bytes, 0, readFully(file, bytes, at));
+    }
+
+    /** The same for a line in memory. */
+    static ChunkLine of(byte[] bytes, int start, int longest) {
+        String text = new String(bytes, start, longest, StandardCharsets.ISO_8859_1);
         int end = text.indexOf('\n');
         if (end < 0) {
             return new ChunkLine(new HashMap<>());

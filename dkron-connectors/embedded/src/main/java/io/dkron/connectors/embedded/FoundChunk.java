@@ -27,8 +27,10 @@ import java.util.stream.Stream;
 record FoundChunk(long version, int id, long block, long length) {
     static final int BLOCK = 4096;
     static final int MAX_ID = (1 << 26) - 1;
+    /** Bytes of the last line. */
+    static final int FOOT = 128;
+
     private static final int LONGEST_HEAD = 1024;
-    private static final int FOOT = 128;
     private static final int AT_ONCE = 256 * BLOCK;
     private static final byte[] START = "chunk:".getBytes(StandardCharsets.ISO_8859_1);
 
@@ -43,7 +45,7 @@ record FoundChunk(long version, int id, long block, long length) {
             for (long at = 0; at < open.length(); at += AT_ONCE) {
                 int count = ChunkLine.readFully(open, part, at);
                 for (int offset = 0; offset + START.length <= count; offset += BLOCK) {
-                    if (Arrays.equals(part, offset, offset + START.length, START, 0, START.length)) {
+                    if (beginsAt(part, offset)) {
                         whole(open, at + offset).ifPresent(found::add);
                     }
                 }
@@ -51,6 +53,11 @@ record FoundChunk(long version, int id, long block, long length) {
         }
         found.sort(Comparator.comparingLong(FoundChunk::version).reversed().thenComparingLong(FoundChunk::block));
         return found;
+    }
+
+    /** Whether the first line of a commit may begin at that index. */
+    static boolean beginsAt(byte[] bytes, int index) {
+        return Arrays.equals(bytes, index, index + START.length, START, 0, START.length);
     }
 
     private static Optional<FoundChunk> whole(RandomAccessFile file, long at) throws IOException {
@@ -70,6 +77,11 @@ record FoundChunk(long version, int id, long block, long length) {
     /** Whether the byte at that offset of the file belongs to it. */
     boolean covers(long at) {
         return at >= block * BLOCK && at < (block + length) * BLOCK;
+    }
+
+    /** The offset of its last line in the file. */
+    long foot() {
+        return (block + length) * BLOCK - FOOT;
     }
 
     /** The position of the first page of MVStore's own map in this commit. */

@@ -2,7 +2,7 @@ package io.dkron.connectors.embedded;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,10 +32,12 @@ final class NewestCommit {
             throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "its header cannot be read");
         }
         RuntimeException first = null;
-        List<FoundChunk> rejected = new ArrayList<>();
         List<FoundChunk> found = FoundChunk.in(file);
         Predicate<FoundChunk> suspect = chunk -> !header.get().isForced(chunk.id());
-        FileRewriter.write(file, found.stream().filter(suspect).toList());
+        List<FoundChunk> unforced = found.stream().filter(suspect).toList();
+        FileRewriter.write(file, unforced);
+        // They are hidden from the start, so that MVStore refuses every later commit that needs one of them.
+        Set<FoundChunk> rejected = new HashSet<>(CommitChecksum.wrong(file, unforced));
         Set<Long> torn = LayoutPages.torn(file, found, suspect);
         for (FoundChunk chunk : found) {
             try {
@@ -58,7 +60,10 @@ final class NewestCommit {
     }
 
     private static StoreFile open(
-            Path file, StoreHeader header, FoundChunk chunk, List<FoundChunk> rejected, Set<Long> torn) {
+            Path file, StoreHeader header, FoundChunk chunk, Set<FoundChunk> rejected, Set<Long> torn) {
+        if (rejected.contains(chunk)) {
+            throw DataUtils.newMVStoreException(DataUtils.ERROR_FILE_CORRUPT, "checksum of a commit is wrong");
+        }
         Set<Long> hidden = rejected.stream().map(FoundChunk::block).collect(Collectors.toSet());
         MVStore store = openStore(file, new FileOverlay(header.pointingTo(chunk), hidden, torn));
         try {

@@ -59,7 +59,7 @@ final class StoreDirectory {
             if (position.isPresent()) {
                 checkNotBehind(opened, position.get());
             }
-            removeLater(opened);
+            removeIncomplete(opened);
             mark.write(opened.applied());
             return opened;
         } catch (IOException | RuntimeException e) {
@@ -98,9 +98,9 @@ final class StoreDirectory {
         }
     }
 
-    private void removeLater(StoreFile opened) throws IOException {
+    private void removeIncomplete(StoreFile opened) throws IOException {
         try {
-            opened.removeLater(file);
+            opened.removeIncomplete(file);
         } catch (IOException e) {
             opened.abandon();
             throw e;

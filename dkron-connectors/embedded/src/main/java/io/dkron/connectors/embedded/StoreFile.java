@@ -54,8 +54,8 @@ final class StoreFile implements AutoCloseable {
     private MVStore.TxCounter unforced;
 
     private long writtenSinceCompaction;
-    /** Commits that are newer than the opened one, but incomplete. */
-    private List<FoundChunk> later = List.of();
+    /** Commits that are incomplete. The opened one needs none of them. */
+    private List<FoundChunk> incomplete = List.of();
 
     /**
      * A version that readers see. MVStore does not overwrite it while it is the newest one, or while a reader uses it.
@@ -123,23 +123,23 @@ final class StoreFile implements AutoCloseable {
      * Wraps a store that was just opened.
      *
      * @param header shows which commits were forced
-     * @param later commits that are newer, but incomplete
+     * @param incomplete commits that cannot be used
      */
-    static StoreFile of(MVStore store, StoreHeader header, List<FoundChunk> later) {
+    static StoreFile of(MVStore store, StoreHeader header, List<FoundChunk> incomplete) {
         StoreFile opened = new StoreFile(store);
         opened.verifySince(header);
         opened.read();
-        opened.later = later;
+        opened.incomplete = incomplete;
         return opened;
     }
 
     /**
-     * Permanently removes the commits that are newer than this state, but incomplete. Call this before the first
-     * commit, which takes the number of the first of them. Otherwise later commits of both could be confused.
+     * Permanently removes the incomplete commits. Call this before the first commit, which may take the number of one of
+     * them. Otherwise later commits of both could be confused.
      */
-    void removeLater(Path file) throws IOException {
-        FoundChunk.remove(file, later);
-        later = List.of();
+    void removeIncomplete(Path file) throws IOException {
+        FoundChunk.remove(file, incomplete);
+        incomplete = List.of();
     }
 
     /**

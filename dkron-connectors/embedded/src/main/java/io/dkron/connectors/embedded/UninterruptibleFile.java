@@ -6,6 +6,7 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.util.function.Consumer;
 import org.h2.store.fs.FileBase;
 
 /**
@@ -18,10 +19,14 @@ final class UninterruptibleFile extends FileBase {
     private final RandomAccessFile writer;
     private final FileChannel locks;
     private final FileOverlay view;
+    private final Consumer<ByteBuffer> beforeWrite;
     private long position;
 
-    UninterruptibleFile(String name, String mode, FileOverlay view) throws IOException {
+    /** @param beforeWrite may change the bytes that are about to be written */
+    UninterruptibleFile(String name, String mode, FileOverlay view, Consumer<ByteBuffer> beforeWrite)
+            throws IOException {
         this.view = view;
+        this.beforeWrite = beforeWrite;
         writer = new RandomAccessFile(name, mode);
         locks = writer.getChannel();
         reader = new RandomAccessFile(name, "r");
@@ -42,6 +47,7 @@ final class UninterruptibleFile extends FileBase {
 
     @Override
     public int write(ByteBuffer src, long at) throws IOException {
+        beforeWrite.accept(src);
         synchronized (writer) {
             int count = src.remaining();
             writer.seek(at);

@@ -26,7 +26,11 @@ public class UninterruptibleFileScheme extends FilePathWrapper {
     @Override
     public FileChannel open(String mode) throws IOException {
         String name = getBase().toString();
-        return new UninterruptibleFile(name, mode, VIEWS.getOrDefault(name, FileOverlay.plain()));
+        FileOverlay view = VIEWS.get(name);
+        // Only what MVStore writes gets a checksum. A torn commit that is written again must keep its wrong one.
+        return view == null
+                ? new UninterruptibleFile(name, mode, FileOverlay.plain(), unchanged -> {})
+                : new UninterruptibleFile(name, mode, view, CommitChecksum::add);
     }
 
     /** Opens an existing file for reading and writing. */
@@ -35,7 +39,7 @@ public class UninterruptibleFileScheme extends FilePathWrapper {
     }
 
     /**
-     * Opens a path as such a file, with a {@link FileOverlay} of its content.
+     * Opens a path as such a file, with a {@link FileOverlay} of its content. Commits get a {@link CommitChecksum}.
      *
      * @param open opens the file by the name that it gets
      */

@@ -45,7 +45,7 @@ final class ValueType extends BasicDataType<StoredValue> {
         LengthChecks.guarded(() -> super.read(buff, storage, len));
         LengthChecks.guarded(() -> PageChecksum.check(buff, start));
         // The values end their page. After a power failure, those of an older page can stand behind a new head, with
-        // their own right checksum. Only their length gives them away.
+        // their own right checksum. In a commit without a checksum of its own, only their length gives them away.
         if (buff.hasRemaining()) {
             throw PageChecksum.corrupt(null);
         }

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("P9")
 class DamagedLengthTest {
@@ -31,11 +33,15 @@ class DamagedLengthTest {
     @TempDir
     Path folder;
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     @DisplayName(
             "a length in a commit that was not forced may say anything: the store opens, and takes no memory for it")
-    void whateverALengthSaysTheStoreOpens() throws IOException {
+    void whateverALengthSaysTheStoreOpens(boolean olderFormat) throws IOException {
         Path copy = killed();
+        if (olderFormat) {
+            OlderFormat.removeChecksums(copy);
+        }
         byte[] content = Files.readAllBytes(copy);
         Random random = new Random();
         for (FoundChunk chunk : FoundChunk.in(copy).subList(0, 2)) {

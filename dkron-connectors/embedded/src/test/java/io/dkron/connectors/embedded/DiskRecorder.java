@@ -163,8 +163,9 @@ final class DiskRecorder implements AutoCloseable {
         @Override
         public int write(ByteBuffer src, long at) throws IOException {
             byte[] bytes = new byte[src.remaining()];
-            src.duplicate().get(bytes);
+            ByteBuffer same = src.duplicate();
             int count = file.write(src, at);
+            same.get(bytes); // now with the checksum
             recorder.add(new Written(at, bytes));
             return count;
         }
