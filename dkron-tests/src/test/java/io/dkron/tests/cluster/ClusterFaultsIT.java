@@ -16,7 +16,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -259,13 +258,20 @@ class ClusterFaultsIT {
             cluster.restore();
         }
         Node paused = cluster.agents().get(2);
-        Instant since = Instant.now();
         paused.pause();
-        Scenario.lasts(Duration.ofSeconds(LONG ? 30 : 5));
-        int others = scenario.startedOn(cluster.agents().get(0), "any", since).size()
-                + scenario.startedOn(cluster.agents().get(1), "any", since).size();
-        paused.resume();
-        assertThat(others).as("runs on the other agents").isPositive();
+        try {
+            cluster.agents().subList(0, 2).forEach(scenario::awaitRunOn);
+            await(paused + " to count as failed")
+                    .atMost(Duration.ofSeconds(60))
+                    .ignoreExceptionsInstanceOf(UncheckedIOException.class)
+                    .until(() -> Cluster.members(cluster.leader(), "failed").contains(paused.name()));
+            scenario.awaitFirings();
+            if (LONG) {
+                Scenario.lasts(Duration.ofSeconds(30));
+            }
+        } finally {
+            paused.resume();
+        }
 
         Node lost = cluster.agents().get(1);
         cluster.awaitWhole();

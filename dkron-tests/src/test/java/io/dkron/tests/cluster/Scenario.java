@@ -144,11 +144,13 @@ final class Scenario {
         return instant.getEpochSecond() * 1_000_000_000L + instant.getNano();
     }
 
-    /** Tokens of processes of a kind of job that began after an instant, on that node. */
-    List<Line> startedOn(Node node, String kind, Instant after) {
-        return witness.lines(name + "-" + kind).stream()
-                .filter(l -> !l.end() && l.node().equals(node.name()) && l.nanos() > nanos(after))
-                .toList();
+    /** Waits until the job for all agents has started on this one after this moment. Other jobs choose at random. */
+    void awaitRunOn(Node agent) {
+        long now = nanos(Instant.now());
+        await("a run of " + name + " on " + agent)
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> witness.lines(name + "-all").stream()
+                        .anyMatch(l -> !l.end() && l.node().equals(agent.name()) && l.nanos() > now));
     }
 
     /** Ends the fault: makes the cluster whole, brings it to rest, and holds everything against everything. */
