@@ -85,6 +85,7 @@ final class HistoryChecker {
     private final Map<String, Notice> notices = new TreeMap<>(); // that wait in the store
     private final Map<String, String> promisedTo = new HashMap<>(); // messages to the key of their notice
     private final Map<String, Integer> alertsTold = new HashMap<>(); // how often, by message
+    private final Map<String, Integer> alertsOfUid = new HashMap<>(); // the same, by the job's uid and the message
     private final Set<String> due = new HashSet<>(); // messages of which one is to arrive
     private final Set<String> delivered = new HashSet<>(); // keys of notices that a receiver took
     private final Set<String> cancelled = new HashSet<>(); // groups of which something was, perhaps deleted since
@@ -252,7 +253,7 @@ final class HistoryChecker {
             }
         }
         checkNotices(put, oldExecutions, prunedAtOnce);
-        newAlerts.forEach(this::checkAlert);
+        newAlerts.forEach((key, notice) -> checkAlert(key, notice, oldJobs));
         for (String name : changedJobs) {
             Job old = oldJobs.get(name);
             Job now = jobs.get(name);
@@ -273,8 +274,8 @@ final class HistoryChecker {
         unread.keySet().removeAll(changedJobs); // a leader writes only over the version that it has read
     }
 
-    /** An alert is known by its kind and the time at which it opened; results that come together can open several. */
-    private void checkAlert(String key, Notice notice) {
+    /** An alert is known by its job's uid, its kind and when it opened; results that come together can open several. */
+    private void checkAlert(String key, Notice notice, Map<String, Job> oldJobs) {
         Notice.Subject about = notice.subject();
         String message = about.job() + " " + about.execution() + " " + notice.channel() + " " + notice.moment();
         int times = alertsTold.merge(message, 1, Integer::sum);
@@ -285,7 +286,11 @@ final class HistoryChecker {
                 .filter(alert ->
                         new ExecutionId(Nanos.of(alert.opened()), alert.kind().text()).equals(about.execution()))
                 .count();
-        if (times > Math.max(1, opened)) {
+        String name = about.job().value();
+        String uid = Optional.ofNullable(jobs.getOrDefault(name, oldJobs.get(name)))
+                .map(job -> job.state().uid())
+                .orElse("");
+        if (alertsOfUid.merge(uid + " " + message, 1, Integer::sum) > Math.max(1, opened)) {
             violation("P24 an alert is told twice: " + notice);
         }
     }

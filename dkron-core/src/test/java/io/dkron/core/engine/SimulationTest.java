@@ -137,6 +137,12 @@ class SimulationTest {
         assertThat(run(8_726_162, Sabotage.NONE).history.violations).isEmpty();
     }
 
+    /** P24: a job is deleted, the clock is set back, and a new job of that name misses the same instant. */
+    @Test
+    void jobsOfOneNameMayEachHaveAnAlertOfTheSameInstant() {
+        assertThat(run(13_643_580, Sabotage.NONE).history.violations).isEmpty();
+    }
+
     /** P24: an unusual run, a usual one and another unusual one are reported together. */
     @Test
     void twoAlertsThatOpenAtOneInstantAreBothTold() {
