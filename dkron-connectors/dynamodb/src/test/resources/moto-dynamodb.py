@@ -5,12 +5,14 @@ what others write meanwhile is lost. DynamoDB's transactions are isolated, so he
 read whole before, and answered after, so that a slow client hinders nobody. Nor does moto know tokens: a transaction that was
 committed is answered again when it comes again, and not done twice.
 """
+import copy
 import io
 import logging
 import re
 import sys
 import threading
 
+from moto.dynamodb.models.table import Table
 from moto.server import DomainDispatcherApplication, create_backend_app
 from werkzeug.serving import run_simple
 
@@ -18,6 +20,18 @@ moto = DomainDispatcherApplication(create_backend_app)
 one_at_a_time = threading.Lock()
 TOKEN = re.compile(rb'"ClientRequestToken": *"([^"]+)"')
 committed = {}
+
+
+def copy_of(table, _memo):
+    """Before each transaction moto copies every item, which takes seconds with a thousand. Puts and deletes change none."""
+    other = copy.copy(table)
+    other.items = copy.copy(table.items)
+    if table.has_range_key:
+        other.items.update({key: dict(rows) for key, rows in table.items.items()})
+    return other
+
+
+Table.__deepcopy__ = copy_of
 
 
 def isolated(environ, start_response):
