@@ -36,6 +36,8 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     public static final String AGENT_KEY = "agent-key";
     /** Attribute of a server that gave up its lead in this term, so that another can take it without waiting. */
     public static final String YIELDS = "yields";
+    /** Attribute of a new leader that needs long to read an external store: it changes while the reading advances. */
+    public static final String TAKEOVER = "takeover";
     /** Attribute of a node that stops, or stopped, without leaving the cluster for good: it is expected back. */
     public static final String STOPPED = "stopped";
     /**
@@ -84,7 +86,7 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
         tags.remove("server");
         tags.put(SERVER_TAG, "false");
         TreeMap<String, String> others = new TreeMap<>(attributes);
-        others.keySet().removeAll(Set.of(RAFT_ID, RAFT_ADDRESS, EXPECT, YIELDS, PREDECESSOR));
+        others.keySet().removeAll(Set.of(RAFT_ID, RAFT_ADDRESS, EXPECT, YIELDS, TAKEOVER, PREDECESSOR));
         Member agent = new Member(
                 member.id(),
                 member.name(),

@@ -5,7 +5,6 @@ import io.dkron.agent.gossip.Peers;
 import io.dkron.agent.log.RateLimitedLog;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
-import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
@@ -27,7 +26,8 @@ import java.util.function.LongSupplier;
  * Election by an external store (protocol P3). The leader record in the store names the leader, whose commits and
  * heartbeats change it every few seconds. If it stays unchanged for too long, or gossip reports that the leader is
  * away, another server takes the leadership by compare-and-set. Doing so too early is safe, since the new term makes
- * the store refuse all later commits of the former leader.
+ * the store refuse all later commits of the former leader. A new leader cannot commit until it has read the store, and
+ * reports its progress by gossip instead.
  */
 public final class LeaseElection implements Election {
     /** Another server may lead when the leader record has not changed for this time. */
@@ -84,14 +84,17 @@ public final class LeaseElection implements Election {
     private long yieldedUntil; // guarded by this, time of nanoTime
     private boolean yielding; // guarded by this
     private boolean eligible; // guarded by this
+    private long reportedReads; // guarded by this
+    private long reportedAt; // guarded by this, time of nanoTime
     private volatile Optional<String> trouble = Optional.of("the store was not asked yet");
     private volatile boolean stopped;
 
     public LeaseElection(Parts parts) {
         this.parts = Objects.requireNonNull(parts, "parts");
         this.begun = parts.nanoTime().getAsLong();
+        this.reportedAt = begun;
         this.warnings = new RateLimitedLog(parts.nanoTime());
-        this.watch = new Watch(SILENCE, parts.nonces()::mine, new Gossiped(parts.peers()));
+        this.watch = new Watch(SILENCE, parts.nonces()::mine, new GossipedServers(parts.peers()));
     }
 
     @Override
@@ -244,6 +247,20 @@ public final class LeaseElection implements Election {
             String why = free.get();
             candidate.ifPresent(c -> c.elected(why));
         }
+        reportProgress(answered);
+    }
+
+    /** Tells the others that a long takeover advances. One that is stuck stays silent, and so loses the leadership. */
+    private void reportProgress(long now) {
+        long reads = parts.copy().takeoverReads();
+        if (!eligible || !watch.own() || !watch.takingOver()) {
+            reportedAt = now;
+            reportedReads = reads;
+        } else if (reads != reportedReads && now - reportedAt >= BEAT.toNanos()) {
+            reportedAt = now;
+            reportedReads = reads;
+            parts.peers().update(self -> attribute(self, Peer.TAKEOVER, Long.toString(reads)));
+        }
     }
 
     private boolean mayTake(long now) {
@@ -280,24 +297,5 @@ public final class LeaseElection implements Election {
         Map<String, String> all = new TreeMap<>(self.attributes());
         all.put(name, value);
         return self.with(all);
-    }
-
-    /** What gossip knows about the leader. */
-    private record Gossiped(Peers peers) implements Watch.Others {
-        @Override
-        public boolean gone(String node) {
-            return peers.named(node)
-                    .map(p -> p.member().status())
-                    .filter(s -> s == MemberStatus.FAILED || s == MemberStatus.LEFT)
-                    .isPresent();
-        }
-
-        @Override
-        public boolean yielded(String node, long term) {
-            return peers.named(node)
-                    .flatMap(p -> p.attribute(Peer.YIELDS))
-                    .filter(Long.toString(term)::equals)
-                    .isPresent();
-        }
     }
 }

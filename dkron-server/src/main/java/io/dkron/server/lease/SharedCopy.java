@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * An external store, with a listener that learns of all commits in order. While this server leads, these are its own
@@ -37,6 +38,10 @@ public final class SharedCopy implements Store {
     private final BatchListener listener;
     private final String leaderKey;
     private final List<Follower> followers = new ArrayList<>(); // guarded by this
+    private final AtomicLong takeoverReads = new AtomicLong();
+    /** The thread of the last commit, if that succeeded. It only reads for a takeover. */
+    private volatile Optional<Thread> writer = Optional.empty();
+
     private boolean leads; // guarded by this: the listener has all commits of this server
     private boolean loaded; // guarded by this
     private long position; // guarded by this
@@ -49,12 +54,29 @@ public final class SharedCopy implements Store {
 
     @Override
     public Optional<Entry> get(String key) {
-        return store.get(key);
+        return counted(store.get(key));
     }
 
     @Override
     public Page list(String prefix, String after, int limit) {
-        return store.list(prefix, after, limit);
+        return counted(store.list(prefix, after, limit));
+    }
+
+    private <T> T counted(T answer) {
+        // The writer also waits for a thread that is still reading for the listener.
+        if (writer.filter(thread -> thread == Thread.currentThread() || Thread.holdsLock(this))
+                .isPresent()) {
+            takeoverReads.incrementAndGet();
+        }
+        return answer;
+    }
+
+    /**
+     * Grows with each answered read that a takeover waits for, once it has raised the term. Reads for clients do not count.
+     * Never blocks.
+     */
+    long takeoverReads() {
+        return takeoverReads.get();
     }
 
     @Override
@@ -74,6 +96,7 @@ public final class SharedCopy implements Store {
     @Override
     public CommitResult commit(Batch batch) {
         CommitResult result = store.commit(batch);
+        writer = result instanceof CommitResult.Committed ? Optional.of(Thread.currentThread()) : Optional.empty();
         if (batch.writes().isEmpty()) {
             return result; // it only checked versions
         }

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.dkron.agent.gossip.GossipConfig;
 import io.dkron.agent.node.NodeData;
 import io.dkron.agent.rpc.RpcClients;
+import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
@@ -21,12 +23,14 @@ import io.dkron.core.store.Layout;
 import io.dkron.core.store.MemoryStore;
 import io.dkron.core.store.Page;
 import io.dkron.core.store.StoreException;
+import io.dkron.core.store.TcpProxy;
 import io.dkron.core.testing.Claims;
 import io.dkron.server.FakeAgent;
 import io.dkron.server.ForwardingStore;
 import io.dkron.server.Server;
 import io.dkron.server.ServerParts;
 import io.dkron.server.leader.Engines;
+import io.dkron.server.lease.LeaseElection;
 import io.dkron.server.lease.Nonces;
 import io.dkron.server.service.JobService;
 import java.io.IOException;
@@ -40,10 +44,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -126,6 +132,49 @@ class SharedClusterTest {
         assertThat(other.server.cluster().leads()).isTrue();
     }
 
+    /** As with very many jobs, or a distant store. */
+    @Test
+    void P3aLeaderKeepsTheLeadWhileItReadsForLongerThanTheSilence() {
+        node("a");
+        node("b");
+        Node first = awaitLeader(nodes);
+        node("c");
+        nodes.forEach(n -> await(n.name).atMost(60, TimeUnit.SECONDS).until(() -> n.knows(3)));
+        long term = first.server.cluster().term();
+        List<Node> others = nodes.stream().filter(n -> n != first).toList();
+        others.forEach(n -> n.slowTakeovers = true);
+        first.stop();
+        Node next = awaitLeader(others);
+        assertThat(next.slowReads).as("slow reads that the takeover left").hasValue(0);
+        next.save("kept");
+        assertThat(next.server.cluster().term()).isEqualTo(term + 1);
+    }
+
+    @Test
+    void P3serversThatOnlyReachTheStoreDoNotTakeTheLeadInTurns() {
+        node("a");
+        node("b");
+        nodes.forEach(n -> await(n.name).atMost(60, TimeUnit.SECONDS).until(() -> n.knows(2)));
+        nodes.forEach(n -> n.way.refuse());
+        nodes.forEach(n -> await(n.name + " to miss the other")
+                .atMost(60, TimeUnit.SECONDS)
+                .until(() -> n.server.cluster().members().stream().anyMatch(m -> !m.alive())));
+        LeaderRecord before = lead();
+        await("a leadership that lasts for three commits")
+                .atMost(60, TimeUnit.SECONDS)
+                .until(() -> {
+                    LeaderRecord now = lead();
+                    return now.sequence() >= 3 + (now.term() == before.term() ? before.sequence() : 0);
+                });
+        assertThat(lead().term()).isLessThanOrEqualTo(before.term() + 2);
+        awaitLeader(nodes).save("kept");
+    }
+
+    private LeaderRecord lead() {
+        return LeaderRecords.JSON.read(
+                store.get(LAYOUT.keys().leader()).orElseThrow().value());
+    }
+
     @Test
     void aServerThatWasAloneLeadsAgainAtOnceAfterARestart() {
         Node first = node("a");
@@ -173,10 +222,13 @@ class SharedClusterTest {
     private final class Node {
         private final String name;
         private final int gossip = Claims.port();
+        private final TcpProxy way = new TcpProxy("127.0.0.1:" + gossip);
         private final ExecutorService workers = Executors.newCachedThreadPool();
         private final ScheduledExecutorService later = Executors.newScheduledThreadPool(2);
         private final RpcClients clients = new RpcClients(workers);
+        private final AtomicLong slowReads = new AtomicLong();
         private volatile boolean away;
+        private volatile boolean slowTakeovers;
         private boolean stopped;
         private Server server;
 
@@ -190,11 +242,12 @@ class SharedClusterTest {
             given.put("dkron.server", "true");
             given.put("dkron.backend", "etcd");
             given.put("dkron.bind-addr", "127.0.0.1:" + gossip);
+            given.put("dkron.advertise-addr", way.machine());
             given.put("dkron.profile", "local");
             nodes.stream()
                     .filter(n -> n != this)
                     .findFirst()
-                    .ifPresent(n -> given.put("dkron.retry-join", "127.0.0.1:" + n.gossip));
+                    .ifPresent(n -> given.put("dkron.retry-join", n.way.machine()));
             Settings settings =
                     Settings.from(key -> Optional.ofNullable(given.get(key))).orThrow();
             try {
@@ -269,6 +322,7 @@ class SharedClusterTest {
             if (!stopped) {
                 stopped = true;
                 server.stop();
+                way.close();
                 clients.close();
                 workers.shutdownNow();
                 later.shutdownNow();
@@ -290,12 +344,27 @@ class SharedClusterTest {
             @Override
             public Page list(String prefix, String after, int limit) {
                 reach();
+                if (slowReads.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+                    CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS))
+                            .join(); // the fault itself
+                }
                 return super.list(prefix, after, limit);
             }
 
             @Override
             public CommitResult commit(Batch batch) {
-                return away ? new CommitResult.Failed("cut off") : super.commit(batch);
+                CommitResult result = away ? new CommitResult.Failed("cut off") : super.commit(batch);
+                if (slowTakeovers && result instanceof CommitResult.Committed && raisesTerm(batch)) {
+                    slowReads.set(LeaseElection.SILENCE.toSeconds() / 2 + 1);
+                }
+                return result;
+            }
+
+            private static boolean raisesTerm(Batch batch) {
+                return batch.writes()
+                        .getOrDefault(LAYOUT.keys().leader(), Optional.empty())
+                        .filter(record -> LeaderRecords.JSON.read(record).sequence() == 0)
+                        .isPresent();
             }
 
             @Override

@@ -13,6 +13,7 @@ import io.dkron.core.store.StoreException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class SharedCopyTest {
@@ -115,6 +116,23 @@ class SharedCopyTest {
         copy.load();
         copy.load();
         assertThat(told).containsExactly("replaced 1.0");
+    }
+
+    @Test
+    void P3onlyReadsThatATakeoverWaitsForCountAsItsProgress() {
+        copy.get(KEY);
+        assertThat(copy.takeoverReads()).as("before the term is raised").isZero();
+        commit();
+        copy.get(KEY);
+        copy.list("k/", "", 1);
+        assertThat(copy.takeoverReads()).isEqualTo(2);
+        CompletableFuture.runAsync(() -> copy.get(KEY), task -> new Thread(task).start())
+                .join();
+        assertThat(copy.takeoverReads()).as("after a read for a client").isEqualTo(2);
+        store.fates(() -> MemoryStore.Fate.FAILED);
+        commit();
+        copy.get(KEY);
+        assertThat(copy.takeoverReads()).as("of a server that cannot write").isEqualTo(2);
     }
 
     private CommitResult commit() {

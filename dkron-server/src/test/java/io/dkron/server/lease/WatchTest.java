@@ -19,6 +19,8 @@ class WatchTest {
 
     private final Set<String> gone = new HashSet<>();
     private final Set<String> yielded = new HashSet<>();
+    private Optional<String> progress = Optional.empty();
+    private boolean inLargerPart;
     private final Watch watch = new Watch(Duration.ofSeconds(10), "own"::equals, new Watch.Others() {
         @Override
         public boolean gone(String node) {
@@ -28,6 +30,16 @@ class WatchTest {
         @Override
         public boolean yielded(String node, long term) {
             return yielded.contains(node + term);
+        }
+
+        @Override
+        public Optional<String> progress(String node) {
+            return node.equals("other") ? progress : Optional.empty();
+        }
+
+        @Override
+        public boolean inLargerPart() {
+            return inLargerPart;
         }
     });
 
@@ -69,6 +81,68 @@ class WatchTest {
         yielded.clear();
         gone.add("other");
         assertThat(watch.over(1)).isPresent();
+    }
+
+    @Test
+    void P3aTakeoverLastsWhileItAdvancesAndNoLonger() {
+        Optional<LeaderRecord> raised = Optional.of(LEAD.succeeded("other", "new", LEAD.beat()));
+        watch.saw(raised, 0);
+        for (long second = 9; second <= 90; second += 9) {
+            progress = Optional.of("read " + second);
+            watch.saw(raised, second * SECOND);
+            assertThat(watch.over((second + 9) * SECOND)).isEmpty();
+        }
+        watch.saw(raised, 100 * SECOND);
+        assertThat(watch.over(100 * SECOND)).contains("no heartbeat from other for 10 s");
+    }
+
+    @Test
+    void P3theSmallerPartOfASplitClusterLeavesTheLeadToTheOther() {
+        watch.saw(Optional.of(LEAD), 0);
+        gone.add("other");
+        assertThat(watch.over(1)).as("it may be dead").isPresent();
+        LeaderRecord back = takenBack(LEAD, 2).next(LEAD.beat());
+        watch.saw(Optional.of(back), 2);
+        assertThat(watch.over(3)).isEmpty();
+        assertThat(watch.over(2 + 10 * SECOND)).as("its silence still counts").isPresent();
+
+        gone.clear();
+        watch.saw(Optional.of(back.next(LEAD.beat())), 11 * SECOND);
+        gone.add("other");
+        assertThat(watch.over(11 * SECOND)).as("a later failure").isPresent();
+    }
+
+    @Test
+    void P3theLargerPartTakesTheLeadBackButNotForEver() {
+        inLargerPart = true;
+        gone.add("other");
+        watch.saw(Optional.of(LEAD), 0);
+        LeaderRecord lead = takenBack(LEAD, 1);
+        assertThat(watch.over(1)).contains("other is cut off from most members");
+        lead = takenBack(lead, 2);
+        assertThat(watch.over(2)).isPresent();
+        takenBack(lead, 3);
+        assertThat(watch.over(3)).isEmpty();
+    }
+
+    @Test
+    void P3eachTakeoverOfAServerThatIsCutOffGetsMoreTime() {
+        gone.add("other");
+        watch.saw(Optional.of(LEAD), 0);
+        LeaderRecord lead = takenBack(takenBack(LEAD, 0), 0);
+        assertThat(watch.over(19 * SECOND)).isEmpty();
+        assertThat(watch.over(20 * SECOND)).contains("no heartbeat from other for 20 s");
+        watch.saw(Optional.of(lead.next(LEAD.beat())), 20 * SECOND);
+        assertThat(watch.over(30 * SECOND)).as("once it leads").isPresent();
+    }
+
+    /** This server takes the lead, and the other takes it back. */
+    private LeaderRecord takenBack(LeaderRecord from, long nanos) {
+        LeaderRecord own = from.succeeded("node", "own", from.beat());
+        watch.saw(Optional.of(own), nanos);
+        LeaderRecord back = own.succeeded("other", "nonce" + own.term(), from.beat());
+        watch.saw(Optional.of(back), nanos);
+        return back;
     }
 
     @Test
