@@ -31,7 +31,15 @@ def copy_of(table, _memo):
     return other
 
 
+def query(table, hash_key, *arguments, whole=Table.query, **named):
+    """moto sorts the whole table for each query; here it sees one partition."""
+    part = copy.copy(table)
+    part.items = {hash_key: table.items[hash_key]} if hash_key in table.items else {}
+    return whole(part, hash_key, *arguments, **named)
+
+
 Table.__deepcopy__ = copy_of
+Table.query = query
 
 
 def isolated(environ, start_response):

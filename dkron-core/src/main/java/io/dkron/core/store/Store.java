@@ -16,8 +16,8 @@ public interface Store {
      * calls see all of it.
      *
      * @param after an exclusive lower bound for the keys; empty for none
-     * @param limit maximum number of entries, from 1. If entries are large, a store may return fewer, but at least one,
-     *     with {@link Page#more} set
+     * @param limit maximum number of entries, from 1. If entries are large or the store is slow, it may return fewer,
+     *     but at least one, with {@link Page#more} set
      * @throws StoreException if the store cannot be read
      */
     Page list(String prefix, String after, int limit);

@@ -23,6 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -402,6 +404,27 @@ public abstract class StoreFaultContract {
         assertThat(client.health().up()).isTrue();
     }
 
+    /** Some stores need a round trip for every few dozen keys. A page that never fits would never let a server lead. */
+    @Test
+    void aPageOverASlowLinkEndsEarlyInsteadOfFailing() {
+        TcpProxy proxy = proxy();
+        StoreClient client = open(withTimeout(request(proxy.machine()), DEFAULT_TIMEOUT));
+        awaitService(client);
+        List<String> keys =
+                IntStream.range(1000, 1700).mapToObj(i -> key("far/" + i)).toList();
+        for (int from = 0; from < keys.size(); from += 25) {
+            Batch batch = new Batch();
+            keys.subList(from, from + 25).forEach(key -> batch.put(key, bytes("v")));
+            await("a commit", () -> client.commit(batch) instanceof CommitResult.Committed);
+        }
+        proxy.delay(Duration.ofMillis(250)); // each way
+        Page page = awaitRead(() -> client.list(key("far/"), "", keys.size()));
+        assertThat(page.entries().stream().map(Entry::key))
+                .isNotEmpty()
+                .containsExactlyElementsOf(keys.subList(0, page.entries().size()));
+        assertThat(page.more()).isEqualTo(page.entries().size() < keys.size());
+    }
+
     // ---- who may, and which machine ----
 
     @Test
@@ -671,20 +694,23 @@ public abstract class StoreFaultContract {
     }
 
     private static void awaitService(Store store) {
+        awaitRead(() -> store.get("asked/whether/it/serves"));
+    }
+
+    private static <T> T awaitRead(Supplier<T> read) {
         AtomicInteger tries = new AtomicInteger();
         CompletableFuture<StoreException> last = new CompletableFuture<>();
         long giveUp = System.nanoTime() + RECOVERY.toNanos();
         while (System.nanoTime() < giveUp) {
             tries.incrementAndGet();
             try {
-                store.get("asked/whether/it/serves");
-                return;
+                return read.get();
             } catch (StoreException e) {
                 last.obtrudeValue(e);
                 pauseBriefly();
             }
         }
-        fail("no read worked within " + RECOVERY + ", " + tries + " tries", last.join());
+        return fail("no read worked within " + RECOVERY + ", " + tries + " tries", last.join());
     }
 
     private static Entry awaitRead(Store store, String key) {

@@ -132,6 +132,10 @@ final class DynamoStore implements StoreClient {
             KeyIterator walk = new KeyIterator(keys, prefix, after, deadline);
             List<Entry> found = new ArrayList<>();
             while (found.size() <= limit) {
+                if (found.size() > 1
+                        && deadline.isOverIn(timeout.dividedBy(2))) { // the last one proves that there is more
+                    return new Page(found.subList(0, found.size() - 1), true);
+                }
                 List<String> next = walk.next((int) Math.min(READS_A_CALL, (long) limit - found.size() + 1));
                 if (next.isEmpty()) {
                     return new Page(found, false);

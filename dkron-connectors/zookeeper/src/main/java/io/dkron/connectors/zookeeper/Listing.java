@@ -24,6 +24,9 @@ final class Listing {
 
         /** Empty for a node that no longer exists. */
         List<Optional<Node>> nodes(List<String> keys) throws CallFailedException;
+
+        /** Whether another call might not end in time. */
+        boolean isLate();
     }
 
     private static final int TOGETHER = 64;
@@ -75,12 +78,14 @@ final class Listing {
         this.afterBytes = after.getBytes(UTF_8);
     }
 
-    /** If the values are large, the page ends before the limit. */
+    /** If the values are large or the link is slow, the page ends before the limit. */
     Page page(int limit) throws CallFailedException {
         queue.add(Item.tree(prefix.substring(0, prefix.lastIndexOf('/') + 1)));
         while (!queue.isEmpty()) {
             Item next = queue.remove();
-            if (next.tree()) {
+            if (next.node().isEmpty() && !entries.isEmpty() && source.isLate()) {
+                return new Page(entries, true);
+            } else if (next.tree()) {
                 open(next);
             } else if (next.node().isEmpty()) {
                 read(next, limit - entries.size() + 1);

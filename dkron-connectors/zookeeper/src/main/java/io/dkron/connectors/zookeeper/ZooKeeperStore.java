@@ -110,6 +110,11 @@ public final class ZooKeeperStore implements StoreClient {
             public List<Optional<Node>> nodes(List<String> keys) throws CallFailedException {
                 return read(session, deadline, keys.stream().map(Paths::of).toList());
             }
+
+            @Override
+            public boolean isLate() {
+                return deadline.isOverIn(timeout.dividedBy(2));
+            }
         };
     }
 
