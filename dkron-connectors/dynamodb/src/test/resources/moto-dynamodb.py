@@ -23,7 +23,7 @@ committed = {}
 
 
 def copy_of(table, _memo):
-    """Before each transaction moto copies every item, which takes seconds with a thousand. Puts and deletes change none."""
+    """Before each transaction moto copies every item of its tables. Puts and deletes change none, so they can be shared."""
     other = copy.copy(table)
     other.items = copy.copy(table.items)
     if table.has_range_key:
