@@ -36,7 +36,8 @@ public final class SegmentLog implements Log {
     /** The size at which the next file is started. */
     public static final long SEGMENT_BYTES = 8L << 20;
 
-    private static final long RECENT_BYTES = 8L << 20;
+    /** Room for a few full batches. The collector copies all that waits here, and older entries are rarely read. */
+    private static final long RECENT_BYTES = 1L << 20;
 
     private final Disk disk;
     private final long segmentBytes;

@@ -1,9 +1,7 @@
 package io.dkron.server.live;
 
 import io.dkron.server.live.LiveEvent.Type;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,11 +25,10 @@ public final class LiveHub {
     public static final int MOST_WATCHERS = 1_000;
 
     private final Executor executor;
-    private final Deque<LiveEvent> ring = new ArrayDeque<>();
+    private final KeptEvents ring = new KeptEvents();
     private final List<EventSubscription> watchers = new ArrayList<>();
     private EventId newest = new EventId(0, 0);
     private long floor; // everything after it is kept
-    private long text; // characters of all kept events
     private Optional<LiveEvent> cluster = Optional.empty();
 
     /** @param executor where watchers are woken; must not run tasks on the caller's thread */
@@ -115,19 +112,15 @@ public final class LiveHub {
         newest = at;
         floor = at.n();
         ring.clear();
-        text = 0;
         cluster = cluster.map(c -> new LiveEvent(at, c.type(), c.job(), c.data()));
         LiveEvent reset = reset(at);
         List.copyOf(watchers).forEach(w -> w.offer(reset));
     }
 
     private void append(LiveEvent event) {
-        ring.addLast(event);
-        text += event.data().length();
-        while (ring.size() > KEPT || text > KEPT_TEXT && ring.size() > 1) {
-            LiveEvent oldest = ring.removeFirst();
-            floor = oldest.id().n();
-            text -= oldest.data().length();
+        ring.add(event);
+        while (ring.size() > KEPT || ring.characters() > KEPT_TEXT && ring.size() > 1) {
+            floor = ring.removeOldest();
         }
         for (EventSubscription watcher : watchers) {
             watcher.forget(floor);
