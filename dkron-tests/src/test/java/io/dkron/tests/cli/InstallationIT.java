@@ -120,6 +120,35 @@ class InstallationIT {
                 .doesNotContain("dkron.jobs.locale");
     }
 
+    /** What the JVM says of its collector and heap; it ends before Dkron starts. */
+    private String heap(String flags, String... arguments) throws Exception {
+        String all = flags + " -XX:MaxHeapSize=256m -Xlog:gc:stdout -XshowSettings:vm -version";
+        Command.Outcome outcome = dkron(Map.of("DKRON_JAVA_OPTS", all), arguments);
+        assertThat(outcome.exit()).as(outcome.output()).isZero();
+        return outcome.output();
+    }
+
+    /** With less of the heap, a store that was nearly full would no longer open. */
+    @Test
+    void aServerCollectsInParallelAndCanUseAsMuchOfItsHeapAsBefore() throws Exception {
+        String usable = heap("-XX:+UseSerialGC", "agent", "--server")
+                .lines()
+                .filter(line -> line.contains("Max. Heap Size (Estimated)"))
+                .findFirst()
+                .orElseThrow();
+        assertThat(heap("", "agent", "--server")).contains("Using Parallel", usable);
+        assertThat(heap("", "agent")).contains("Using Serial");
+        assertThat(heap("", "version")).contains("Using Serial");
+    }
+
+    /** Without its adaptive sizes the parallel collector never enlarges the heap, and the server stands still. */
+    @Test
+    void anOperatorWhoChoseOrTunedTheCollectorKeepsIt() throws Exception {
+        assertThat(heap("-XX:+UseG1GC", "agent", "--server")).contains("Using G1");
+        assertThat(heap("-XX:-UseAdaptiveSizePolicy", "agent", "--server")).contains("Using Serial");
+        assertThat(heap("-XX:SurvivorRatio=4", "agent", "--server")).contains("Using Serial");
+    }
+
     @Test
     void asTheFirstProcessOfAContainerItBuriesTheDeadAndEndsAsTheNodeDoes() throws Exception {
         String[] container = {"unshare", "--pid", "--fork", "--mount-proc", "--kill-child"};

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public record Vitals(long heap, int descriptors, int threads) {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
 
-    /** Arrays of int: with them the serial collector fills gaps that it leaves, some megabytes at one time and none at another. */
+    /** Arrays of int: with them the collector fills gaps that it leaves, some megabytes at one time and none at another. */
     private static final Pattern FILLERS = Pattern.compile("(?m)^\\s*\\d+:\\s+\\d+\\s+(\\d+)\\s+\\[I ");
 
     private static final int MOST_THREADS = 12;
