@@ -22,6 +22,7 @@ final class KeptEvents {
         private long n;
         private LiveEvent.Type type;
         private JobName job; // null if the event has none
+        private LiveEvent read; // shared by all readers; null until the first
 
         void set(LiveEvent event) {
             term = event.id().term();
@@ -38,6 +39,7 @@ final class KeptEvents {
         void empty() {
             text.setLength(0);
             longText = "";
+            read = null;
         }
 
         int length() {
@@ -45,8 +47,11 @@ final class KeptEvents {
         }
 
         LiveEvent event() {
-            String data = longText.isEmpty() ? text.toString() : longText;
-            return new LiveEvent(new EventId(term, n), type, Optional.ofNullable(job), data);
+            if (read == null) {
+                String data = longText.isEmpty() ? text.toString() : longText;
+                read = new LiveEvent(new EventId(term, n), type, Optional.ofNullable(job), data);
+            }
+            return read;
         }
     }
 

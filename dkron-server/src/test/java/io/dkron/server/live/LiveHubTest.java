@@ -41,6 +41,15 @@ class LiveHubTest {
         assertThat(jobs(watcher)).containsExactly("b", "c", "d");
     }
 
+    /** A copy for each would let a thousand watchers that reconnect fill the heap. */
+    @Test
+    void watchersThatContinueShareTheEventsThatTheyMissed() {
+        EventId seen = hub.newest();
+        publish("a");
+        assertThat(watch(Optional.of(seen)).drain().get(0))
+                .isSameAs(watch(Optional.of(seen)).drain().get(0));
+    }
+
     @Test
     void longEventsAreKeptAsFarAsThereIsRoomAndNoWatcherHoldsMore() {
         EventSubscription behind = watch(Optional.empty());
