@@ -68,7 +68,7 @@ final class Conversation implements Joining.Door {
                 new GossipContext(thread, table, new MemberMessages(table, sender), new Participation(host, listeners));
         this.publication = new Publication(table, memory, host, listeners, readers);
         HeartbeatMessages messages = new HeartbeatMessages(() -> directory, sender, this::failed);
-        this.heartbeats = new Heartbeats(config.timing(), messages);
+        this.heartbeats = new Heartbeats(config.timing(), messages, System::nanoTime);
         this.joining = new Joining(config, transport.address(), this);
         this.news = new NewsSender(context, neighbours);
         this.greetings = new Greetings(context, config.timing(), joining);

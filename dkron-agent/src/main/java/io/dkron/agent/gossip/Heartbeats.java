@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jgroups.stack.IpAddress;
 
 /**
@@ -24,11 +24,13 @@ import org.jgroups.stack.IpAddress;
 final class Heartbeats implements AutoCloseable {
     private static final Logger LOG = System.getLogger(Heartbeats.class.getName());
     private static final int HELPERS = 3;
+    private static final int TIMEOUTS_OF_A_DOUBT = 3;
 
     private final GossipTiming timing;
     private final Links links;
+    private final LongSupplier clock;
     private final Map<String, Long> heard = new ConcurrentHashMap<>();
-    private final Map<String, Long> extra = new ConcurrentHashMap<>();
+    private final Map<String, Long> doubtedSince = new ConcurrentHashMap<>();
     private final Map<String, Long> lost = new ConcurrentHashMap<>();
     private final Map<String, Map<IpAddress, Long>> askers = new ConcurrentHashMap<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -38,7 +40,7 @@ final class Heartbeats implements AutoCloseable {
     });
     private volatile List<MemberRecord> watched = List.of();
     private volatile List<MemberRecord> others = List.of();
-    private long lastBeat = System.nanoTime();
+    private long lastBeat;
 
     /** Sends the messages of heartbeats, and takes their verdict. */
     interface Links {
@@ -51,9 +53,12 @@ final class Heartbeats implements AutoCloseable {
         void failed(MemberRecord member, String cause);
     }
 
-    Heartbeats(GossipTiming timing, Links links) {
+    /** @param clock nanoseconds, as {@link System#nanoTime()} counts them */
+    Heartbeats(GossipTiming timing, Links links, LongSupplier clock) {
         this.timing = timing;
         this.links = links;
+        this.clock = clock;
+        this.lastBeat = clock.getAsLong();
     }
 
     void start() {
@@ -64,7 +69,7 @@ final class Heartbeats implements AutoCloseable {
 
     /** The members changed. */
     void watch(List<MemberRecord> newWatched, List<MemberRecord> newOthers) {
-        long now = System.nanoTime();
+        long now = clock.getAsLong();
         List<MemberRecord> before = watched;
         newWatched.stream()
                 .filter(e -> before.stream().noneMatch(e::sameProcess))
@@ -72,12 +77,12 @@ final class Heartbeats implements AutoCloseable {
         others = newOthers;
         watched = newWatched;
         heard.keySet().removeIf(id -> newOthers.stream().noneMatch(e -> e.id().equals(id)));
-        extra.keySet().removeIf(id -> newOthers.stream().noneMatch(e -> e.id().equals(id)));
+        doubtedSince.keySet().removeIf(id -> newOthers.stream().noneMatch(e -> e.id().equals(id)));
     }
 
     /** A sign of life of a member, of the process that is known. */
     void heard(MemberRecord member) {
-        heard.put(member.id(), System.nanoTime());
+        heard.put(member.id(), clock.getAsLong());
         lost.remove(member.id());
         Map<IpAddress, Long> asked = askers.remove(member.id());
         if (asked != null) {
@@ -87,35 +92,32 @@ final class Heartbeats implements AutoCloseable {
 
     /** Somebody doubts that a member is alive: asks it now, and watches it for a while. */
     void doubt(MemberRecord member) {
-        long now = System.nanoTime();
-        if (extra.putIfAbsent(member.id(), now + timing.timeout().toNanos() * 3) == null) {
-            heard.putIfAbsent(member.id(), now);
-        }
+        doubtedSince.putIfAbsent(member.id(), clock.getAsLong());
         links.ping(member);
     }
 
     /** Another member wants to know whether {@code target} is alive. */
     void askFor(MemberRecord target, IpAddress asker) {
-        askers.computeIfAbsent(target.id(), id -> new ConcurrentHashMap<>()).put(asker, System.nanoTime());
+        askers.computeIfAbsent(target.id(), id -> new ConcurrentHashMap<>()).put(asker, clock.getAsLong());
         links.ping(target);
     }
 
     /** Whether its last sign of life is so recent that it outweighs what others say. */
     boolean heardLately(MemberRecord member) {
         Long at = heard.get(member.id());
-        return at != null && System.nanoTime() - at < timing.timeout().toNanos() / 2;
+        return at != null && clock.getAsLong() - at < timing.timeout().toNanos() / 2;
     }
 
     /** The connection to a member broke, or somebody says that it is gone: it is, if nobody listens at its address. */
     void suspect(MemberRecord member) {
-        lost.put(member.id(), System.nanoTime());
+        lost.put(member.id(), clock.getAsLong());
         doubt(member);
     }
 
     /** Nobody listens where a member was: with its connection lost just before, that is its end. */
     void nobodyAt(MemberRecord member) {
         Long since = lost.get(member.id());
-        if (since != null && System.nanoTime() - since < timing.timeout().toNanos()) {
+        if (since != null && clock.getAsLong() - since < timing.timeout().toNanos()) {
             lost.remove(member.id());
             links.failed(member, "its connection closed, and nothing listens at its address");
         }
@@ -129,34 +131,33 @@ final class Heartbeats implements AutoCloseable {
         }
     }
 
-    private void round() {
-        long now = System.nanoTime();
+    /** Asks and judges each member once; one thread at a time. */
+    void round() {
+        long now = clock.getAsLong();
         long late = now - lastBeat - timing.probe().toNanos();
         lastBeat = now;
         if (late > 0) {
             heard.replaceAll((id, at) -> Math.min(now, at + late));
+            doubtedSince.replaceAll((id, at) -> Math.min(now, at + late));
         }
-        extra.values().removeIf(end -> now - end > 0);
+        doubtedSince.values().removeIf(at -> now - at > timing.timeout().toNanos() * TIMEOUTS_OF_A_DOUBT);
         askers.values()
                 .removeIf(asked -> asked.values().stream()
                         .allMatch(at -> now - at > timing.timeout().toNanos()));
-        for (MemberRecord member : targets()) {
-            check(member, now);
+        List<MemberRecord> always = watched;
+        for (MemberRecord member : always) {
+            check(member, now - heard.getOrDefault(member.id(), now));
         }
-    }
-
-    private List<MemberRecord> targets() {
-        List<MemberRecord> targets = new ArrayList<>(watched);
-        for (MemberRecord other : others) {
-            if (extra.containsKey(other.id()) && targets.stream().noneMatch(other::sameProcess)) {
-                targets.add(other);
+        for (MemberRecord member : others) {
+            Long since = doubtedSince.get(member.id());
+            if (since != null && always.stream().noneMatch(member::sameProcess)) {
+                // Nobody asked it before the doubt, so its silence until then means nothing.
+                check(member, Math.min(now - since, now - heard.getOrDefault(member.id(), since)));
             }
         }
-        return targets;
     }
 
-    private void check(MemberRecord member, long now) {
-        long silence = now - Optional.ofNullable(heard.get(member.id())).orElse(now);
+    private void check(MemberRecord member, long silence) {
         if (silence > timing.timeout().toNanos()) {
             Duration quiet = Duration.ofNanos(silence);
             links.failed(member, "no sign of life for %.1f s".formatted(quiet.toMillis() / 1000.0));
