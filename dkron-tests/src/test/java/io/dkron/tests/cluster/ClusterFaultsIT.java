@@ -12,6 +12,7 @@ import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.Node;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -174,11 +176,10 @@ class ClusterFaultsIT {
 
     @Tag("F14")
     @Test
-    void c151AndC153AndF30AKilledLeaderIsFollowedByAnotherThatSchedulesAndTakesItsResults() {
+    void c151AndC153AndF30AKilledLeaderIsFollowedByAnotherThatSchedulesAndTakesItsResults() throws IOException {
         Scenario scenario = Scenario.begin(cluster, "c151", Scenario.Loses.SERVERS);
-        String job = "c153";
-        longJob(job);
-        startByHand(cluster.leader(), job);
+        String job = "outlives-leader";
+        startHeld(job);
         Node taker = cluster.leader();
         for (int i = 0; i < Distribution.times(1, 20); i++) {
             Node leader = cluster.leader();
@@ -189,6 +190,7 @@ class ClusterFaultsIT {
                     "c151: %s killed, %s leads after %.2f s%n", leader, taker, (System.nanoTime() - killed) / 1e9);
             scenario.awaitFirings();
             if (i == 0) {
+                release();
                 awaitStates(taker, job, Set.of("success"), 3);
                 for (JsonNode execution : taker.api().executions(job)) {
                     assertThat(execution.path("output").asText()).isEqualTo("right\n");
@@ -201,17 +203,24 @@ class ClusterFaultsIT {
         scenario.finish();
     }
 
-    private static void longJob(String name) {
-        ObjectNode job = Api.shell(name, "@manually", "sleep 5; echo right");
+    /** Starts a run on each agent that lasts until {@link #release}, however slow the machine is. */
+    private static void startHeld(String name) throws IOException {
+        Files.createFile(hold());
+        ObjectNode job = Api.shell(name, "@manually", "while [ -e " + hold() + " ]; do sleep 0.2; done; echo right");
         job.putObject("tags").put("role", "web:9");
-        cluster.leader().api().save(job);
+        Api api = cluster.leader().api();
+        api.save(job);
+        assertThat(api.post("/v1/jobs/" + name, "", "Prefer", "respond-async").status())
+                .isEqualTo(202);
     }
 
-    private static void startByHand(Node server, String job) {
-        assertThat(server.api()
-                        .post("/v1/jobs/" + job, "", "Prefer", "respond-async")
-                        .status())
-                .isEqualTo(202);
+    @AfterEach
+    void release() throws IOException {
+        Files.deleteIfExists(hold());
+    }
+
+    private static Path hold() {
+        return cluster.base().resolve("hold");
     }
 
     private static void awaitStates(Node server, String job, Set<String> states, int count) {
@@ -219,13 +228,10 @@ class ClusterFaultsIT {
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(200))
                 .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-                .until(() -> {
-                    List<String> seen = new ArrayList<>();
-                    server.api()
-                            .executions(job)
-                            .forEach(e -> seen.add(e.path("state").asText()));
-                    return seen.size() == count && states.containsAll(seen);
-                });
+                .untilAsserted(() -> assertThat(server.api().executions(job))
+                        .extracting(execution -> execution.path("state").asText())
+                        .hasSize(count)
+                        .isSubsetOf(states));
     }
 
     @WholeRun
@@ -250,7 +256,7 @@ class ClusterFaultsIT {
 
     @Tag("F29")
     @Test
-    void c153AndF31AKilledOrPausedAgentHoldsNobodyUpAndFindsItsProcessesAgain() {
+    void c153AndF31AKilledOrPausedAgentHoldsNobodyUpAndFindsItsProcessesAgain() throws IOException {
         Scenario scenario = Scenario.begin(cluster, "agents", Scenario.Loses.AGENTS);
         if (LONG) {
             cluster.agents().get(0).kill();
@@ -275,10 +281,10 @@ class ClusterFaultsIT {
 
         Node lost = cluster.agents().get(1);
         cluster.awaitWhole();
-        longJob("c153");
-        startByHand(cluster.leader(), "c153");
+        startHeld("c153");
         awaitStates(cluster.leader(), "c153", Set.of("running"), 3);
         lost.kill();
+        release();
         awaitStates(cluster.leader(), "c153", Set.of("success", "failed", "lost"), 3);
         List<String> without = new ArrayList<>();
         for (JsonNode execution : cluster.leader().api().executions("c153")) {
