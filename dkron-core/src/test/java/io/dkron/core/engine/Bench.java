@@ -47,6 +47,7 @@ public final class Bench {
     final java.util.Set<String> refusing = new java.util.HashSet<>();
     List<Member> members = List.of();
     EngineSettings settings = EngineSettings.of("node1");
+    Timetable.Factory timetables = new ScheduleTimetables(java.time.ZoneOffset.UTC);
     private LeaderEngine engine;
     private long ids;
     private long uids;
@@ -69,12 +70,8 @@ public final class Bench {
     /** A new life of the server on the same store. */
     void restart(Reason gap) {
         held.clear();
-        engine = new LeaderEngine(
-                settings,
-                layout,
-                new ScheduleTimetables(java.time.ZoneOffset.UTC),
-                new SplittableRandom(1)::nextLong,
-                () -> "uid" + ++uids);
+        engine =
+                new LeaderEngine(settings, layout, timetables, new SplittableRandom(1)::nextLong, () -> "uid" + ++uids);
         step(new Event.Members(now, members.isEmpty() ? List.of(member("node1")) : members));
         elect(gap);
     }

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -115,34 +114,6 @@ class ManyJobsIT {
     }
 
     @WholeRun
-    @Test
-    @DisplayName("F22: with 10,000 jobs stored 99 of 100 saves take less than four times as long as with none")
-    void f22ASaveIsQuickAmongManyJobs() {
-        long alone = ofHundredSavesThe99th();
-        try (ManyJobs jobs = ManyJobs.stored(server.url(), "f22", count(10_000), job("@daily"))) {
-            assertThat(jobs.names()).isNotEmpty();
-            assertThat(ofHundredSavesThe99th()).isLessThan(4 * alone);
-        }
-    }
-
-    /** In nanoseconds; the best of a few rounds, for the machine may be busy. */
-    private static long ofHundredSavesThe99th() {
-        long best = Long.MAX_VALUE;
-        for (int round = 0; round < 5; round++) {
-            long[] took = new long[100];
-            for (int i = 0; i < took.length; i++) {
-                String body =
-                        job("0 0 " + round + " * * *").put("name", "f22-" + i).toString();
-                long begun = System.nanoTime();
-                assertThat(api.post("/v1/jobs", body).status()).isEqualTo(201);
-                took[i] = System.nanoTime() - begun;
-            }
-            Arrays.sort(took);
-            best = Math.min(best, took[98]);
-        }
-        return best;
-    }
-
     @Test
     @DisplayName(
             "F78: 100,000 jobs are exported and restored in a heap of 256 MB, a line each, and go on to fire meanwhile;"

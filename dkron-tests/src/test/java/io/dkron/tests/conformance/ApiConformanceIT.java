@@ -8,7 +8,6 @@ import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Api.Answer;
 import io.dkron.tests.support.SharedServer;
 import io.dkron.tests.support.Workbench;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -200,20 +199,22 @@ class ApiConformanceIT {
                 .isEqualTo("niño");
     }
 
-    /** A search for a firing that never comes took seconds. The best of a few tries counts: the machine may be busy. */
+    /** The reason shows that the parser refused it, and no search for a firing that never comes. */
     @ParameterizedTest
     @Tag("F07")
-    @ValueSource(
-            strings = {"* * * * *", "0 0 0 1 1 * 2030", "61 * * * * *", "5-1 * * * * *", "@reboot", "*/0 * * * * *"})
-    void c049AWrongScheduleIsRefusedAtOnce(String schedule) {
-        String job = Api.base("bad").put("schedule", schedule).toString();
-        long best = Long.MAX_VALUE;
-        for (int i = 0; i < 5; i++) {
-            long begun = System.nanoTime();
-            assertThat(api.post("/v1/jobs", job).status()).isEqualTo(400);
-            best = Math.min(best, System.nanoTime() - begun);
-        }
-        assertThat(Duration.ofNanos(best)).isLessThan(Duration.ofSeconds(1));
+    @CsvSource({
+        "* * * * *, found 5",
+        "0 0 0 1 1 * 2030, found 7",
+        "61 * * * * *, above maximum (59)",
+        "5-1 * * * * *, beyond end of range (1)",
+        "@reboot, unrecognized descriptor",
+        "*/0 * * * * *, should be a positive number"
+    })
+    void c049AWrongScheduleIsRefusedByTheParser(String schedule, String reason) {
+        Answer answer =
+                api.post("/v1/jobs", Api.base("bad").put("schedule", schedule).toString());
+        assertThat(answer.status()).isEqualTo(400);
+        assertThat(answer.text()).contains(reason);
     }
 
     @ParameterizedTest

@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -81,8 +80,11 @@ class NotificationsIT {
         body.put("key", exchange.getRequestHeaders().getFirst("Idempotency-Key"));
         body.put("type", exchange.getRequestHeaders().getFirst("Content-Type"));
         body.put("token", exchange.getRequestHeaders().getFirst("X-Token"));
-        POSTED.add(body);
         String job = body.path("job").asText();
+        if (job.equals("refused") || job.equals("hangs")) {
+            body.put("stored", server.api().executions(job).get(0).path("state").asText());
+        }
+        POSTED.add(body);
         if (job.startsWith("hangs")) {
             try {
                 OVER.await();
@@ -229,11 +231,13 @@ class NotificationsIT {
                     .put("command", "true");
             server.api().save(child);
             server.api().save(Api.shell(way + "-once", "@manually", "true").put("ephemeral", true));
-            Instant before = Instant.now();
             run(way);
             assertThat(server.api().executions(way).get(0).path("state").asText())
                     .isEqualTo("success");
-            assertThat(Duration.between(before, Instant.now())).isLessThan(Duration.ofSeconds(5));
+            await("the first try").atMost(LONG).until(() -> !posted(way).isEmpty());
+            assertThat(posted(way).get(0).path("stored").asText())
+                    .as("the state before the receiver answered")
+                    .isEqualTo("success");
             await().atMost(LONG)
                     .until(() -> server.api().executions("child-of-" + way).size() == 1);
             run(way + "-once");
