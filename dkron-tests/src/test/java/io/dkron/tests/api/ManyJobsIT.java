@@ -113,7 +113,6 @@ class ManyJobsIT {
         return ended;
     }
 
-    @WholeRun
     @Test
     @DisplayName(
             "F78: 100,000 jobs are exported and restored in a heap of 256 MB, a line each, and go on to fire meanwhile;"
