@@ -32,7 +32,13 @@ final class PrintedCommands implements AutoCloseable {
     private static final Pattern BLOCK =
             Pattern.compile("(?ms)^<!-- run (\\d+): (\\w+)((?: \\S+)*) -->\\s*^```sh\\n(.*?)^```$");
     private static final Pattern NODE_NAME = Pattern.compile("--node-name[ =](\\S+)");
-    private static final Duration MUCH_TIME = Duration.ofSeconds(120);
+
+    /** When to give up. A page starts all its nodes at once, and its first command waits for them. */
+    private static final Duration MUCH_TIME = Duration.ofMinutes(6);
+
+    /** Between two tries. A try may start a JVM, which takes processor time from the nodes that it waits for. */
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
     private static final int LAST_LINES = 25;
 
     /** One block: what to do with it, and the words that go with that. */
@@ -88,7 +94,8 @@ final class PrintedCommands implements AutoCloseable {
             case "command" ->
                 await("run " + number + ", " + block.text())
                         .atMost(MUCH_TIME)
-                        .pollInterval(Duration.ofMillis(300))
+                        .pollDelay(Duration.ZERO)
+                        .pollInterval(PAUSE)
                         .untilAsserted(() -> {
                             Command.Outcome outcome = shell(block.text(), block.words());
                             assertThat(outcome.exit()).as(outcome.output()).isZero();
@@ -103,7 +110,8 @@ final class PrintedCommands implements AutoCloseable {
     void until(String words, String text) {
         await(text + ", to show " + words)
                 .atMost(MUCH_TIME)
-                .pollInterval(Duration.ofMillis(300))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(PAUSE)
                 .untilAsserted(() -> {
                     String output = shell(text, "").output();
                     counted(words)
