@@ -9,23 +9,33 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Watches the thread that creates it connect. The client tells the reason of a failure only to its listener, and after a
- * server's refusal it still waits for that server until its time is up. So a refusal interrupts the wait, and the client
- * goes on to the next server. Safe for many threads.
+ * server has hung up on the login, with a refusal or without, it still waits for that server until its time is up. So the
+ * hang-up interrupts the wait, and the client goes on to the next server. Safe for many threads.
  */
 final class Handshake implements ErrorListener, AutoCloseable {
     private final Thread connecting = Thread.currentThread();
     private final CompletableFuture<Exception> reason = new CompletableFuture<>();
     private boolean over;
+    private volatile boolean hungUp;
 
     @Override
     public void exceptionOccurred(Connection connection, Exception failure) {
-        reason.complete(failure instanceof TimeoutException ? new IOException("no answer in time") : failure);
+        if (failure instanceof InterruptedException && hungUp) {
+            reason.complete(new IOException("the server closed the connection during the login"));
+        } else {
+            reason.complete(failure instanceof TimeoutException ? new IOException("no answer in time") : failure);
+        }
     }
 
     @Override
-    public synchronized void errorOccurred(Connection connection, String error) {
+    public void errorOccurred(Connection connection, String error) {
         reason.complete(new IOException(error));
-        if (!over && connection.getStatus() == Connection.Status.CONNECTING) {
+    }
+
+    /** The server that the client waits for has closed the connection. */
+    synchronized void hungUp() {
+        if (!over) {
+            hungUp = true;
             connecting.interrupt();
         }
     }

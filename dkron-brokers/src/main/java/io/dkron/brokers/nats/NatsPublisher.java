@@ -46,6 +46,7 @@ public final class NatsPublisher implements Publisher {
         Options.Builder options = new Options.Builder()
                 .connectionName("dkron")
                 .noReconnect()
+                .dataPortType(WatchedSocket.class.getName())
                 .hostnameResolveMode(Options.HostnameResolveMode.Unresolved)
                 .connectionTimeout(Duration.ofMillis(Math.max(1, job.millisLeft() / Math.max(1, servers.size()))));
         try {

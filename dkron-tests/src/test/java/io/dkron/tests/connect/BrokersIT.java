@@ -36,6 +36,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Jobs post to real brokers, and their consumers read it. */
 class BrokersIT {
@@ -145,7 +147,7 @@ class BrokersIT {
 
     @Test
     void nats() throws Exception {
-        try (ServerProcess broker = Servers.nats("")) {
+        try (ServerProcess broker = Servers.nats()) {
             Post post = nats(broker, "nats");
             var consumer = Nats.connect("nats://jobs:" + Servers.PASSWORD + "@" + broker.machine());
             try {
@@ -166,12 +168,28 @@ class BrokersIT {
 
     @Test
     void natsGoesOnToTheNextServerAfterARefusal() {
-        try (ServerProcess strict = Servers.nats("");
-                ServerProcess other = Servers.nats("")) {
+        try (ServerProcess strict = Servers.nats();
+                ServerProcess other = Servers.nats()) {
             String both = "url=nats://jobs:wrong@" + strict.machine() + ",nats://" + other.machine();
             for (int i = 0; i < 8; i++) { // the client shuffles them
                 nats(other, "nats").with(both, "timeout=3600").succeeds();
             }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void natsDoesNotWaitForAServerThatHungUp(HangUp.When when) throws IOException {
+        try (HangUp rude = new HangUp(when);
+                ServerProcess other = Servers.nats()) {
+            Post post = nats(other, "nats").with("timeout=3600");
+            post.with("url=" + rude.url())
+                    .fails(when == HangUp.When.AT_ONCE ? "error connecting" : "closed the connection");
+            int before = rude.callers();
+            for (int i = 0; i < 40 && rude.callers() == before; i++) { // the client shuffles them
+                post.with("url=" + rude.url() + ",nats://" + other.machine()).succeeds();
+            }
+            assertThat(rude.callers()).isGreaterThan(before);
         }
     }
 
@@ -187,9 +205,8 @@ class BrokersIT {
 
     @Test
     void natsMustHaveACertificateForItsName() {
-        try (ServerProcess right = Servers.nats("--tls --tlscert " + good.certificate() + " --tlskey " + good.key());
-                ServerProcess wrong =
-                        Servers.nats("--tls --tlscert " + misnamed.certificate() + " --tlskey " + misnamed.key())) {
+        try (ServerProcess right = Servers.nats(good);
+                ServerProcess wrong = Servers.nats(misnamed)) {
             nats(right, "tls").with(trusted).succeeds();
             nats(wrong, "tls").with(trusted).fails("No subject alternative");
             nats(wrong, "tls").with("tlsNoVerifyPeer=true").succeeds();

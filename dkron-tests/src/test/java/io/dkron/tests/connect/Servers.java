@@ -63,10 +63,23 @@ final class Servers {
         return file.toString();
     }
 
-    static ServerProcess nats(String more) {
-        return started("nats", "Server is ready", """
-    echo "authorization {users: [{user: jobs, password: $PASSWORD, permissions: {publish: {deny: closed}}}]}" > conf
-    exec %s -c conf -a 127.0.0.1 -p $PORT %s""".formatted(unpacked("nats-server/usr/sbin/nats-server"), more));
+    static ServerProcess nats() {
+        return nats("");
+    }
+
+    static ServerProcess nats(TestCa.Issued tls) {
+        return nats("tls {cert_file: '%s', key_file: '%s', timeout: 120}".formatted(tls.certificate(), tls.key()));
+    }
+
+    /** By default it hangs up on a handshake or a login after 2 s, which a busy machine outlasts. */
+    private static ServerProcess nats(String settings) {
+        return started(
+                "nats", "Server is ready", """
+    cat > conf << END
+    authorization {timeout: 120, users: [{user: jobs, password: $PASSWORD, permissions: {publish: {deny: closed}}}]}
+    %s
+    END
+    exec %s -c conf -a 127.0.0.1 -p $PORT""".formatted(settings, unpacked("nats-server/usr/sbin/nats-server")));
     }
 
     static ServerProcess rabbit(int tlsPort, TestCa.Issued tls) {
