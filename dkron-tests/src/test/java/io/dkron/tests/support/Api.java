@@ -70,6 +70,12 @@ public final class Api {
             return status == 503 && text().contains("urn:dkron:problem:too-late");
         }
 
+        private boolean betweenLeaders() {
+            return status == 503
+                    && (text().contains("urn:dkron:problem:store-unavailable")
+                            || text().contains("urn:dkron:problem:no-leader"));
+        }
+
         @Override
         public String toString() {
             return status + " " + text();
@@ -133,9 +139,21 @@ public final class Api {
         }
     }
 
-    /** Saves a job that must be accepted, and answers it as stored. */
+    /**
+     * Saves a job that must be accepted, and answers it as stored. A client with time repeats a save that the store did not
+     * confirm, with the key of that answer: on a busy machine a cluster elects anew now and then.
+     */
     public JsonNode save(ObjectNode job) {
         Answer answer = post("/v1/jobs", job.toString());
+        String[] key = {};
+        long giveUp = System.nanoTime() + timeout.toNanos();
+        while (timeout.compareTo(MUCH_TIME) >= 0 && answer.betweenLeaders() && System.nanoTime() < giveUp) {
+            key = answer.header("Idempotency-Key")
+                    .map(given -> new String[] {"Idempotency-Key", given})
+                    .orElse(key);
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            answer = post("/v1/jobs", job.toString(), key);
+        }
         if (answer.status() != 201) {
             throw new AssertionError("POST " + job + ": " + answer);
         }
