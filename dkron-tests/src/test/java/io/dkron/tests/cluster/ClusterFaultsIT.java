@@ -205,13 +205,17 @@ class ClusterFaultsIT {
 
     /** Starts a run on each agent that lasts until {@link #release}, however slow the machine is. */
     private static void startHeld(String name) throws IOException {
-        Files.createFile(hold());
-        ObjectNode job = Api.shell(name, "@manually", "while [ -e " + hold() + " ]; do sleep 0.2; done; echo right");
+        ObjectNode job = held(name);
         job.putObject("tags").put("role", "web:9");
         Api api = cluster.leader().api();
         api.save(job);
         assertThat(api.post("/v1/jobs/" + name, "", "Prefer", "respond-async").status())
                 .isEqualTo(202);
+    }
+
+    private static ObjectNode held(String name) throws IOException {
+        Files.createFile(hold());
+        return Api.shell(name, "@manually", "while [ -e " + hold() + " ]; do sleep 0.2; done; echo right");
     }
 
     @AfterEach
@@ -336,7 +340,7 @@ class ClusterFaultsIT {
     @Tag("F16")
     @WholeRun
     @Test
-    void f35ARollingRestartUnderLoadAndThenADiskOfBefore() {
+    void f35ARollingRestartUnderLoadAndThenADiskOfBefore() throws IOException {
         Scenario scenario = Scenario.begin(cluster, "f35", Scenario.Loses.SERVERS);
         Node old = cluster.node("s2");
         Path copy = cluster.base().resolve("old-disk");
@@ -379,10 +383,10 @@ class ClusterFaultsIT {
                 .isEqualTo(200);
     }
 
-    /** Starts a run of half a minute on that node, and waits until it runs. */
-    private static void runAt(Node node, String name) {
+    /** Starts a run on that node that lasts until {@link #release}, and waits until it runs. */
+    private static void runAt(Node node, String name) throws IOException {
         Api api = cluster.leader().api();
-        ObjectNode job = Api.shell(name, "@manually", "sleep 30");
+        ObjectNode job = held(name);
         job.putObject("tags").put("host", node.name());
         api.save(job);
         Api.Answer started = api.post("/v1/jobs/" + name + "/run");

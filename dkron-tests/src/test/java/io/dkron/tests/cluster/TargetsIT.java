@@ -133,11 +133,12 @@ class TargetsIT {
                 .isSubsetOf("a1", "a2", "a3");
     }
 
+    /** The case's bounds at twice its runs: with 300, an even choice misses them once in 2,000 tries. */
     @WholeRun
     @Test
     void c129AndF42ChoiceIsEven() {
         save("c129", "@every 1h", "role", "web:1");
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < 600; i++) {
             assertThat(api.post("/v1/jobs/c129", "", "Prefer", "respond-async").status())
                     .isEqualTo(202);
         }
@@ -146,8 +147,8 @@ class TargetsIT {
             times.merge(execution.path("node_name").asText(), 1, Integer::sum);
         }
         assertThat(times).containsOnlyKeys("a1", "a2", "a3");
-        assertThat(times.values()).allSatisfy(n -> assertThat(n).isBetween(70, 130));
-        assertThat(times.values().stream().mapToInt(n -> n).sum()).isEqualTo(300);
+        assertThat(times.values()).allSatisfy(n -> assertThat(n).isBetween(140, 260));
+        assertThat(times.values().stream().mapToInt(n -> n).sum()).isEqualTo(600);
     }
 
     @Tag("F20")
