@@ -146,7 +146,7 @@ class ClusterFaultsIT {
                 assertThat(cluster.servers()
                                 .get(i % 3)
                                 .api()
-                                .post("/v1/jobs/" + name, "", "Prefer", "respond-async")
+                                .change("/v1/jobs/" + name, "", "Prefer", "respond-async")
                                 .status())
                         .isEqualTo(202);
             }
@@ -209,7 +209,7 @@ class ClusterFaultsIT {
         job.putObject("tags").put("role", "web:9");
         Api api = cluster.leader().api();
         api.save(job);
-        assertThat(api.post("/v1/jobs/" + name, "", "Prefer", "respond-async").status())
+        assertThat(api.change("/v1/jobs/" + name, "", "Prefer", "respond-async").status())
                 .isEqualTo(202);
     }
 
@@ -389,7 +389,7 @@ class ClusterFaultsIT {
         ObjectNode job = held(name);
         job.putObject("tags").put("host", node.name());
         api.save(job);
-        Api.Answer started = api.post("/v1/jobs/" + name + "/run");
+        Api.Answer started = api.change("/v1/jobs/" + name + "/run", "");
         assertThat(started.status()).as(started.toString()).isIn(200, 202);
         await(name + " to run on " + node)
                 .atMost(Duration.ofSeconds(60))

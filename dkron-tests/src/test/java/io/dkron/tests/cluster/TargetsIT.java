@@ -93,7 +93,8 @@ class TargetsIT {
         api.save(kid);
         saved.add(0, "c124-kid");
         for (int i = 0; i < 50; i++) {
-            assertThat(api.post("/v1/jobs/c124", "", "Prefer", "respond-async").status())
+            assertThat(api.change("/v1/jobs/c124", "", "Prefer", "respond-async")
+                            .status())
                     .isEqualTo(202);
         }
         await("50 runs on three nodes")
@@ -139,7 +140,8 @@ class TargetsIT {
     void c129AndF42ChoiceIsEven() {
         save("c129", "@every 1h", "role", "web:1");
         for (int i = 0; i < 600; i++) {
-            assertThat(api.post("/v1/jobs/c129", "", "Prefer", "respond-async").status())
+            assertThat(api.change("/v1/jobs/c129", "", "Prefer", "respond-async")
+                            .status())
                     .isEqualTo(202);
         }
         Map<String, Integer> times = new TreeMap<>();

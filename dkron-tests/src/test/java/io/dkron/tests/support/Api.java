@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** A client of the REST API as a test wants it: every answer whole, none an exception. Thread-safe. */
 public final class Api {
@@ -140,20 +141,27 @@ public final class Api {
     }
 
     /**
-     * Saves a job that must be accepted, and answers it as stored. A client with time repeats a save that the store did not
-     * confirm, with the key of that answer: on a busy machine a cluster elects anew now and then.
+     * Posts a change that is to be done once. A client with time repeats one that the store did not confirm, with the key of
+     * that answer: on a busy machine a cluster elects anew now and then.
      */
-    public JsonNode save(ObjectNode job) {
-        Answer answer = post("/v1/jobs", job.toString());
-        String[] key = {};
+    public Answer change(String path, String body, String... headers) {
+        Answer answer = post(path, body, headers);
+        String[] keyed = headers;
         long giveUp = System.nanoTime() + timeout.toNanos();
         while (timeout.compareTo(MUCH_TIME) >= 0 && answer.betweenLeaders() && System.nanoTime() < giveUp) {
-            key = answer.header("Idempotency-Key")
-                    .map(given -> new String[] {"Idempotency-Key", given})
-                    .orElse(key);
+            keyed = answer.header("Idempotency-Key")
+                    .map(key -> Stream.concat(Stream.of(headers), Stream.of("Idempotency-Key", key))
+                            .toArray(String[]::new))
+                    .orElse(keyed);
             LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-            answer = post("/v1/jobs", job.toString(), key);
+            answer = post(path, body, keyed);
         }
+        return answer;
+    }
+
+    /** Saves a job that must be accepted, and answers it as stored. */
+    public JsonNode save(ObjectNode job) {
+        Answer answer = change("/v1/jobs", job.toString());
         if (answer.status() != 201) {
             throw new AssertionError("POST " + job + ": " + answer);
         }
