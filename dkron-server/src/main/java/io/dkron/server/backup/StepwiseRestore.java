@@ -274,9 +274,19 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
         if (outcome instanceof Outcome.NoRoom noRoom) {
             return noRoom.reason();
         }
-        return outcome instanceof Outcome.Paused
-                ? "new job submissions are paused"
-                : "refused: " + outcome.getClass().getSimpleName();
+        if (outcome instanceof Outcome.Paused) {
+            return "new job submissions are paused";
+        }
+        if (outcome instanceof Outcome.Forbidden forbidden) {
+            return "refused: it needs the role " + forbidden.needed().text()
+                    + forbidden.job().map(job -> " for job " + job).orElse("");
+        }
+        if (outcome instanceof Outcome.KeyReused) {
+            return "refused: the Idempotency-Key was used for another request";
+        }
+        return outcome instanceof Outcome.TooLate
+                ? "refused: the request was delayed and might undo a newer change"
+                : "refused by the leader";
     }
 
     // ------------------------------------------------------------------ steps
