@@ -18,7 +18,7 @@ import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.cluster.Membership;
 import io.dkron.server.leader.AgentReports;
 import io.dkron.server.leader.Election;
-import io.dkron.server.leader.KeptLogs;
+import io.dkron.server.leader.OutputCleanup;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.JobMetrics;
 import io.dkron.server.metrics.ServerMetrics;
@@ -82,8 +82,8 @@ public final class Server {
     private final ServerMetrics metrics;
     private final ClockWatch clocks;
     private final Optional<PeerChannels> channels;
-    private final Copy copy;
-    private final Leading leading;
+    private final ReadSide copy;
+    private final LeaderComponents leading;
     private final Membership membership;
     private final VitalLoops loops;
     private final ServerReadiness readiness;
@@ -119,14 +119,14 @@ public final class Server {
         clocks = new ClockWatch(parts.cluster(), parts.later());
         deadlines = new Deadlines(stalls, clocks.agent(), this::position);
         StoreGuard guard = new StoreGuard(election.store(), System::nanoTime, metrics::committed);
-        copy = Copy.of(parts, layout, guard, metrics, this::committedHere, deadlines::followCopy);
+        copy = ReadSide.of(parts, layout, guard, metrics, this::committedHere, deadlines::followCopy);
         parts.cluster().onForgotten(this::forgotten);
         outputs = new MemberOutputs(
                 SelfMember.name(settings),
                 parts.agent().outputs(),
                 name -> channels.flatMap(to -> to.node(name)),
                 System::nanoTime);
-        leading = new Leading(parts, layout, guard, copy, clocks.engine(), metrics, outputs);
+        leading = new LeaderComponents(parts, layout, guard, copy, clocks.engine(), metrics, outputs);
         membership = new Membership(
                 parts.cluster(), parts.agent(), copy.model(), leading.writer(), clocks::offsets, parts.workers());
         loops = new VitalLoops(parts.loops(), this::stopping, this::end);
@@ -234,8 +234,8 @@ public final class Server {
         every("copy", CaughtUp.EACH, caughtUp, () -> {});
         every(
                 "kept logs",
-                KeptLogs.EACH,
-                new KeptLogs(parts.agent().calls(), leading::fence, this::aliveMembers, copy::jobsThatKeepLogs),
+                OutputCleanup.EACH,
+                new OutputCleanup(parts.agent().calls(), leading::fence, this::aliveMembers, copy::jobsThatKeepLogs),
                 () -> {});
         every("failed logins", LoginAudit.WINDOW, logins::endWindow, () -> {});
         every("uses of tokens", AccessService.USES_EACH, access::saveUses, () -> {});

@@ -18,7 +18,7 @@ final class ServerGauges {
             ReadModel model,
             ServerReadiness readiness,
             ClusterService cluster,
-            Leading leading) {
+            LeaderComponents leading) {
         metrics.gauge("dkron_jobs", "Stored jobs.", jobs::size);
         metrics.gauge("dkron_executions_running", "Running executions.", model::running);
         metrics.gauge("dkron_firings_held", "Due firings that are not stored yet.", readiness::held);

@@ -130,7 +130,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Answer the request; exactly one for each {@link Event.Asked}. */
+    /** Answer the request; exactly one for each {@link Event.Command}. */
     record Answer(String requestId, Outcome outcome) implements Effect {
         public Answer {
             Objects.requireNonNull(outcome, "outcome");

@@ -266,7 +266,7 @@ public sealed interface Event {
     // ------------------------------------------------------------------ requests
 
     /** An event that is answered by exactly one {@link Effect.Answer}. */
-    sealed interface Asked extends Event {
+    sealed interface Command extends Event {
         Request request();
     }
 
@@ -287,7 +287,7 @@ public sealed interface Event {
             Condition condition,
             boolean run,
             boolean dryRun)
-            implements Asked {
+            implements Command {
         public Save {
             unlessStored = List.copyOf(unlessStored);
         }
@@ -299,7 +299,7 @@ public sealed interface Event {
      *
      * @param cascade its dependents too, of any depth
      */
-    record Delete(Instant now, Request request, JobName job, Condition condition, boolean cascade) implements Asked {}
+    record Delete(Instant now, Request request, JobName job, Condition condition, boolean cascade) implements Command {}
 
     /**
      * Change {@code disabled}. Answered by {@link Outcome.Saved}, {@link Outcome.JobNotFound}, {@link
@@ -308,7 +308,7 @@ public sealed interface Event {
      * @param disabled the value to have; empty flips it
      */
     record Toggle(Instant now, Request request, JobName job, Condition condition, Optional<Boolean> disabled)
-            implements Asked {}
+            implements Command {}
 
     /**
      * Run a job now. Answered when the group is stored by {@link Outcome.RunStarted}, else by {@link
@@ -316,13 +316,13 @@ public sealed interface Event {
      *
      * @param evenDisabled dialect v1 runs a disabled job
      */
-    record Run(Instant now, Request request, JobName job, boolean evenDisabled) implements Asked {}
+    record Run(Instant now, Request request, JobName job, boolean evenDisabled) implements Command {}
 
     /**
      * Delete the ended executions of a job and reset its counters. Answered by {@link Outcome.ExecutionsDeleted},
      * {@link Outcome.JobNotFound}.
      */
-    record DeleteExecutions(Instant now, Request request, JobName job) implements Asked {}
+    record DeleteExecutions(Instant now, Request request, JobName job) implements Command {}
 
     /**
      * Store jobs with their counters, parents before children. Answered by {@link Outcome.Restored}, {@link
@@ -330,7 +330,7 @@ public sealed interface Event {
      *
      * @param jobs of their states, only counters, last results and status are used
      */
-    record Restore(Instant now, Request request, List<Job> jobs, boolean dryRun) implements Asked {
+    record Restore(Instant now, Request request, List<Job> jobs, boolean dryRun) implements Command {
         public Restore {
             jobs = List.copyOf(jobs);
         }
@@ -341,7 +341,7 @@ public sealed interface Event {
      *
      * @param changes all of them or none
      */
-    record ChangeAccess(Instant now, Request request, List<AccountChange> changes) implements Asked {
+    record ChangeAccess(Instant now, Request request, List<AccountChange> changes) implements Command {
         public ChangeAccess {
             changes = List.copyOf(changes);
         }
@@ -354,7 +354,7 @@ public sealed interface Event {
      * @param replaces the sealed value that must still be stored, where the change keeps a part of that secret
      */
     record ChangeSecret(Instant now, Request request, String name, Optional<Secret> secret, Optional<String> replaces)
-            implements Asked {
+            implements Command {
         public ChangeSecret {
             Objects.requireNonNull(name, "name");
             Objects.requireNonNull(secret, "secret");
@@ -363,11 +363,11 @@ public sealed interface Event {
     }
 
     /**
-     * Record a change that was made outside the store, such as that a member was removed. Answered by {@link Outcome.Noted}.
+     * Record a change that was made outside the store, such as that a member was removed. Answered by {@link Outcome.Done}.
      *
      * @param action what was done
      */
-    record Note(Instant now, Request request, Subject what, String action) implements Asked {
+    record Note(Instant now, Request request, Subject what, String action) implements Command {
         public Note {
             Objects.requireNonNull(what, "what");
             Objects.requireNonNull(action, "action");
@@ -375,28 +375,28 @@ public sealed interface Event {
     }
 
     /**
-     * Store or delete a calendar. Answered by {@link Outcome.Noted}, {@link Outcome.RevisionMismatch}, {@link Outcome.NoRoom},
+     * Store or delete a calendar. Answered by {@link Outcome.Done}, {@link Outcome.RevisionMismatch}, {@link Outcome.CapacityExceeded},
      * or {@link Outcome.AccessRefused} with the jobs that use it.
      *
      * @param calendar empty to delete it
      */
     record ChangeCalendar(
             Instant now, Request request, String name, Optional<WorkCalendar> calendar, Condition condition)
-            implements Asked {}
+            implements Command {}
 
-    /** Somebody sees to an open alert. Answered by {@link Outcome.Noted}, or {@link Outcome.NotRunning} if there is none. */
+    /** Somebody sees to an open alert. Answered by {@link Outcome.Done}, or {@link Outcome.NotRunning} if there is none. */
     record AcknowledgeAlert(Instant now, Request request, JobName job, Alert.Kind kind, Alert.Acknowledgement seen)
-            implements Asked {}
+            implements Command {}
 
     /** Refuse or accept new jobs. Answered by {@link Outcome.PauseSet}. */
-    record Pause(Instant now, Request request, boolean paused) implements Asked {}
+    record Pause(Instant now, Request request, boolean paused) implements Command {}
 
     /**
      * Continue with a store that went back in time; earlier firings count as missed. Answered by
      * {@link Outcome.RollbackAccepted} once this node leads again, or by {@link Outcome.NotRolledBack} if the store did
      * not go back in time.
      */
-    record AcceptRollback(Instant now, Request request) implements Asked {}
+    record AcceptRollback(Instant now, Request request) implements Command {}
 
     /**
      * Cancel executions. Answered by {@link Outcome.Cancelling}, {@link Outcome.NotRunning}, {@link
@@ -404,5 +404,5 @@ public sealed interface Event {
      *
      * @param id the execution; empty for all unfinished executions of the job
      */
-    record CancelExecutions(Instant now, Request request, JobName job, Optional<ExecutionId> id) implements Asked {}
+    record CancelExecutions(Instant now, Request request, JobName job, Optional<ExecutionId> id) implements Command {}
 }

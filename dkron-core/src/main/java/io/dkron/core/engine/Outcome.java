@@ -104,7 +104,7 @@ public sealed interface Outcome {
     }
 
     /** The change is recorded. */
-    record Noted() implements Outcome {
+    record Done() implements Outcome {
         @Override
         public boolean done() {
             return true;
@@ -186,7 +186,7 @@ public sealed interface Outcome {
      *
      * @param reason how much memory there is and what to do, for the user
      */
-    record NoRoom(String reason) implements Outcome {}
+    record CapacityExceeded(String reason) implements Outcome {}
 
     /** New jobs are currently refused. */
     record Paused() implements Outcome {}

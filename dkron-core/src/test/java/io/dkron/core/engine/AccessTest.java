@@ -223,7 +223,7 @@ class AccessTest {
         return Bench.manual(name).metadata(new TreeMap<>(Map.of("team", team)));
     }
 
-    private Outcome ask(java.util.function.Function<Request, Event.Asked> event) {
+    private Outcome ask(java.util.function.Function<Request, Event.Command> event) {
         Request request = bench.request().by(BILLING);
         bench.step(event.apply(request));
         return bench.answer(request);

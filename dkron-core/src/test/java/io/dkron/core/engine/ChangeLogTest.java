@@ -168,7 +168,7 @@ class ChangeLogTest {
         bench.step(new Event.Note(bench.now, removal, new Subject("member", "n1"), "removed"));
         bench.step(new Event.Pause(bench.now, asked(), true));
         bench.step(new Event.Pause(bench.now, asked(), true));
-        assertThat(bench.answer(removal)).isEqualTo(new Outcome.Noted());
+        assertThat(bench.answer(removal)).isEqualTo(new Outcome.Done());
         assertThat(changes()).containsExactly("paused new jobs", "removed n1");
     }
 

@@ -69,7 +69,7 @@ class LateChangesSimulationTest {
         return clients;
     }
 
-    private record Change(String target, BiFunction<Instant, Request, Event.Asked> event) {}
+    private record Change(String target, BiFunction<Instant, Request, Event.Command> event) {}
 
     /** The clients, and what their servers do on the way to the leader. */
     private static final class Clients {

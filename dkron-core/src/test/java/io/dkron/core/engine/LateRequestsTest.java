@@ -35,7 +35,7 @@ class LateRequestsTest {
     private static final JobName A = new JobName("a");
     private static final Outcome REFUSED = new Outcome.TooLate();
 
-    private interface Change extends BiFunction<Instant, Request, Event.Asked> {}
+    private interface Change extends BiFunction<Instant, Request, Event.Command> {}
 
     private final Bench bench = Bench.led();
 

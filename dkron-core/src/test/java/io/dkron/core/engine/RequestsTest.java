@@ -98,13 +98,14 @@ class RequestsTest {
         assertThat(bench.save(Bench.manual("a").owner("x".repeat(20_000)))).isInstanceOf(Outcome.Saved.class);
         assertThat(bench.save(Bench.manual("b").owner("x".repeat(20_000)))).isInstanceOf(Outcome.Saved.class);
         Outcome refused = bench.save(Bench.manual("c").owner("x".repeat(20_000)));
-        assertThat(((Outcome.NoRoom) refused).reason())
+        assertThat(((Outcome.CapacityExceeded) refused).reason())
                 .contains("2 stored jobs")
                 .contains("-Xmx");
-        assertThat(bench.save(Bench.manual("a").owner("x".repeat(40_000)))).isInstanceOf(Outcome.NoRoom.class);
+        assertThat(bench.save(Bench.manual("a").owner("x".repeat(40_000))))
+                .isInstanceOf(Outcome.CapacityExceeded.class);
         assertThat(bench.job("a").definition().owner()).hasSize(20_000);
         assertThat(bench.restore(Bench.manual("c"), Bench.manual("d").owner("x".repeat(20_000))))
-                .isInstanceOf(Outcome.NoRoom.class);
+                .isInstanceOf(Outcome.CapacityExceeded.class);
         assertThat(bench.layout.jobs(bench.store).find(new JobName("c"))).isEmpty();
 
         assertThat(bench.save(Bench.manual("a"))).isInstanceOf(Outcome.Saved.class);
@@ -119,7 +120,7 @@ class RequestsTest {
         bench.save(Bench.manual("b").owner("x".repeat(20_000)));
         bench.settings = EngineSettings.of("node1").within(30_000); // a smaller heap
         bench.restart(Reason.DOWN);
-        assertThat(bench.save(Bench.manual("c"))).isInstanceOf(Outcome.NoRoom.class);
+        assertThat(bench.save(Bench.manual("c"))).isInstanceOf(Outcome.CapacityExceeded.class);
         assertThat(bench.toggle("a")).isInstanceOf(Outcome.Saved.class);
         assertThat(bench.save(Bench.manual("a").owner("x".repeat(15_000)))).isInstanceOf(Outcome.Saved.class);
     }
@@ -131,7 +132,7 @@ class RequestsTest {
         Request first = Request.system("first", true);
         bench.step(save(first, Bench.manual("a"), Condition.NONE, false));
         Request next = first;
-        for (int i = 0; !(bench.answer(next) instanceof Outcome.NoRoom); i++) {
+        for (int i = 0; !(bench.answer(next) instanceof Outcome.CapacityExceeded); i++) {
             assertThat(i).isLessThan(100);
             next = Request.system("next" + i, true);
             bench.step(save(next, Bench.manual("a"), Condition.NONE, false));

@@ -64,7 +64,7 @@ final class SimulatedClient {
         overtaken.add(name);
     }
 
-    private Function<Instant, Event.Asked> any(Request request, JobName name) {
+    private Function<Instant, Event.Command> any(Request request, JobName name) {
         int way = simulation.random.nextInt(100);
         if (way < 35) {
             JobDefinition definition = definition(name);
@@ -151,7 +151,7 @@ final class SimulatedClient {
                 .build();
     }
 
-    private void submit(Request request, Function<Instant, Event.Asked> event, JobName name, int tries) {
+    private void submit(Request request, Function<Instant, Event.Command> event, JobName name, int tries) {
         if (tries > 30) {
             uncertain.add(name);
             uncertain.addAll(acknowledged.keySet()); // it may have been a deletion that takes dependents along
@@ -179,7 +179,7 @@ final class SimulatedClient {
         });
     }
 
-    private void note(JobName name, Outcome outcome, Event.Asked asked) {
+    private void note(JobName name, Outcome outcome, Event.Command asked) {
         if (outcome instanceof Outcome.Saved saved) {
             acknowledged.put(name, Optional.of(saved.job().definition()));
             if (!overtaken.contains(name)) {

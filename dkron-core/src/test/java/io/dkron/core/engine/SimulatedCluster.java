@@ -226,7 +226,7 @@ final class SimulatedCluster {
      * its deadline: a copy that a repetition has overtaken must not do what that one was refused. For the same reason a call
      * comes once at most, as on any connection: who repeats it is the client.
      */
-    void ask(Function<Instant, Event.Asked> event, Consumer<Outcome> then) {
+    void ask(Function<Instant, Event.Command> event, Consumer<Outcome> then) {
         SimulatedServer entry = servers.get(simulation.random.nextInt(servers.size()));
         if (!entry.node.works()) {
             return;

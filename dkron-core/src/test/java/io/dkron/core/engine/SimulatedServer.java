@@ -217,8 +217,8 @@ final class SimulatedServer {
     }
 
     /** Asks the engine here, which may lead no longer. */
-    void ask(Function<Instant, Event.Asked> event, Consumer<Outcome> then) {
-        Event.Asked asked = event.apply(now());
+    void ask(Function<Instant, Event.Command> event, Consumer<Outcome> then) {
+        Event.Command asked = event.apply(now());
         waiting.put(asked.request().id(), then);
         step(asked);
     }

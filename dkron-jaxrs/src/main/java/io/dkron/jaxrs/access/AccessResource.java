@@ -19,8 +19,8 @@ import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.FeatureCheck;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.jaxrs.problem.Refusals;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.access.Authentication;
 import io.dkron.server.service.ClusterService;
@@ -212,7 +212,7 @@ public class AccessResource {
 
     private static Response answer(Call call, AccessService.Made made) {
         if (made.secret().isEmpty()) {
-            return Refusals.of(call, made.outcome());
+            return OutcomeMapper.of(call, made.outcome());
         }
         Account account = made.account();
         return call.answer(201, Rendered.json(json -> {
@@ -237,6 +237,6 @@ public class AccessResource {
         return Failures.answered(
                 call,
                 change.thenApply(
-                        outcome -> outcome.done() ? Response.noContent().build() : Refusals.of(call, outcome)));
+                        outcome -> outcome.done() ? Response.noContent().build() : OutcomeMapper.of(call, outcome)));
     }
 }

@@ -11,8 +11,8 @@ import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.jaxrs.problem.Refusals;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.access.Credentials;
 import io.dkron.server.access.Identification;
@@ -105,7 +105,7 @@ public class AccountResource {
                 access.openSession(Headers.request(call).by(Caller.SYSTEM), known)
                         .thenApply(made -> made.secret()
                                 .map(secret -> begun(call, known, secret, scope))
-                                .orElseGet(() -> Refusals.of(call, made.outcome()))));
+                                .orElseGet(() -> OutcomeMapper.of(call, made.outcome()))));
     }
 
     private Response begun(Call call, Identification.Known known, String secret, CookieScope scope) {
@@ -143,8 +143,9 @@ public class AccountResource {
                 access.remove(Headers.request(call).by(Caller.SYSTEM), known.shown())
                         .thenCombine(
                                 elsewhere,
-                                (outcome, address) ->
-                                        outcome.done() ? ended(call, scope, address) : Refusals.of(call, outcome)));
+                                (outcome, address) -> outcome.done()
+                                        ? ended(call, scope, address)
+                                        : OutcomeMapper.of(call, outcome)));
     }
 
     /** @param elsewhere where the browser has to log out too */
@@ -189,7 +190,7 @@ public class AccountResource {
                                 Optional.of(wanted),
                                 Optional.empty(),
                                 name)
-                        .thenApply(
-                                outcome -> outcome.done() ? Response.noContent().build() : Refusals.of(call, outcome)));
+                        .thenApply(outcome ->
+                                outcome.done() ? Response.noContent().build() : OutcomeMapper.of(call, outcome)));
     }
 }

@@ -9,8 +9,8 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -18,8 +18,8 @@ import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.jaxrs.problem.Refusals;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
@@ -67,14 +67,15 @@ public class AlertsResource {
                         .isEmpty())
                 .thenComparing(Alert::opened)
                 .reversed();
-        List<Map.Entry<JobName, Alert>> all = jobs.list(Sight.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
-                .map(CatalogJob::job)
-                .filter(job -> !job.state().watch().alerts().isEmpty())
-                .flatMap(job -> job.state().watch().alerts().stream()
-                        .filter(alert -> alert.isOpen() || !onlyOpen)
-                        .map(alert -> Map.entry(job.name(), alert)))
-                .sorted(Map.Entry.comparingByValue(order))
-                .toList();
+        List<Map.Entry<JobName, Alert>> all =
+                jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
+                        .map(CatalogJob::job)
+                        .filter(job -> !job.state().watch().alerts().isEmpty())
+                        .flatMap(job -> job.state().watch().alerts().stream()
+                                .filter(alert -> alert.isOpen() || !onlyOpen)
+                                .map(alert -> Map.entry(job.name(), alert)))
+                        .sorted(Map.Entry.comparingByValue(order))
+                        .toList();
         return Rendered.counted(
                         Rendered.sent(call, json -> {
                             json.startArray();
@@ -113,9 +114,9 @@ public class AlertsResource {
                             if (outcome instanceof Outcome.NotRunning) {
                                 throw none;
                             }
-                            return outcome instanceof Outcome.Noted
+                            return outcome instanceof Outcome.Done
                                     ? Response.noContent().build()
-                                    : Refusals.of(call, outcome);
+                                    : OutcomeMapper.of(call, outcome);
                         }));
     }
 

@@ -7,8 +7,8 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.RecentGroup;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.ListParameters;
 import io.dkron.jaxrs.message.Parameters;
@@ -71,7 +71,7 @@ public class AllExecutionsResource {
         int end = in.number("_end", 0, MOST_ROWS, Math.min(MOST_ROWS, start + 100));
         in.check();
         boolean open = state.isPresent() && !state.get().ended();
-        Sight sight = Sight.of(call, jobs);
+        JobVisibility sight = JobVisibility.of(call, jobs);
         List<Execution> found =
                 open ? unended(state.get(), sight) : recent(candidates(state, since, sight), state, end);
         Parameters.Rows rows = new Parameters.Rows(start, Math.max(start, end));
@@ -80,7 +80,7 @@ public class AllExecutionsResource {
                 .build();
     }
 
-    private List<Execution> unended(ExecutionState state, Sight sight) {
+    private List<Execution> unended(ExecutionState state, JobVisibility sight) {
         return executions.unended().stream()
                 .filter(e -> e.state() == state && sight.has(e.job()))
                 .sorted(Comparator.comparing(Execution::startedAt).reversed())
@@ -99,7 +99,7 @@ public class AllExecutionsResource {
         return found;
     }
 
-    private Queue<Candidate> candidates(Optional<ExecutionState> state, Optional<Instant> since, Sight sight) {
+    private Queue<Candidate> candidates(Optional<ExecutionState> state, Optional<Instant> since, JobVisibility sight) {
         Queue<Candidate> candidates = new PriorityQueue<>(Candidate.NEWEST_FIRST);
         for (CatalogJob each : jobs.list(sight.within(JobQuery.ALL)).jobs()) {
             for (RecentGroup group : each.job().state().recent()) {

@@ -16,7 +16,7 @@ import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
-import io.dkron.jaxrs.problem.Refusals;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.RunAnswer;
@@ -131,7 +131,7 @@ public class BulkActions {
         if (result.outcome().done()) {
             json.number("status", 200);
         } else {
-            Response problem = Refusals.of(call, result.outcome());
+            Response problem = OutcomeMapper.of(call, result.outcome());
             json.number("status", problem.getStatus());
             if (problem.getEntity() instanceof byte[] body && !call.wantsText()) {
                 Map<String, Object> fields = Json.readObject(body);

@@ -9,8 +9,8 @@ import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.schedule.WorkCalendar;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -18,8 +18,8 @@ import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.FeatureCheck;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.jaxrs.problem.Refusals;
 import io.dkron.server.calendar.CalendarReader;
 import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.service.CatalogJob;
@@ -202,7 +202,7 @@ public class CalendarsResource {
                                         ProblemType.VERSION_MISMATCH,
                                         "The calendar " + name + " is not as you last saw it; read it again.");
                             }
-                            return outcome instanceof Outcome.Noted ? done.get() : Refusals.of(call, outcome);
+                            return outcome instanceof Outcome.Done ? done.get() : OutcomeMapper.of(call, outcome);
                         }));
     }
 
@@ -224,7 +224,7 @@ public class CalendarsResource {
     }
 
     private Stream<Job> visible(Call call) {
-        return jobs.list(Sight.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
+        return jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
                 .map(CatalogJob::job);
     }
 

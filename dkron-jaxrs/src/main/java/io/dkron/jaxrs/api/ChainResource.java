@@ -4,8 +4,8 @@ import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.JsonOut;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
@@ -42,7 +42,7 @@ public class ChainResource {
     public Response chain(@Context HttpServletRequest http, @PathParam("job") String job) {
         CatalogJob found = jobs.find(new JobName(job)).orElseThrow(() -> ApiProblem.jobNotFound(job));
         Call call = Call.of(http);
-        Sight sight = Sight.of(call, jobs);
+        JobVisibility sight = JobVisibility.of(call, jobs);
         return call.ok(Rendered.json(json -> {
                     Map<JobName, CatalogJob> met = new LinkedHashMap<>();
                     json.startObject().text("job", job).name("parents").startArray();
@@ -83,7 +83,8 @@ public class ChainResource {
         return parents;
     }
 
-    private void dependents(JsonOut json, List<JobName> names, int depth, Map<JobName, CatalogJob> met, Sight sight) {
+    private void dependents(
+            JsonOut json, List<JobName> names, int depth, Map<JobName, CatalogJob> met, JobVisibility sight) {
         json.name("dependents").startArray();
         for (JobName name : names.stream().filter(sight::has).toList()) {
             json.startObject().text("name", name.value());

@@ -13,15 +13,15 @@ import io.dkron.core.history.Change.Subject;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.time.ZoneData;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.jaxrs.problem.Refusals;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.HistoryService;
@@ -92,7 +92,7 @@ public class ClusterResource {
     public Response busy(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         int limit = ExecutionsResource.outputLimit(call.query());
-        Sight sight = Sight.of(call, jobs);
+        JobVisibility sight = JobVisibility.of(call, jobs);
         List<Execution> running =
                 executions.busy().stream().filter(each -> sight.has(each.job())).toList();
         ShownExecutions busy = executions.shown(running, limit);
@@ -152,7 +152,7 @@ public class ClusterResource {
                         .header("Idempotent-Replayed", "true")
                         .build();
             }
-            return outcome instanceof Outcome.PauseSet ? paused(call, paused).build() : Refusals.of(call, outcome);
+            return outcome instanceof Outcome.PauseSet ? paused(call, paused).build() : OutcomeMapper.of(call, outcome);
         }));
     }
 

@@ -15,7 +15,7 @@ import io.dkron.jaxrs.message.Query;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
-import io.dkron.jaxrs.problem.Refusals;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.JobService;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -75,7 +75,7 @@ public class ExecutionsResource {
                     return outcome instanceof Outcome.Repeated repeated
                             ? answers.again(call, repeated, 200, Optional.empty())
                                     .build()
-                            : Refusals.of(call, outcome);
+                            : OutcomeMapper.of(call, outcome);
                 }));
     }
 
@@ -106,7 +106,7 @@ public class ExecutionsResource {
                             }
                             return outcome instanceof Outcome.Repeated
                                     ? cancelledBefore(call, name, execution)
-                                    : Refusals.of(call, outcome);
+                                    : OutcomeMapper.of(call, outcome);
                         }));
     }
 

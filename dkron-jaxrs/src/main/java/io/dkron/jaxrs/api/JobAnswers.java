@@ -9,7 +9,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
-import io.dkron.jaxrs.access.Sight;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
@@ -91,7 +91,7 @@ public class JobAnswers {
     private List<JobName> dependents(Call call, JobName job) {
         try {
             return jobs.find(job).map(CatalogJob::dependents).orElse(List.of()).stream()
-                    .filter(Sight.of(call, jobs)::has)
+                    .filter(JobVisibility.of(call, jobs)::has)
                     .toList();
         } catch (NotLoadedException e) { // the leader has made the change all the same
             return List.of();

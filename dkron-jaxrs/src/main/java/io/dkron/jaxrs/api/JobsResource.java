@@ -12,8 +12,8 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -23,8 +23,8 @@ import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.FeatureCheck;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.jaxrs.problem.Refusals;
 import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ClusterService;
@@ -90,7 +90,7 @@ public class JobsResource {
         Parameters in = new Parameters(call.query());
         JobQuery query = ListParameters.jobs(call.query(), in);
         in.check();
-        Sight sight = Sight.of(call, jobs);
+        JobVisibility sight = JobVisibility.of(call, jobs);
         JobPage page = jobs.list(sight.within(query));
         Parameters.Rows rows = new Parameters.Rows(query.start(), query.end());
         return Rendered.counted(
@@ -169,7 +169,7 @@ public class JobsResource {
                         return answers.again(call, repeated, 200, Optional.empty())
                                 .build();
                     }
-                    return Refusals.of(
+                    return OutcomeMapper.of(
                             call,
                             outcome instanceof Outcome.RevisionMismatch || outcome instanceof Outcome.Paused
                                     ? new Outcome.JobNotFound(name)
@@ -183,7 +183,7 @@ public class JobsResource {
     public Response get(@Context HttpServletRequest http, @PathParam("job") String job) {
         Call call = Call.of(http);
         CatalogJob found = found(job);
-        return call.ok(Sight.of(call, jobs).json(found, call.dialect()))
+        return call.ok(JobVisibility.of(call, jobs).json(found, call.dialect()))
                 .header("ETag", Headers.etag(found.job().state().revision()))
                 .header("Cache-Control", "no-cache")
                 .build();
@@ -281,7 +281,7 @@ public class JobsResource {
                     .header("Idempotent-Replayed", "true")
                     .build();
         }
-        return Refusals.of(call, outcome);
+        return OutcomeMapper.of(call, outcome);
     }
 
     // ------------------------------------------------------------------ saving
@@ -332,7 +332,7 @@ public class JobsResource {
                     .header("Dkron-Dry-Run", "true")
                     .build();
         } else {
-            return Refusals.of(call, outcome);
+            return OutcomeMapper.of(call, outcome);
         }
         return answer.header(
                         "Location",
@@ -357,7 +357,7 @@ public class JobsResource {
                                 ? ValidationAnswers.valid(
                                                 call, checked.job(), warnings(parsed, checked.job()), calendars.all())
                                         .build()
-                                : Refusals.of(call, outcome)));
+                                : OutcomeMapper.of(call, outcome)));
     }
 
     private List<String> warnings(JobJson.Parsed parsed, Job job) {
@@ -398,7 +398,7 @@ public class JobsResource {
     private Response again(Call call, Outcome outcome, int status) {
         return outcome instanceof Outcome.Repeated repeated
                 ? answers.again(call, repeated, status, Optional.empty()).build()
-                : Refusals.of(call, outcome);
+                : OutcomeMapper.of(call, outcome);
     }
 
     private CatalogJob found(String job) {

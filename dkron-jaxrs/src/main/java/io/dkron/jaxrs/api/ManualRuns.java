@@ -7,7 +7,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.Failures;
-import io.dkron.jaxrs.problem.Refusals;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.RunAnswer;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -53,7 +53,7 @@ public class ManualRuns {
             response = answers.again(
                     call, new Outcome.Repeated(repeated.before(), answer.job()), status, Optional.empty());
         } else {
-            return Refusals.of(call, answer.outcome());
+            return OutcomeMapper.of(call, answer.outcome());
         }
         wait.applied().ifPresent(applied -> response.header("Preference-Applied", applied));
         return response.header("Location", call.prefix().link(Headers.location(name) + spelling))

@@ -10,8 +10,8 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.store.StoreException;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
@@ -70,11 +70,11 @@ public class OverviewResource {
                 in.number("broken", 1, MOST_BROKEN, 0),
                 in.number("owners", 1, MOST_OWNERS, 0));
         in.check();
-        return call.ok(Rendered.json(json -> overview(json, wanted, Sight.of(call, jobs))))
+        return call.ok(Rendered.json(json -> overview(json, wanted, JobVisibility.of(call, jobs))))
                 .build();
     }
 
-    private void overview(JsonOut json, Wanted wanted, Sight sight) {
+    private void overview(JsonOut json, Wanted wanted, JobVisibility sight) {
         List<Job> all = jobs.list(sight.within(JobQuery.ALL)).jobs().stream()
                 .map(CatalogJob::job)
                 .toList();

@@ -3,8 +3,8 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.server.service.CatalogJob;
@@ -46,7 +46,7 @@ public class ReportsResource {
                 .orElseThrow();
         ReportQuery query = ReportQuery.of(call, in);
         String wanted = call.query().value("q").orElse("").strip().toLowerCase(Locale.ROOT);
-        List<Job> chosen = jobs.list(Sight.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
+        List<Job> chosen = jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
                 .map(CatalogJob::job)
                 .filter(job -> wanted.isEmpty() || matches(job.definition(), wanted))
                 .toList();

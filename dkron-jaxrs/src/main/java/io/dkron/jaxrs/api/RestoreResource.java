@@ -14,8 +14,8 @@ import io.dkron.jaxrs.message.PortionedBody;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.FeatureCheck;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.jaxrs.problem.Refusals;
 import io.dkron.server.backup.BackupFile;
 import io.dkron.server.backup.Restores;
 import io.dkron.server.backup.StepwiseRestore;
@@ -88,7 +88,7 @@ public class RestoreResource {
             StepwiseRestore steps = restores.stepwise(Headers.request(call), file, dryRun);
             Optional<Outcome> refused = steps.begin();
             if (refused.isPresent()) {
-                return CompletableFuture.completedStage(Refusals.of(call, refused.get()));
+                return CompletableFuture.completedStage(OutcomeMapper.of(call, refused.get()));
             }
             Response.ResponseBuilder report = call.ok(out -> report(out, file, steps, dryRun));
             Headers.warn(report, warnings);
@@ -139,7 +139,7 @@ public class RestoreResource {
                     }
                     return outcome instanceof Outcome.Repeated
                             ? answer(call.ok(new RestoreReport(dryRun).of(restores.stored(all))), dryRun, true)
-                            : Refusals.of(call, outcome);
+                            : OutcomeMapper.of(call, outcome);
                 }));
     }
 

@@ -22,8 +22,8 @@ import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.jaxrs.problem.Refusals;
 import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ClusterService;
@@ -140,7 +140,7 @@ public class RevisionsResource {
                     .header("Dkron-Dry-Run", "true")
                     .build();
         }
-        return Refusals.of(call, outcome);
+        return OutcomeMapper.of(call, outcome);
     }
 
     /** Grants go by name and metadata, which may have been others then: each definition needs its own permission. */

@@ -5,8 +5,8 @@ import io.dkron.core.job.Job;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.report.ClosedDays;
 import io.dkron.core.report.DailyCount;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.server.service.CatalogJob;
@@ -43,7 +43,7 @@ public class StatsResource {
     public Response stats(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         int days = days(call.query().value("days"));
-        List<Job> visible = jobs.list(Sight.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
+        List<Job> visible = jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
                 .map(CatalogJob::job)
                 .toList();
         List<DailyCount> counts =

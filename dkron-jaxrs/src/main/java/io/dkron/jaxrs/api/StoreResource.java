@@ -7,7 +7,7 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.Failures;
-import io.dkron.jaxrs.problem.Refusals;
+import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.server.service.StoreService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -39,6 +39,6 @@ public class StoreResource {
                                                 .number("term", accepted.term())
                                                 .endObject()))
                                         .build()
-                                : Refusals.of(call, outcome)));
+                                : OutcomeMapper.of(call, outcome)));
     }
 }

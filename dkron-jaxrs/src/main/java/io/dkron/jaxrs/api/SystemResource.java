@@ -8,8 +8,8 @@ import io.dkron.core.config.Settings;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.jaxrs.access.Everybody;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
@@ -130,7 +130,8 @@ public class SystemResource {
         if (!settings.bool(Setting.ENABLE_PROMETHEUS)) {
             throw ApiProblem.of(ProblemType.NOT_FOUND, "404 page not found");
         }
-        return Response.ok(metrics.collect(Sight.of(Call.of(http), jobs)::has).toString())
+        return Response.ok(metrics.collect(JobVisibility.of(Call.of(http), jobs)::has)
+                        .toString())
                 .header("Content-Type", MetricSet.MEDIA_TYPE)
                 .build();
     }
@@ -141,7 +142,8 @@ public class SystemResource {
     @Path("debug/vars")
     public Response vars(@Context HttpServletRequest http) {
         Call call = Call.of(http);
-        return Rendered.sent(call, json -> vars(json, Sight.of(call, jobs))).build();
+        return Rendered.sent(call, json -> vars(json, JobVisibility.of(call, jobs)))
+                .build();
     }
 
     private static Response seeOther(HttpServletRequest http, String path) {
@@ -176,7 +178,7 @@ public class SystemResource {
         json.endObject().endObject();
     }
 
-    private void vars(JsonOut json, Sight sight) {
+    private void vars(JsonOut json, JobVisibility sight) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         json.startObject()
                 .text("node", settings.string(Setting.NODE_NAME))

@@ -2,8 +2,8 @@ package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
@@ -37,7 +37,7 @@ public class UpcomingResource {
         int limit = in.number("limit", 1, 1000, 20);
         Optional<Instant> until = in.time("until");
         in.check();
-        List<Job> next = jobs.list(Sight.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
+        List<Job> next = jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
                 .map(CatalogJob::job)
                 .filter(job -> job.state().next().isPresent())
                 .filter(job -> until.isEmpty() || !job.state().next().get().isAfter(until.get()))

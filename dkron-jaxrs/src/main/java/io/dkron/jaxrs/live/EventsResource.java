@@ -2,8 +2,8 @@ package io.dkron.jaxrs.live;
 
 import io.dkron.core.access.Role;
 import io.dkron.core.job.JobName;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.access.Sight;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.problem.ApiProblem;
@@ -57,8 +57,8 @@ public class EventsResource {
         // An invalid id counts as an unknown one, so the client gets a reset: no event has term -1.
         Optional<EventId> after =
                 call.header("Last-Event-ID").map(text -> EventId.parse(text).orElse(new EventId(-1, 0)));
-        Watcher watcher =
-                new Watcher(Connection.of(response, sink, sse), beats, new SeenJobs(Sight.of(call, jobs), jobs));
+        Watcher watcher = new Watcher(
+                Connection.of(response, sink, sse), beats, new SeenJobs(JobVisibility.of(call, jobs), jobs));
         EventSubscription watching = hub.subscribe(filter, after, watcher.pump)
                 .orElseThrow(() -> ApiProblem.of(
                         ProblemType.STORE_UNAVAILABLE, "Too many clients watch the events already; try again later."));

@@ -1,7 +1,7 @@
 package io.dkron.jaxrs.live;
 
 import io.dkron.core.job.JobName;
-import io.dkron.jaxrs.access.Sight;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.server.live.LiveEvent;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
@@ -13,11 +13,11 @@ import java.util.Set;
  * those that were seen are kept; for callers who see all there is nothing to keep. For one thread at a time.
  */
 final class SeenJobs {
-    private final Sight sight;
+    private final JobVisibility sight;
     private final JobService jobs;
     private final Set<JobName> seen = new HashSet<>();
 
-    SeenJobs(Sight sight, JobService jobs) {
+    SeenJobs(JobVisibility sight, JobService jobs) {
         this.sight = sight;
         this.jobs = jobs;
         if (!sight.all()) {

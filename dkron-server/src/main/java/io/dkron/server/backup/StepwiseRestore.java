@@ -271,8 +271,8 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
         if (outcome instanceof Outcome.Unavailable unavailable) {
             return "the store did not confirm it; it may or may not be stored: " + unavailable.reason();
         }
-        if (outcome instanceof Outcome.NoRoom noRoom) {
-            return noRoom.reason();
+        if (outcome instanceof Outcome.CapacityExceeded exceeded) {
+            return exceeded.reason();
         }
         if (outcome instanceof Outcome.Paused) {
             return "new job submissions are paused";

@@ -111,13 +111,13 @@ public final class EngineLoop implements Runnable {
      * Asks the engine. The answer is completed on the answers' executor, never exceptionally: {@link
      * Outcome.Unavailable} after {@link #ANSWER_WITHIN}, {@link Outcome.NoLeader} at once if too many events wait.
      */
-    public CompletionStage<Outcome> ask(Request request, Function<Instant, ? extends Event.Asked> event) {
+    public CompletionStage<Outcome> ask(Request request, Function<Instant, ? extends Event.Command> event) {
         return ask(request, event, answers);
     }
 
     /** The same, with the answer completed on the given executor. */
     public CompletionStage<Outcome> ask(
-            Request request, Function<Instant, ? extends Event.Asked> event, java.util.concurrent.Executor answered) {
+            Request request, Function<Instant, ? extends Event.Command> event, java.util.concurrent.Executor answered) {
         Pending pending = new Pending(request.id(), answered, nanoTime.getAsLong() + ANSWER_WITHIN.toNanos());
         if (stopping || quiet || !mailbox.offer(new Letter(event, pending))) {
             pending.answer().complete(new Outcome.NoLeader(Duration.ofSeconds(1)));
@@ -213,7 +213,7 @@ public final class EngineLoop implements Runnable {
             members = m;
         }
         List<Event> toTry = suspects.toTry(event);
-        if (toTry.isEmpty() && event instanceof Event.Asked asked) {
+        if (toTry.isEmpty() && event instanceof Event.Command asked) {
             String id = asked.request().id();
             requests.answer(
                     id,

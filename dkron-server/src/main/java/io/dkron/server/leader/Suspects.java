@@ -28,7 +28,7 @@ final class Suspects {
 
     /** The engine failed on this event. */
     void failedOn(Event event) {
-        if (event instanceof Event.Asked asked) {
+        if (event instanceof Event.Command asked) {
             failed.put(asked.request().id(), TRIES);
         } else if (event instanceof Event.Reported reported) {
             boolean alone = reported.reports().size() == 1;
@@ -41,7 +41,7 @@ final class Suspects {
         if (failed.isEmpty()) {
             return List.of(event);
         }
-        if (event instanceof Event.Asked asked) {
+        if (event instanceof Event.Command asked) {
             return failed.containsKey(asked.request().id()) ? List.of() : List.of(event);
         }
         if (!(event instanceof Event.Reported reported)

@@ -85,7 +85,7 @@ final class AnswerMessages {
             message.setPauseSet(o.paused());
         } else if (outcome instanceof Outcome.AccessChanged) {
             message.setAccessChanged(true);
-        } else if (outcome instanceof Outcome.Noted) {
+        } else if (outcome instanceof Outcome.Done) {
             message.setNoted(true);
         } else if (outcome instanceof Outcome.RollbackAccepted o) {
             message.setRollbackAccepted(o.term());
@@ -111,7 +111,7 @@ final class AnswerMessages {
             message.setInvalid(ForwardProblems.newBuilder()
                     .addAllProblems(
                             o.problems().stream().map(RequestMessages::problem).toList()));
-        } else if (outcome instanceof Outcome.NoRoom o) {
+        } else if (outcome instanceof Outcome.CapacityExceeded o) {
             message.setNoRoom(o.reason())
                     .setInvalid(ForwardProblems.newBuilder()
                             .addProblems(RequestMessages.problem(new Problem("", o.reason()))));
@@ -162,7 +162,7 @@ final class AnswerMessages {
 
     private static Outcome read(ForwardAnswer m) {
         if (m.hasNoRoom()) {
-            return new Outcome.NoRoom(m.getNoRoom());
+            return new Outcome.CapacityExceeded(m.getNoRoom());
         }
         switch (m.getOutcomeCase()) {
             case SAVED:
@@ -194,7 +194,7 @@ final class AnswerMessages {
             case ACCESS_CHANGED:
                 return new Outcome.AccessChanged();
             case NOTED:
-                return new Outcome.Noted();
+                return new Outcome.Done();
             case CANCELLING:
                 return new Outcome.Cancelling(
                         RequestMessages.job(m.getCancelling().getJob()),

@@ -120,7 +120,7 @@ public final class RemoteRoute implements LeaderRoute {
     }
 
     @Override
-    public CompletionStage<Outcome> ask(Request request, Function<Instant, ? extends Event.Asked> event) {
+    public CompletionStage<Outcome> ask(Request request, Function<Instant, ? extends Event.Command> event) {
         Asking asking = new Asking(request, event);
         if (!limit.tryOpen()) {
             return CompletableFuture.completedStage(new Outcome.NoLeader(Duration.ofSeconds(1)));
@@ -137,7 +137,7 @@ public final class RemoteRoute implements LeaderRoute {
     /** A request under way. Its stages follow each other; only {@link #look} may run at the same time. */
     private final class Asking {
         private final Request request;
-        private final Function<Instant, ? extends Event.Asked> event;
+        private final Function<Instant, ? extends Event.Command> event;
         private final CompletableFuture<Outcome> answer = new CompletableFuture<>();
         private volatile Optional<Attempt> attempt = Optional.empty();
         private volatile Optional<String> lost = Optional.empty();
@@ -146,7 +146,7 @@ public final class RemoteRoute implements LeaderRoute {
         private boolean waits; // it has a share of the limit
         private long extended = begun; // the first attempt after a lost answer may take until then
 
-        Asking(Request request, Function<Instant, ? extends Event.Asked> event) {
+        Asking(Request request, Function<Instant, ? extends Event.Command> event) {
             this.request = request;
             this.event = event;
             Instant now = parts.time().instant();

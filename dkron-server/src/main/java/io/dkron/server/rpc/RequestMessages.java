@@ -52,7 +52,7 @@ final class RequestMessages {
     private RequestMessages() {}
 
     /** Converts a request, without the event's time: the leader uses its own. */
-    static ForwardRequest of(Event.Asked asked) {
+    static ForwardRequest of(Event.Command asked) {
         Caller caller = asked.request().caller();
         ForwardRequest message = plain(asked);
         return caller.mayAlways(Role.ADMIN)
@@ -69,7 +69,7 @@ final class RequestMessages {
                         .build();
     }
 
-    private static ForwardRequest plain(Event.Asked asked) {
+    private static ForwardRequest plain(Event.Command asked) {
         ForwardRequest.Builder message = ForwardRequest.newBuilder()
                 .setId(asked.request().id())
                 .setClientKey(asked.request().clientKey());
@@ -139,7 +139,7 @@ final class RequestMessages {
      *
      * @param sent the request's id and deadline
      */
-    static Function<Instant, Event.Asked> event(ForwardRequest message, Request sent) {
+    static Function<Instant, Event.Command> event(ForwardRequest message, Request sent) {
         Request request = message.hasOrigin() ? sent.from(origin(message.getOrigin())) : sent;
         switch (message.getKindCase()) {
             case SAVE:
@@ -206,7 +206,7 @@ final class RequestMessages {
         }
     }
 
-    private static Function<Instant, Event.Asked> calendar(ForwardChangeCalendar change, Request request) {
+    private static Function<Instant, Event.Command> calendar(ForwardChangeCalendar change, Request request) {
         Optional<WorkCalendar> calendar = change.hasPut()
                 ? Optional.of(WorkCalendar.ofStored(change.getPut().toByteArray()))
                 : Optional.empty();
@@ -214,7 +214,7 @@ final class RequestMessages {
                 new Event.ChangeCalendar(now, request, change.getName(), calendar, condition(change.getCondition()));
     }
 
-    private static Function<Instant, Event.Asked> acknowledgement(ForwardAcknowledgeAlert seen, Request request) {
+    private static Function<Instant, Event.Command> acknowledgement(ForwardAcknowledgeAlert seen, Request request) {
         JobName job = new JobName(seen.getJob());
         Alert.Kind kind = Alert.Kind.named(seen.getKind())
                 .orElseThrow(() -> new IllegalArgumentException("unknown kind of alert"));
@@ -293,7 +293,7 @@ final class RequestMessages {
                 .build();
     }
 
-    private static Function<Instant, Event.Asked> save(ForwardSave save, Request request) {
+    private static Function<Instant, Event.Command> save(ForwardSave save, Request request) {
         JobDefinition definition = job(save.getJob()).definition();
         List<Problem> unlessStored = save.getUnlessStoredList().stream()
                 .map(RequestMessages::problem)

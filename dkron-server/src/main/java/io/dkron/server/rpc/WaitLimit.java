@@ -23,7 +23,7 @@ final class WaitLimit {
     private final Semaphore waiting = new Semaphore(MAX_WAITING);
 
     /** As how many requests this one counts while it waits. */
-    static int weight(Event.Asked asked) {
+    static int weight(Event.Command asked) {
         long bytes = 0;
         if (asked instanceof Event.Save save) {
             bytes = Footprint.of(save.definition());

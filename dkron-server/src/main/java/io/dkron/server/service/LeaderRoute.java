@@ -20,5 +20,5 @@ public interface LeaderRoute {
      * @return completes with the answer, never exceptionally; {@link Outcome.NoLeader} if there was no leader for ten
      *     seconds
      */
-    CompletionStage<Outcome> ask(Request request, Function<Instant, ? extends Event.Asked> event);
+    CompletionStage<Outcome> ask(Request request, Function<Instant, ? extends Event.Command> event);
 }

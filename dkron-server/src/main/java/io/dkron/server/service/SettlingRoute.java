@@ -22,7 +22,7 @@ public record SettlingRoute(LeaderRoute route, StallWatch stalls, Executor answe
     private static final Duration MAX_DELAY = StallWatch.SETTLING.multipliedBy(3);
 
     @Override
-    public CompletionStage<Outcome> ask(Request request, Function<Instant, ? extends Event.Asked> event) {
+    public CompletionStage<Outcome> ask(Request request, Function<Instant, ? extends Event.Command> event) {
         return route.ask(request, event).thenCompose(this::delayed);
     }
 

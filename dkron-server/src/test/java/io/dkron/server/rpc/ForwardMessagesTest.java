@@ -67,7 +67,7 @@ class ForwardMessagesTest {
 
     @Test
     void everyRequestArrivesAsItWasSent() throws Exception {
-        List<Event.Asked> all = List.of(
+        List<Event.Command> all = List.of(
                 new Event.Save(NOW, REQUEST, definition(), List.of(), Condition.NONE, true, false),
                 new Event.Save(
                         NOW,
@@ -119,8 +119,8 @@ class ForwardMessagesTest {
                         new Alert.Acknowledgement("anna", "é", Optional.of(NOW))),
                 new Event.Note(NOW, REQUEST, new Subject("member", "é"), "removed"),
                 new Event.AcceptRollback(NOW, REQUEST));
-        assertThat(all).extracting(Object::getClass).extracting(Class::getName).containsAll(kinds(Event.Asked.class));
-        for (Event.Asked asked : all) {
+        assertThat(all).extracting(Object::getClass).extracting(Class::getName).containsAll(kinds(Event.Command.class));
+        for (Event.Command asked : all) {
             ForwardRequest read =
                     ForwardRequest.parseFrom(RequestMessages.of(asked).toByteArray());
             assertThat(RequestMessages.event(read, REQUEST).apply(NOW)).isEqualTo(asked);
@@ -130,7 +130,7 @@ class ForwardMessagesTest {
     @Test
     void whoMayNotDoEverythingArrivesWithItsGrants() throws Exception {
         Caller caller = new Caller("token:é", List.of(new Grant(Role.EDIT, "team=billing"), new Grant(Role.READ, "")));
-        Event.Asked asked = new Event.Run(NOW, REQUEST.by(caller), JOB, false);
+        Event.Command asked = new Event.Run(NOW, REQUEST.by(caller), JOB, false);
         ForwardRequest message = RequestMessages.of(asked);
         ForwardRequest late = new TimeLeft(Duration.ZERO, Optional.empty()).with(message);
         assertThat(message.getKindCase())
@@ -166,7 +166,7 @@ class ForwardMessagesTest {
                         new Outcome.Restored.Item(JOB, Optional.of("why")))),
                 new Outcome.PauseSet(false),
                 new Outcome.AccessChanged(),
-                new Outcome.Noted(),
+                new Outcome.Done(),
                 new Outcome.AccessRefused("why"),
                 new Outcome.Forbidden(Role.EDIT, Optional.of(JOB)),
                 new Outcome.Forbidden(Role.ADMIN, Optional.empty()),
@@ -185,7 +185,7 @@ class ForwardMessagesTest {
                 new Outcome.JobDisabled(JOB),
                 new Outcome.NoTarget(JOB),
                 new Outcome.NotRunning(JOB),
-                new Outcome.NoRoom("why"),
+                new Outcome.CapacityExceeded("why"),
                 new Outcome.Paused(),
                 new Outcome.RollbackAccepted(7),
                 new Outcome.NotRolledBack(),

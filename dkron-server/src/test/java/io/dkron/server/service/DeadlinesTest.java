@@ -51,7 +51,7 @@ class DeadlinesTest {
     @Test
     void p16AClientGetsItsAnswerOnlyWhenItsNextChangeWillNotLookOlder() {
         LeaderRoute route = new SettlingRoute(
-                (request, event) -> CompletableFuture.completedStage(new Outcome.Noted()), stalls, Runnable::run);
+                (request, event) -> CompletableFuture.completedStage(new Outcome.Done()), stalls, Runnable::run);
         Request request = Request.system("r", false);
         assertThat(route.ask(request, now -> new Event.Pause(now, request, true)))
                 .isCompleted();

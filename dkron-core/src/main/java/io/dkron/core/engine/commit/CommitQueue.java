@@ -161,12 +161,12 @@ public final class CommitQueue implements Writes {
     }
 
     @Override
-    public void hold(Effect effect) {
+    public void afterCommit(Effect effect) {
         unit.held().add(effect);
     }
 
     @Override
-    public void holdForProof(Effect effect) {
+    public void afterLeadershipConfirmed(Effect effect) {
         unit.fence();
         unit.held().add(effect);
     }
@@ -176,11 +176,11 @@ public final class CommitQueue implements Writes {
         RequestMemory.Forgotten forgotten = requests.forget(now);
         forgotten.emptied().ifPresent(key -> {
             put(key, RequestRecordJson.REQUESTS.write(List.of()));
-            cut();
+            endStep();
         });
         forgotten.deleted().forEach(key -> {
             delete(key);
-            cut();
+            endStep();
         });
     }
 
@@ -197,7 +197,7 @@ public final class CommitQueue implements Writes {
     }
 
     @Override
-    public void cut() {
+    public void endStep() {
         if (unit.commits()) {
             parts.add(unit);
         } else if (!parts.isEmpty()) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What the present step writes, and the effects that follow once it is stored. A step ends with {@link #cut}; all that
+ * What the present step writes, and the effects that follow once it is stored. A step ends with {@link #endStep}; all that
  * it wrote is stored together, unless the step itself divides it into parts.
  */
 public interface Writes {
@@ -37,13 +37,13 @@ public interface Writes {
     void done(RequestRecord request);
 
     /** Performs the effect when everything written so far is stored; at once when it is already. */
-    void hold(Effect effect);
+    void afterCommit(Effect effect);
 
     /**
      * Performs the effect once a commit has shown that this node still leads. For answers that rest on memory alone:
      * another leader may have stored what this one does not know (protocol P19).
      */
-    void holdForProof(Effect effect);
+    void afterLeadershipConfirmed(Effect effect);
 
     /**
      * Ends a part of the present step, if it wrote something. If no other part fits into the same batch, the store says
@@ -60,18 +60,18 @@ public interface Writes {
     void within(List<RemainingWork> left, Runnable writing);
 
     /** Ends the present step. */
-    void cut();
+    void endStep();
 
     /** Whether so much waits for the store that firings should wait too. */
     boolean full();
 
     /** Logs a warning once everything written so far is stored. */
     default void warn(String message) {
-        hold(new Effect.Log(System.Logger.Level.WARNING, message));
+        afterCommit(new Effect.Log(System.Logger.Level.WARNING, message));
     }
 
     /** Logs a message once everything written so far is stored. */
     default void info(String message) {
-        hold(new Effect.Log(System.Logger.Level.INFO, message));
+        afterCommit(new Effect.Log(System.Logger.Level.INFO, message));
     }
 }

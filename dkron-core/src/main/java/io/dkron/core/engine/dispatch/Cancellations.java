@@ -60,6 +60,6 @@ public final class Cancellations {
     }
 
     private void send(String node, List<RunKey> keys) {
-        writes.hold(new Effect.Cancel(fence, node, keys));
+        writes.afterCommit(new Effect.Cancel(fence, node, keys));
     }
 }

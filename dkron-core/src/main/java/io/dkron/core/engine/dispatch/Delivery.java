@@ -83,7 +83,7 @@ public final class Delivery {
             Optional<OpenOrder> sent = orders.find(handover.key()).filter(o -> !o.asking());
             if (event.term() == context.fence().term() && sent.isPresent()) {
                 handed(sent.get(), handover, event.now());
-                writes.cut();
+                writes.endStep();
             }
         }
     }
@@ -197,6 +197,6 @@ public final class Delivery {
 
     private void send(OpenOrder open) {
         open.sent = true;
-        writes.hold(new Effect.Dispatch(context.fence(), open.key().node(), List.of(open.order)));
+        writes.afterCommit(new Effect.Dispatch(context.fence(), open.key().node(), List.of(open.order)));
     }
 }

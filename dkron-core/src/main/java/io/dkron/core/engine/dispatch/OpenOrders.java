@@ -102,7 +102,7 @@ public final class OpenOrders {
     /** Asks the agent for all runs that it knows, unless it owes an answer already. */
     void ask(String node) {
         if (asked.add(node)) {
-            writes.hold(new Effect.AskAgent(fence, node, questions));
+            writes.afterCommit(new Effect.AskAgent(fence, node, questions));
         }
     }
 

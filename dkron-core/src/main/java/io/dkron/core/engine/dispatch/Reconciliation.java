@@ -139,7 +139,7 @@ public final class Reconciliation {
             } else {
                 decide(order, known.contains(order.key()), event);
             }
-            writes.cut();
+            writes.endStep();
         }
     }
 

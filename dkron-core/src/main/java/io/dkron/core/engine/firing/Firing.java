@@ -63,7 +63,7 @@ public final class Firing {
                 return;
             }
             fire(due.get(), now);
-            writes.cut();
+            writes.endStep();
         }
     }
 
@@ -134,7 +134,7 @@ public final class Firing {
         for (int i = 0; i + 1 < fire.size(); i++) { // a step each: after a crash, next says what is left to do
             passed(entry, fire.get(i), Optional.of(fire.get(i + 1)));
             scheduled(entry, fire.get(i), now);
-            writes.cut();
+            writes.endStep();
         }
         Instant newest = fire.isEmpty() ? verdict.missed().last() : fire.get(fire.size() - 1);
         Instant last = newest.isBefore(next) ? next : newest;

@@ -42,11 +42,11 @@ public final class ChangeLog {
     }
 
     /** Records what this request changes of jobs. */
-    public Recorder of(Event.Asked asked) {
+    public Recorder of(Event.Command asked) {
         return asked.request().origin().isEmpty() ? Recorder.NONE : (before, after) -> job(asked, before, after);
     }
 
-    private void job(Event.Asked asked, Optional<Job> before, Optional<Job> after) {
+    private void job(Event.Command asked, Optional<Job> before, Optional<Job> after) {
         if (before.map(Job::definition).equals(after.map(Job::definition))) {
             return; // saved once more as it was
         }
@@ -60,7 +60,7 @@ public final class ChangeLog {
                 before);
     }
 
-    private static String action(Event.Asked asked, Optional<Job> before, Optional<Job> after) {
+    private static String action(Event.Command asked, Optional<Job> before, Optional<Job> after) {
         if (after.isEmpty()) {
             return Change.DELETED;
         } else if (asked instanceof Event.Toggle) {
@@ -72,17 +72,17 @@ public final class ChangeLog {
     }
 
     /** Records that this request started a run group. */
-    public void started(Event.Asked asked, JobName job, long group) {
+    public void started(Event.Command asked, JobName job, long group) {
         note(asked, new Subject(Subject.RUN, job.value()), "started", "group " + group);
     }
 
     /** Records a change of something that has no revisions. */
-    public void note(Event.Asked asked, Subject what, String action, String detail) {
+    public void note(Event.Command asked, Subject what, String action, String detail) {
         write(asked, what, action, detail, 0, Optional.empty());
     }
 
     private void write(
-            Event.Asked asked, Subject what, String action, String detail, long revision, Optional<Job> before) {
+            Event.Command asked, Subject what, String action, String detail, long revision, Optional<Job> before) {
         asked.request().origin().ifPresent(origin -> {
             Instant now = asked.now();
             newest = Math.max(ChronoUnit.MICROS.between(Instant.EPOCH, now), newest + 1);

@@ -82,7 +82,7 @@ public final class DayClosing {
         List<byte[]> written = counted.isEmpty() ? List.of() : TallyPages.write(counted);
         for (int page = 0; page < written.size(); page++) {
             writes.put(keys.tallies(days.open(), page), written.get(page));
-            writes.cut();
+            writes.endStep();
             pages.put(days.open(), written.size());
         }
         // By the closed day, so that one leap of the clock deletes nothing. The newest of the old days is where
@@ -91,13 +91,13 @@ public final class DayClosing {
             Map.Entry<LocalDate, Integer> oldest = pages.pollFirstEntry();
             for (int page = 0; page < oldest.getValue(); page++) {
                 writes.delete(keys.tallies(oldest.getKey(), page));
-                writes.cut();
+                writes.endStep();
             }
         }
         begin(new ClosedDays(ClosedDays.day(now), pages));
         if (!pages.isEmpty()) {
             writes.put(keys.closedDays(), days.write());
-            writes.cut();
+            writes.endStep();
         }
     }
 }

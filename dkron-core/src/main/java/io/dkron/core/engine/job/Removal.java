@@ -122,7 +122,7 @@ public final class Removal {
 
     /** Removes the job in the present step; {@code gone} is called when its executions are removed too. */
     void remove(JobEntry entry, Runnable gone) {
-        entry.groups().keySet().forEach(g -> writes.hold(new Effect.GroupEnded(entry.job(), g)));
+        entry.groups().keySet().forEach(g -> writes.afterCommit(new Effect.GroupEnded(entry.job(), g)));
         for (Execution execution : entry.unsettled()) {
             delivery.forget(execution);
             if (execution.state() == ExecutionState.WAITING) {
@@ -163,7 +163,7 @@ public final class Removal {
                 written++;
             }
             if (written == sizes.deletes()) {
-                writes.cut();
+                writes.endStep();
                 written = 0;
             }
         }

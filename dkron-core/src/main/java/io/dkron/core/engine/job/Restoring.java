@@ -89,7 +89,7 @@ public final class Restoring {
                 entry.set(counted(entry.state(), job.state()));
                 skipIfItRan(entry);
                 writes.put(entry.job());
-                writes.cut();
+                writes.endStep();
             }
         }
         return new Outcome.Restored(ordered.stream()

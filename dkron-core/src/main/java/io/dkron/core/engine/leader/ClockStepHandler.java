@@ -33,7 +33,7 @@ final class ClockStepHandler {
         for (Execution execution : entry.unsettled()) {
             Execution adjusted = rules.adjust(execution);
             if (!adjusted.equals(execution) && !Unreadable.is(execution.key())) {
-                commits.cut(); // a job may have more of them than fit into a batch
+                commits.endStep(); // a job may have more of them than fit into a batch
                 entry.update(adjusted);
                 commits.put(adjusted);
                 commits.guard(entry.name());
@@ -49,7 +49,7 @@ final class ClockStepHandler {
             String by = known ? GoDuration.format(rules.step().truncatedTo(ChronoUnit.SECONDS)) : "unknown";
             commits.warn("clock was set back, schedules and waits continue from the new time by=" + by + " rescheduled="
                     + rescheduled);
-            commits.cut();
+            commits.endStep();
         }
     }
 }

@@ -35,8 +35,8 @@ public final class LeaderEngine implements Engine {
     private final RandomGenerator random;
     private final Supplier<String> uids;
     private final Members members;
-    private final Map<String, List<Event.Asked>> open = new LinkedHashMap<>(); // requests without an answer, by id
-    private List<Event.Asked> again = List.of(); // requests that the next leadership decides again
+    private final Map<String, List<Event.Command>> open = new LinkedHashMap<>(); // requests without an answer, by id
+    private List<Event.Command> again = List.of(); // requests that the next leadership decides again
     private final Rollback rollback = new Rollback();
     private Optional<Leadership> leadership = Optional.empty();
     private Optional<Instant> wake = Optional.empty();
@@ -92,7 +92,7 @@ public final class LeaderEngine implements Engine {
         if (leadership.isPresent()) {
             latest = later(latest, event.now());
             led(leadership.get(), event, effects);
-        } else if (event instanceof Event.Asked asked) {
+        } else if (event instanceof Event.Command asked) {
             effects.add(new Effect.Answer(asked.request().id(), new Outcome.NoLeader(RETRY_AFTER)));
         }
         return effects;
@@ -121,7 +121,7 @@ public final class LeaderEngine implements Engine {
             }
         } else if (event instanceof Event.Started started) {
             now.started(started).ifPresent(effects::add);
-        } else if (event instanceof Event.Asked asked) {
+        } else if (event instanceof Event.Command asked) {
             ask(now, asked, event.now());
         } else {
             now.handle(event);
@@ -147,7 +147,7 @@ public final class LeaderEngine implements Engine {
                 .findFirst();
     }
 
-    private void ask(Leadership now, Event.Asked asked, Instant at) {
+    private void ask(Leadership now, Event.Command asked, Instant at) {
         open.computeIfAbsent(asked.request().id(), id -> new ArrayList<>()).add(asked);
         now.ask(asked, at);
     }
@@ -170,9 +170,9 @@ public final class LeaderEngine implements Engine {
 
     /** Decides the requests again that failed because another writer changed a job. */
     private void askAgain(Leadership begun, Instant now, List<Effect> effects) {
-        List<Event.Asked> kept = again;
+        List<Event.Command> kept = again;
         again = List.of();
-        for (Event.Asked asked : kept) {
+        for (Event.Command asked : kept) {
             if (Duration.between(asked.now(), now).abs().compareTo(AGAIN_WITHIN) > 0) {
                 effects.add(unavailable(asked, "the store took too long"));
             } else {
@@ -181,7 +181,7 @@ public final class LeaderEngine implements Engine {
         }
     }
 
-    private static Effect unavailable(Event.Asked asked, String reason) {
+    private static Effect unavailable(Event.Command asked, String reason) {
         String id = asked.request().id();
         return new Effect.Answer(id, new Outcome.Unavailable(id, reason));
     }

@@ -194,7 +194,7 @@ final class Leadership {
         if (event instanceof Event.Reported reported) {
             reported.reports().forEach(r -> {
                 runs.reports().reported(reported.node(), r, event.now());
-                commits.cut();
+                commits.endStep();
             });
         } else if (event instanceof Event.Dispatched dispatched) {
             runs.delivery().dispatched(dispatched);
@@ -219,25 +219,25 @@ final class Leadership {
         } else if (event instanceof Event.Forget forget) {
             forget.keys().forEach(key -> {
                 commits.delete(key);
-                commits.cut();
+                commits.endStep();
             });
         } else if (event instanceof Event.Beat) {
             commits.beat();
         }
-        commits.cut();
+        commits.endStep();
     }
 
     /** These members came, went, or have another journal. */
     void membersChanged(Set<String> nodes, Instant now) {
         runs.lostNodes().changed(nodes, now);
         nodeWait.membersChanged();
-        commits.cut();
+        commits.endStep();
     }
 
     /** Handles a request; its answer is among the effects of a later {@link #flush} or {@link #committed}. */
-    void ask(Event.Asked asked, Instant now) {
+    void ask(Event.Command asked, Instant now) {
         requests.handle(asked, now);
-        commits.cut();
+        commits.endStep();
     }
 
     /**
@@ -250,7 +250,7 @@ final class Leadership {
                 && seen.term() > context.fence().term();
         if (higher && firing.stop()) {
             commits.prove();
-            commits.hold(new Effect.Reload(
+            commits.afterCommit(new Effect.Reload(
                     "node " + event.node() + " has seen term " + seen.term() + ", which the store does not know",
                     Progress.of(seen),
                     false));
@@ -268,7 +268,7 @@ final class Leadership {
         Optional<Timers.Action> action = timers.pollDue(now);
         while (action.isPresent()) {
             action.get().at(now);
-            commits.cut();
+            commits.endStep();
             action = timers.pollDue(now);
         }
         firing.fire(now);

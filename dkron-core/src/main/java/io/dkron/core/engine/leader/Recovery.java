@@ -62,7 +62,7 @@ final class Recovery {
         if (takeover.inParts()) {
             commits.prove(); // commits even if nothing is left to do, which deletes the record of the remaining work
             finish(takeover.remaining(), now);
-            commits.cut();
+            commits.endStep();
         }
         ClockStepHandler steps = new ClockStepHandler(clock, jobs, commits);
         for (JobEntry entry : jobs.all().stream()
@@ -73,7 +73,7 @@ final class Recovery {
             }
             steps.adjust(entry);
             resume(entry, now);
-            commits.cut();
+            commits.endStep();
         }
         steps.finish();
         removal.resume();
@@ -114,7 +114,7 @@ final class Recovery {
             if (execution.state() == ExecutionState.WAITING
                     && entry.definition().disabled()) {
                 saving.drop(entry, execution, now);
-                commits.cut();
+                commits.endStep();
             } else if (execution.state() == ExecutionState.WAITING) {
                 runs.retries().waitFor(execution);
             } else {
@@ -145,7 +145,7 @@ final class Recovery {
                                         .because(Termination.Reason.OUTCOME_UNKNOWN),
                                 false,
                                 now);
-                commits.cut(); // the job itself changes only after the last of them is stored
+                commits.endStep(); // the job itself changes only after the last of them is stored
             }
         }
         JobState.Builder state = entry.state()

@@ -51,7 +51,7 @@ public final class Alerts {
         }
         for (Optional<JobEntry> due = jobs.pollLook(now); due.isPresent(); due = jobs.pollLook(now)) {
             look(due.get(), now);
-            writes.cut();
+            writes.endStep();
         }
     }
 
@@ -65,7 +65,7 @@ public final class Alerts {
                 notifications.alert(entry, alert, now);
                 alerts.set(i, alert.withTold(alert.told() + 1));
                 watches.set(entry, entry.state().watch().with(alerts));
-                writes.cut();
+                writes.endStep();
             }
         }
         jobs.lookAt(

@@ -178,7 +178,7 @@ public final class Outbox {
     }
 
     private void dropped(Channel channel, int limit, Instant now) {
-        writes.hold(new Effect.NoticeDropped(channel));
+        writes.afterCommit(new Effect.NoticeDropped(channel));
         dropped++;
         if (!now.isBefore(quietUntil)) {
             writes.warn("notifications dropped, more than " + limit + " are waiting count=" + dropped);
@@ -201,7 +201,7 @@ public final class Outbox {
             Open open = queue.remove();
             open.out = true;
             out.merge(channel, 1, Integer::sum);
-            writes.hold(new Effect.Notify(open.key, open.notice));
+            writes.afterCommit(new Effect.Notify(open.key, open.notice));
         }
     }
 
@@ -265,7 +265,7 @@ public final class Outbox {
         } else {
             long ticket = tickets.getAsLong();
             recordings.put(ticket, recording);
-            writes.hold(new Effect.ReadExecution(ticket, ref.job(), ref.id()));
+            writes.afterCommit(new Effect.ReadExecution(ticket, ref.job(), ref.id()));
         }
     }
 

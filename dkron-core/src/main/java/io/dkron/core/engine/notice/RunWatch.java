@@ -23,7 +23,7 @@ public record RunWatch(Jobs jobs, Writes writes) {
             JobEntry dependent = jobs.find(below.remove()).orElseThrow();
             if (!dependent.definition().disabled()) {
                 if (change(dependent, due, rules -> rules.owed(due))) {
-                    writes.cut();
+                    writes.endStep();
                 }
                 below.addAll(jobs.childrenOf(dependent.name()));
             }

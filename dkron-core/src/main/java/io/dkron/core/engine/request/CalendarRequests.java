@@ -27,7 +27,7 @@ public record CalendarRequests(Keys keys, Writes writes, ChangeLog changes, Jobs
     Outcome change(Event.ChangeCalendar event, Instant now) {
         Optional<WorkCalendar> before = Optional.ofNullable(jobs.calendars().get(event.name()));
         if (before.equals(event.calendar())) {
-            return new Outcome.Noted();
+            return new Outcome.Done();
         }
         long revision = before.map(WorkCalendar::revision).orElse(-1L);
         if (event.condition().absent()
@@ -51,11 +51,12 @@ public record CalendarRequests(Keys keys, Writes writes, ChangeLog changes, Jobs
                         - stored(before).length
                         + stored(event.calendar()).length
                 > MOST_BYTES) {
-            return new Outcome.NoRoom("All calendars together may take 2 MiB. Delete some, or their past days.");
+            return new Outcome.CapacityExceeded(
+                    "All calendars together may take 2 MiB. Delete some, or their past days.");
         }
         for (JobEntry entry : users) {
             firing.upTo(entry, now); // by the calendar as it was
-            writes.cut();
+            writes.endStep();
         }
         String key = keys.calendars() + event.name();
         event.calendar().ifPresentOrElse(calendar -> writes.put(key, calendar.json()), () -> writes.delete(key));
@@ -69,7 +70,7 @@ public record CalendarRequests(Keys keys, Writes writes, ChangeLog changes, Jobs
             writes.part(); // each new leader retimes all jobs with calendars
             jobs.retime(entry, now);
         }
-        return new Outcome.Noted();
+        return new Outcome.Done();
     }
 
     private static byte[] stored(Optional<WorkCalendar> calendar) {

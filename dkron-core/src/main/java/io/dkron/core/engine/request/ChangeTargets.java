@@ -25,7 +25,7 @@ public final class ChangeTargets {
     }
 
     /** What must not have changed if the request is late; no value if that is unknown for this kind of request. */
-    Optional<List<ChangeTarget>> mustBeUnchanged(Event.Asked asked) {
+    Optional<List<ChangeTarget>> mustBeUnchanged(Event.Command asked) {
         if (asked instanceof Event.Save save) {
             return Optional.of(
                     save.dryRun() || isStored(save)
@@ -67,13 +67,13 @@ public final class ChangeTargets {
     }
 
     /** The value of {@link io.dkron.core.engine.RequestRecord#alsoChanged}. */
-    List<ChangeTarget> recorded(Event.Asked asked) {
+    List<ChangeTarget> recorded(Event.Command asked) {
         List<ChangeTarget> all = named(asked).distinct().toList();
         return all.size() > MAX_RECORDED ? List.of(all.get(0).all()) : all;
     }
 
     /** The targets that the record of a request has to name; all are of one kind. */
-    private Stream<ChangeTarget> named(Event.Asked asked) {
+    private Stream<ChangeTarget> named(Event.Command asked) {
         if (asked instanceof Event.Delete delete && delete.cascade()) {
             return jobs.find(delete.job()).map(removal::family).orElse(List.of()).stream()
                     .map(JobEntry::name)

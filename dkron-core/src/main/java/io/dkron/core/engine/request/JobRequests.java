@@ -179,7 +179,7 @@ public final class JobRequests {
     /** Records a change that is no change of the store. The request is not remembered: a repeated one is recorded again. */
     Outcome note(Event.Note event) {
         changes.note(event, event.what(), event.action(), "");
-        return new Outcome.Noted();
+        return new Outcome.Done();
     }
 
     /** Refuses new and changed jobs, or takes them again. */

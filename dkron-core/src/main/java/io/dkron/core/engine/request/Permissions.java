@@ -26,7 +26,7 @@ public final class Permissions {
     }
 
     /** The refusal; empty if the caller may do it. */
-    Optional<Outcome> refuse(Event.Asked asked) {
+    Optional<Outcome> refuse(Event.Command asked) {
         Caller caller = asked.request().caller();
         if (caller.mayAlways(Role.ADMIN)) {
             return Optional.empty();

@@ -30,22 +30,22 @@ public final class Replies {
      * Answers the request once everything written so far is stored. A late one may have waited in a stalled server that
      * does not know yet that it was replaced, so a refusal such as "no such job" waits for a commit too.
      */
-    void answer(Event.Asked asked, Outcome outcome) {
+    void answer(Event.Command asked, Outcome outcome) {
         Effect answer = new Effect.Answer(asked.request().id(), outcome);
         if (asked.request().isLate(asked.now()) && !outcome.done() && !(outcome instanceof Outcome.TooLate)) {
-            writes.holdForProof(answer);
+            writes.afterLeadershipConfirmed(answer);
         } else {
-            writes.hold(answer);
+            writes.afterCommit(answer);
         }
     }
 
     /** Remembers, in the present step, that the request is done. */
-    void done(Event.Asked asked, Optional<Job> job, OptionalLong group) {
+    void done(Event.Command asked, Optional<Job> job, OptionalLong group) {
         done(asked, job, group, Told.NOTHING);
     }
 
     /** The same for a request whose answer says what the store will not say later. */
-    void done(Event.Asked asked, Optional<Job> job, OptionalLong group, Told told) {
+    void done(Event.Command asked, Optional<Job> job, OptionalLong group, Told told) {
         Duration kept = asked.request().clientKey() ? RequestMemory.CLIENT_KEY : RequestMemory.SERVER_ID;
         writes.done(new RequestRecord(
                 asked.request().id(),
@@ -63,7 +63,7 @@ public final class Replies {
      * Answers a request that is carried out again if it is repeated. What it changed is recorded all the same, under
      * {@link #changeId}.
      */
-    void answerRepeatable(Event.Asked asked, Outcome outcome) {
+    void answerRepeatable(Event.Command asked, Outcome outcome) {
         List<ChangeTarget> changed = targets.recorded(asked);
         if (outcome.done() && !changed.isEmpty()) {
             writes.done(new RequestRecord(
@@ -81,16 +81,16 @@ public final class Replies {
     }
 
     /** No request has this id, since a client's key cannot start with a space. */
-    static String changeId(Event.Asked asked) {
+    static String changeId(Event.Command asked) {
         return " " + asked.request().id();
     }
 
     /** The cause of a run that this request starts. */
-    static String cause(Event.Asked asked) {
+    static String cause(Event.Command asked) {
         return "request:" + asked.request().id();
     }
 
-    static Kind kind(Event.Asked asked) {
+    static Kind kind(Event.Command asked) {
         if (asked instanceof Event.Save) {
             return Kind.SAVE;
         } else if (asked instanceof Event.Delete) {
@@ -108,7 +108,7 @@ public final class Replies {
     }
 
     /** The job that the request is about; empty where it is about none, or about several. */
-    static Optional<JobName> job(Event.Asked asked) {
+    static Optional<JobName> job(Event.Command asked) {
         if (asked instanceof Event.Save e) {
             return Optional.of(e.definition().name());
         } else if (asked instanceof Event.Delete e) {

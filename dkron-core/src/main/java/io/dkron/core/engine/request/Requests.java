@@ -70,7 +70,7 @@ public final class Requests {
      *
      * @param now later than the event's own time where the request is decided again
      */
-    public void handle(Event.Asked asked, Instant now) {
+    public void handle(Event.Command asked, Instant now) {
         Optional<RequestRecord> before = memory.find(asked.request().id());
         if (before.isPresent()) {
             replies.answer(asked, repeated(asked, before.get()));
@@ -115,7 +115,7 @@ public final class Requests {
         }
     }
 
-    private boolean mayUndoNewerChange(Event.Asked asked) {
+    private boolean mayUndoNewerChange(Event.Command asked) {
         Optional<Long> position =
                 asked.request().receipt().map(Receipt::position).filter(memory::reachesBackTo);
         Optional<List<ChangeTarget>> affected = targets.mustBeUnchanged(asked);
@@ -126,7 +126,7 @@ public final class Requests {
     }
 
     /** What the job refers to, but cannot have. */
-    private List<Problem> missing(JobDefinition job, Event.Asked asked) {
+    private List<Problem> missing(JobDefinition job, Event.Command asked) {
         return Stream.concat(
                         secretRequests.problems(job, asked.request().caller()).stream(),
                         calendarRequests.problems(job).stream())
@@ -134,13 +134,13 @@ public final class Requests {
     }
 
     private Outcome noRoomForKeys() {
-        return new Outcome.NoRoom("Requests with an Idempotency-Key from the last "
+        return new Outcome.CapacityExceeded("Requests with an Idempotency-Key from the last "
                 + RequestMemory.CLIENT_KEY.toHours() + " hours take " + (memory.clientBytes() >> 20)
                 + " MB of the leader's memory, which is the limit. Send the request without the key, or give every server"
                 + " more memory, for example with DKRON_JAVA_OPTS=-Xmx1g.");
     }
 
-    private Outcome repeated(Event.Asked asked, RequestRecord before) {
+    private Outcome repeated(Event.Command asked, RequestRecord before) {
         boolean same = before.kind() == Replies.kind(asked) && before.job().equals(Replies.job(asked));
         List<ExecutionId> cancelled = before.told().cancelled(); // older servers did not record them
         if (!same || !cancelled.isEmpty() && !cancelled.containsAll(cancelled(asked))) {
@@ -153,7 +153,7 @@ public final class Requests {
     }
 
     /** The one execution that is to be cancelled; none where the request is not about one. */
-    private static List<ExecutionId> cancelled(Event.Asked asked) {
+    private static List<ExecutionId> cancelled(Event.Command asked) {
         return asked instanceof Event.CancelExecutions cancel
                 ? cancel.id().stream().toList()
                 : List.of();

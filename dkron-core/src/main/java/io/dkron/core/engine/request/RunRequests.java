@@ -86,7 +86,7 @@ public final class RunRequests {
     }
 
     /** The name to record with an execution; empty for the node's own requests. */
-    static String callerOf(Event.Asked asked) {
+    static String callerOf(Event.Command asked) {
         return asked.request().origin().map(Origin::caller).orElse("");
     }
 
@@ -116,7 +116,7 @@ public final class RunRequests {
                 entry.kept().remove(id);
                 outbox.delete(entry.name(), id);
                 if (++deleted % sizes.deletes() == 0) {
-                    writes.cut(); // after a crash, the repeated request deletes the rest
+                    writes.endStep(); // after a crash, the repeated request deletes the rest
                 }
             }
         }
@@ -148,7 +148,7 @@ public final class RunRequests {
         }
         List<Execution> cancelling = new ArrayList<>();
         for (Execution each : wanted) {
-            writes.cut(); // after a crash, the repeated request cancels the rest
+            writes.endStep(); // after a crash, the repeated request cancels the rest
             if (cancelling.isEmpty()) {
                 String which = wanted.size() == 1 ? "execution " + each.id() : wanted.size() + " executions";
                 changes.note(event, new Subject(Subject.RUN, event.job().value()), "cancelled", which);
@@ -198,6 +198,6 @@ public final class RunRequests {
                 "acknowledged",
                 event.kind().text()
                         + event.seen().until().map(time -> " until " + time).orElse("")));
-        return alerted.isPresent() ? new Outcome.Noted() : new Outcome.NotRunning(event.job());
+        return alerted.isPresent() ? new Outcome.Done() : new Outcome.NotRunning(event.job());
     }
 }

@@ -81,7 +81,7 @@ public final class LostNodes {
     public void unreachable(String node, Instant now) {
         for (Execution execution : reconciliation.unreachable(node, now)) {
             lose(execution, now);
-            writes.cut();
+            writes.endStep();
         }
     }
 
@@ -94,7 +94,7 @@ public final class LostNodes {
             if (now.equals(away.get(node))) { // it has not been back since
                 runs.on(node).forEach(e -> {
                     lose(e, later);
-                    writes.cut();
+                    writes.endStep();
                 });
             }
         });
@@ -149,7 +149,7 @@ public final class LostNodes {
         }
         runs.on(node).stream().filter(e -> !reports.processing(e.key())).forEach(e -> {
             release(e, "outcome unknown: node " + node + " was removed", now);
-            writes.cut();
+            writes.endStep();
         });
         away.remove(node);
     }

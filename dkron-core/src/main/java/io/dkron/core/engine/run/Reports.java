@@ -78,7 +78,7 @@ public final class Reports {
                 .filter(e -> !e.state().settled()) // a lost one takes the late result
                 .filter(e -> e.key().equals(report.key()) || Unreadable.maybe(e.key(), report.key()));
         if (execution.isEmpty()) {
-            writes.holdForProof(new Effect.Acknowledge(node, List.of(report.key())));
+            writes.afterLeadershipConfirmed(new Effect.Acknowledge(node, List.of(report.key())));
             return;
         }
         if (processing.containsKey(report.key())) {
@@ -138,7 +138,7 @@ public final class Reports {
     private void process(JobEntry entry, Execution ended, String node, Instant now) {
         Instant deadline = now.plus(processFor);
         processing.put(ended.key(), new Processing(ended, node));
-        writes.hold(new Effect.Process(ended, entry.definition().processors(), deadline));
+        writes.afterCommit(new Effect.Process(ended, entry.definition().processors(), deadline));
         // Whoever runs the processors answers at the deadline. This is for the case that no answer comes.
         timers.at(deadline.plus(SILENCE), at -> {
             if (processing.containsKey(ended.key())) {
@@ -167,7 +167,7 @@ public final class Reports {
                                 && !known.state().settled())
                         .isPresent());
         if (entry.isEmpty()) {
-            writes.holdForProof(new Effect.Acknowledge(done.reporter(), List.of(event.key())));
+            writes.afterLeadershipConfirmed(new Effect.Acknowledge(done.reporter(), List.of(event.key())));
         } else {
             store(entry.get(), ended, done.reporter(), event.now());
         }
@@ -179,7 +179,7 @@ public final class Reports {
                 ended.with().cancelAsked(known.map(Execution::cancelAsked).orElse(false));
         known.ifPresent(k -> stored.notifications(k.notifications()).cancelledBy(k.cancelledBy()));
         results.finish(entry, stored.build(), true, now);
-        writes.hold(new Effect.Acknowledge(reporter, List.of(ended.key())));
+        writes.afterCommit(new Effect.Acknowledge(reporter, List.of(ended.key())));
     }
 
     /** Whether the result of this run is in, and its processors are at work. */

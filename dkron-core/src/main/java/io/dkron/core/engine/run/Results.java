@@ -126,7 +126,7 @@ public final class Results implements Endings {
         retention.prune(entry);
         writes.put(entry.job());
         if (ended) {
-            writes.hold(new Effect.GroupEnded(entry.job(), group.number()));
+            writes.afterCommit(new Effect.GroupEnded(entry.job(), group.number()));
             if (status == JobStatus.SUCCESS) {
                 successes.succeeded(entry, group, now);
             }

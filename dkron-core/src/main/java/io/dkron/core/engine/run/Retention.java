@@ -91,7 +91,7 @@ public final class Retention {
     public void list(JobName job, Consumer<List<ExecutionId>> then) {
         long ticket = tickets.getAsLong();
         listings.put(ticket, new Listing(job, then));
-        writes.hold(new Effect.ListExecutions(ticket, job));
+        writes.afterCommit(new Effect.ListExecutions(ticket, job));
     }
 
     public void listed(Event.ExecutionsListed event) {

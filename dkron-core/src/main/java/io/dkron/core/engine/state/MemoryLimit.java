@@ -41,7 +41,7 @@ final class MemoryLimit {
         if (more <= 0 || taken + more <= most) {
             return Optional.empty();
         }
-        return Optional.of(new Outcome.NoRoom("The " + stored.size() + " stored jobs count as " + taken / MB
+        return Optional.of(new Outcome.CapacityExceeded("The " + stored.size() + " stored jobs count as " + taken / MB
                 + " MB of the leader's memory, and this as " + (more + MB - 1) / MB + " MB more; it has " + most / MB
                 + " MB for jobs. Delete what is not needed, or " + Footprint.remedy(taken + more) + "."));
     }

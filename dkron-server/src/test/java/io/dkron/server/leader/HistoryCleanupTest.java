@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class KeptHistoryTest {
+class HistoryCleanupTest {
     private static final Instant NOW = Instant.parse("2026-03-01T10:00:00Z");
 
     private final Keys keys = new Keys("dkron");
@@ -36,7 +36,7 @@ class KeptHistoryTest {
 
     private List<String> forgotten(boolean leads, Map<String, String> settings) {
         forgotten.clear();
-        new KeptHistory(
+        new HistoryCleanup(
                         new ChangeRepository(store, keys),
                         Settings.from(name -> Optional.ofNullable(settings.get(name)))
                                 .orThrow(),

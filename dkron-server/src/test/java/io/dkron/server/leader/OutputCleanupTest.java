@@ -18,12 +18,13 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-class KeptLogsTest {
+class OutputCleanupTest {
     private final Map<String, Set<String>> kept = new HashMap<>(Map.of("n1", new HashSet<>(Set.of("a", "b"))));
     private final List<String> dropped = new ArrayList<>();
     private Optional<Fence> lead = Optional.of(new Fence("c", 3));
     private Optional<Set<String>> wanted = Optional.of(Set.of("a", "b"));
-    private final KeptLogs looks = new KeptLogs(new Calls(), () -> lead, () -> List.of("n1", "away"), () -> wanted);
+    private final OutputCleanup looks =
+            new OutputCleanup(new Calls(), () -> lead, () -> List.of("n1", "away"), () -> wanted);
 
     @Test
     @DisplayName("keep_logs: outputs of jobs that are gone at two looks in a row are deleted, on members that answer")

@@ -19,10 +19,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Bounds the history of changes: while this server leads, it has the oldest records deleted. Run it {@link #EACH}. */
-public final class KeptHistory implements Runnable {
+public final class HistoryCleanup implements Runnable {
     public static final Duration EACH = Duration.ofHours(1);
 
-    private static final Logger LOG = System.getLogger(KeptHistory.class.getName());
+    private static final Logger LOG = System.getLogger(HistoryCleanup.class.getName());
     private static final int EACH_SUBJECT = 100;
     private static final int AT_ONCE = 1_000;
 
@@ -34,7 +34,7 @@ public final class KeptHistory implements Runnable {
     private final Consumer<Function<Instant, Event>> engine;
 
     /** @param engine receives events; never refuses one */
-    public KeptHistory(
+    public HistoryCleanup(
             ChangeRepository changes,
             Settings settings,
             BooleanSupplier leads,

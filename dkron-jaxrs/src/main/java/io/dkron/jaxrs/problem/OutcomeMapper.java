@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Answers to requests that the leader refused or could not complete. Stateless. */
-public final class Refusals {
-    private Refusals() {}
+public final class OutcomeMapper {
+    private OutcomeMapper() {}
 
     /** The problem for an outcome that is not {@link Outcome#done}. */
     public static Response of(Call call, Outcome outcome) {
@@ -85,7 +85,7 @@ public final class Refusals {
                     "This server has not seen the store go back in time. Send this to the server whose /health/ready"
                             + " reports it.");
         }
-        if (outcome instanceof Outcome.NoRoom o) {
+        if (outcome instanceof Outcome.CapacityExceeded o) {
             return problem(call, ProblemType.TOO_LARGE, o.reason());
         }
         if (outcome instanceof Outcome.Paused) {

@@ -18,7 +18,7 @@ import io.dkron.server.leader.Election;
 import io.dkron.server.leader.EngineClock;
 import io.dkron.server.leader.EngineLoop;
 import io.dkron.server.leader.ExecutionLists;
-import io.dkron.server.leader.KeptHistory;
+import io.dkron.server.leader.HistoryCleanup;
 import io.dkron.server.leader.LeaderAuthority;
 import io.dkron.server.leader.Performers;
 import io.dkron.server.leader.Processing;
@@ -41,8 +41,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * The parts with which this server leads: the engine, the writer of its commits, and those that perform its decisions.
  * It leads as soon as the election allows it and the store answers. Safe for many threads.
  */
-final class Leading {
-    private static final Logger LOG = System.getLogger(Leading.class.getName());
+final class LeaderComponents {
+    private static final Logger LOG = System.getLogger(LeaderComponents.class.getName());
     private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
     private static final Duration TRANSFER_WITHIN = Duration.ofSeconds(5);
 
@@ -58,7 +58,7 @@ final class Leading {
     private final Takeovers takeovers;
     private final Dispatcher dispatcher;
     private final Notifier notifier;
-    private final KeptHistory history;
+    private final HistoryCleanup history;
     private final AtomicInteger outbox = new AtomicInteger();
 
     /**
@@ -66,11 +66,11 @@ final class Leading {
      * @param copy the engine shares its jobs, and runs get its secrets
      * @param outputs outputs of runs, wherever they are
      */
-    Leading(
+    LeaderComponents(
             ServerParts parts,
             Layout layout,
             StoreGuard guard,
-            Copy copy,
+            ReadSide copy,
             EngineClock clock,
             ServerMetrics metrics,
             NodeOutputs outputs) {
@@ -111,7 +111,7 @@ final class Leading {
                 metrics,
                 parts.agent().telemetry().traces(),
                 loop::tell));
-        history = new KeptHistory(
+        history = new HistoryCleanup(
                 new ChangeRepository(guard, layout.keys()), settings, this::leads, parts.workers(), clock, loop::tell);
         perform(performers, layout.executions(guard), outputs);
     }
@@ -171,7 +171,7 @@ final class Leading {
         life.start("store writer", () -> loops.begin("store-writer", writer), writer::stop);
         life.start("notifications", () -> {}, notifier::stop);
         life.start("engine", () -> loops.begin("engine", loop), () -> loop.stop(STOP_WITHIN));
-        life.repeat("history", parts.later(), KeptHistory.EACH, history, () -> {});
+        life.repeat("history", parts.later(), HistoryCleanup.EACH, history, () -> {});
     }
 
     EngineLoop loop() {

@@ -12,19 +12,19 @@ import io.dkron.server.service.JobService;
 import java.util.Objects;
 
 /** Which jobs a caller may see. Immutable, for many threads. */
-public final class Sight {
+public final class JobVisibility {
     private final Caller caller;
     private final JobService jobs;
     private final boolean all;
 
-    private Sight(Caller caller, JobService jobs) {
+    private JobVisibility(Caller caller, JobService jobs) {
         this.caller = caller;
         this.jobs = Objects.requireNonNull(jobs, "jobs");
         this.all = caller.mayAlways(Role.READ);
     }
 
-    public static Sight of(Call call, JobService jobs) {
-        return new Sight(call.caller(), jobs);
+    public static JobVisibility of(Call call, JobService jobs) {
+        return new JobVisibility(call.caller(), jobs);
     }
 
     /** Whether there is nothing that the caller may not see. */

@@ -51,7 +51,7 @@ import java.util.stream.Collectors;
  * @param secrets of jobs
  * @param audits get the records of what people changed
  */
-record Copy(
+record ReadSide(
         LiveHub live,
         OutputHub outputs,
         GroupWaits waits,
@@ -73,7 +73,7 @@ record Copy(
      * @param leads whether a commit is of this node's present leadership
      * @param changed called after each change of the copy
      */
-    static Copy of(
+    static ReadSide of(
             ServerParts parts,
             Layout layout,
             StoreGuard guard,
@@ -110,7 +110,7 @@ record Copy(
         }
         // The model comes after those: it reports the batch as applied.
         parts.cluster().listener(listener.andThen(model).andThen(BatchListener.of(changed)));
-        return new Copy(live, outputs, waits, applied, model, reading, lists, accounts, secrets, calendars, audits);
+        return new ReadSide(live, outputs, waits, applied, model, reading, lists, accounts, secrets, calendars, audits);
     }
 
     /** Accounts and secrets, to be changed on their way to the leader. */
@@ -124,7 +124,7 @@ record Copy(
         try {
             answers.execute(ready);
         } catch (RejectedExecutionException e) {
-            System.getLogger(Copy.class.getName()).log(Level.DEBUG, "watcher not woken, the node stops", e);
+            System.getLogger(ReadSide.class.getName()).log(Level.DEBUG, "watcher not woken, the node stops", e);
         }
     }
 

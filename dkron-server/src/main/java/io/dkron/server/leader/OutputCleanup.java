@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * moment older than the outputs, so they are deleted only if two runs in a row find them unwanted. Run by one thread at
  * a time.
  */
-public final class KeptLogs implements Runnable {
+public final class OutputCleanup implements Runnable {
     /** How often it runs. */
     public static final Duration EACH = Duration.ofSeconds(30);
 
@@ -32,7 +32,7 @@ public final class KeptLogs implements Runnable {
      * @param members names of living members
      * @param keeping uids of all jobs that keep their logs; empty while not all jobs are known
      */
-    public KeptLogs(
+    public OutputCleanup(
             AgentCalls calls,
             Supplier<Optional<Fence>> lead,
             Supplier<? extends Collection<String>> members,
