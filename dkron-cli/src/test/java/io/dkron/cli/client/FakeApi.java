@@ -7,7 +7,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
-import io.dkron.core.job.Slip;
+import io.dkron.core.job.JobWarning;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.ProblemJson;
 import io.dkron.core.json.Profile;
@@ -408,7 +408,8 @@ public final class FakeApi implements AutoCloseable {
         }
         Map<String, Object> answer = new LinkedHashMap<>();
         answer.put("valid", true);
-        answer.put("warnings", parsed.slips().stream().map(Slip::warning).toList());
+        answer.put(
+                "warnings", parsed.warnings().stream().map(JobWarning::warning).toList());
         answer.put("job", object(new Job(job, JobState.created("u", Instant.EPOCH))));
         answer.put("schedule", Map.of("description", "", "timezone", "UTC", "next", List.of()));
         return json(200, answer);

@@ -35,7 +35,7 @@ public record Alert(
         }
 
         public static Optional<Kind> named(String text) {
-            return Words.find(values(), Kind::text, text);
+            return EnumLookup.find(values(), Kind::text, text);
         }
     }
 
@@ -112,7 +112,7 @@ public record Alert(
         Optional<Ending> ending = in.object("ending")
                 .map(object -> new JsonFields(object, object.keySet(), "ending.", problems))
                 .map(of -> new Ending(
-                        Words.find(JobStatus.values(), JobStatus::text, of.text("status", ""))
+                        EnumLookup.find(JobStatus.values(), JobStatus::text, of.text("status", ""))
                                 .orElse(JobStatus.FAILED),
                         of.text("reason", "")));
         return Kind.named(in.text("kind", ""))

@@ -53,27 +53,27 @@ public record JobDefinition(
         DayRules days,
         Expectations expect) {
     public JobDefinition {
-        displayName = Shared.text(displayName);
-        timezone = Shared.text(timezone);
-        schedule = Shared.text(schedule);
-        owner = Shared.text(owner);
-        ownerEmail = Shared.text(ownerEmail);
-        tags = Shared.texts(tags);
-        metadata = Shared.texts(metadata);
-        retry = Shared.value(retry);
+        displayName = Interner.text(displayName);
+        timezone = Interner.text(timezone);
+        schedule = Interner.text(schedule);
+        owner = Interner.text(owner);
+        ownerEmail = Interner.text(ownerEmail);
+        tags = Interner.texts(tags);
+        metadata = Interner.texts(metadata);
+        retry = Interner.value(retry);
         processors = processors.isEmpty() ? Map.of() : ordered(processors);
-        executor = Shared.text(executor);
-        executorConfig = Shared.texts(executorConfig);
-        timeout = Shared.text(timeout);
-        misfire = Shared.value(misfire);
-        lostAfter = Shared.text(lostAfter);
-        days = Shared.value(days);
-        expect = Shared.value(expect);
+        executor = Interner.text(executor);
+        executorConfig = Interner.texts(executorConfig);
+        timeout = Interner.text(timeout);
+        misfire = Interner.value(misfire);
+        lostAfter = Interner.text(lostAfter);
+        days = Interner.value(days);
+        expect = Interner.value(expect);
     }
 
     private static Map<String, SortedMap<String, String>> ordered(Map<String, SortedMap<String, String>> processors) {
         Map<String, SortedMap<String, String>> ordered = new LinkedHashMap<>();
-        processors.forEach((name, config) -> ordered.put(Shared.text(name), Shared.texts(config)));
+        processors.forEach((name, config) -> ordered.put(Interner.text(name), Interner.texts(config)));
         return Collections.unmodifiableMap(ordered);
     }
 

@@ -109,8 +109,8 @@ final class JobFields {
         }
         job.processors(in.textMaps("processors"));
         String concurrency = in.text("concurrency", Concurrency.ALLOW.text());
-        job.concurrency(
-                Words.find(Concurrency.values(), Concurrency::text, concurrency).orElseGet(() -> {
+        job.concurrency(EnumLookup.find(Concurrency.values(), Concurrency::text, concurrency)
+                .orElseGet(() -> {
                     problems.add(
                             prefix + "concurrency", "invalid concurrency policy value, use \"allow\" or \"forbid\"");
                     return Concurrency.ALLOW;
@@ -131,7 +131,7 @@ final class JobFields {
                 in.number("retry_backoff", none.backoff()),
                 in.number("retry_jitter", none.jitter())));
         String notify = in.text("notify_on", NotifyOn.ALWAYS.text());
-        job.notifyOn(Words.find(NotifyOn.values(), NotifyOn::text, notify).orElseGet(() -> {
+        job.notifyOn(EnumLookup.find(NotifyOn.values(), NotifyOn::text, notify).orElseGet(() -> {
             problems.add(prefix + "notify_on", "must be always, failure or change");
             return NotifyOn.ALWAYS;
         }));
@@ -151,7 +151,7 @@ final class JobFields {
 
     private static MisfirePolicy misfire(JsonFields in, Problems problems, String prefix) {
         MisfirePolicy usual = MisfirePolicy.DEFAULT;
-        Optional<Misfire> mode = Words.find(
+        Optional<Misfire> mode = EnumLookup.find(
                 Misfire.values(), Misfire::text, in.text("misfire", usual.mode().text()));
         if (mode.isEmpty()) {
             problems.add(prefix + "misfire", "must be skip, once or all");

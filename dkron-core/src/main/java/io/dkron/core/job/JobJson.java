@@ -44,14 +44,14 @@ public final class JobJson {
     /**
      * A job from a client.
      *
-     * @param slips likely mistakes that are accepted with a warning
+     * @param warnings likely mistakes that are accepted with a warning
      * @param counters the counters to restore; empty unless this is a restore
      */
-    public record Parsed(JobDefinition definition, List<Slip> slips, Optional<Counters> counters) {
+    public record Parsed(JobDefinition definition, List<JobWarning> warnings, Optional<Counters> counters) {
         public Parsed {
             Objects.requireNonNull(definition, "definition");
             Objects.requireNonNull(counters, "counters");
-            slips = List.copyOf(slips);
+            warnings = List.copyOf(warnings);
         }
     }
 

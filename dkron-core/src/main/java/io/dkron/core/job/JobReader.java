@@ -52,25 +52,25 @@ final class JobReader {
         JobDefinition job = asMeant(builder.build());
         Optional<JobJson.Counters> counters = reading.restore() ? Optional.of(counters()) : Optional.empty();
         JobRules.check(job, reading.dialect()).forEach(this::add);
-        List<Slip> slips = new ArrayList<>();
+        List<JobWarning> warnings = new ArrayList<>();
         in.unknown().stream()
                 .limit(JobJson.MOST_FAULTS)
-                .forEach(field -> slips.add(Slip.field(prefix, field.substring(prefix.length()))));
+                .forEach(field -> warnings.add(JobWarning.field(prefix, field.substring(prefix.length()))));
         for (Problem problem : JobRules.unclear(job)) {
             if (reading.restore() || before.contains(problem)) {
-                slips.add(Slip.of(new Problem(prefix + problem.field(), problem.message())));
+                warnings.add(JobWarning.of(new Problem(prefix + problem.field(), problem.message())));
             } else {
                 add(problem);
             }
         }
         if (!wrongTypes.isEmpty() || !broken.isEmpty()) {
-            slips.stream().map(Slip::problem).forEach(broken::add); // may explain the errors
+            warnings.stream().map(JobWarning::problem).forEach(broken::add); // may explain the errors
             throw refused();
         }
         if (ScheduleDoubts.isBackwards(job.schedule())) {
-            slips.add(Slip.backwards(prefix + "schedule", job.schedule()));
+            warnings.add(JobWarning.backwards(prefix + "schedule", job.schedule()));
         }
-        return new JobJson.Parsed(job, slips, counters);
+        return new JobJson.Parsed(job, warnings, counters);
     }
 
     /** Corrects surrounding white space and upper or lower case where the meaning is clear. */
@@ -116,7 +116,7 @@ final class JobReader {
                 in.integer("error_count", 0, Long.MAX_VALUE, 0),
                 in.time("last_success"),
                 in.time("last_error"),
-                Words.find(JobStatus.values(), JobStatus::text, status)
+                EnumLookup.find(JobStatus.values(), JobStatus::text, status)
                         .filter(s -> s != JobStatus.RUNNING)
                         .orElse(JobStatus.NONE));
     }

@@ -139,7 +139,7 @@ final class JobRecord {
 
     private static JobState state(JsonFields in, String name, SortedMap<String, String> unknown) {
         boolean ours = in.has("uid");
-        JobStatus status = Words.find(JobStatus.values(), JobStatus::text, in.text("status", ""))
+        JobStatus status = EnumLookup.find(JobStatus.values(), JobStatus::text, in.text("status", ""))
                 .orElse(JobStatus.NONE);
         return new JobState(
                 in.text("uid", "v1-" + name),
@@ -200,7 +200,7 @@ final class JobRecord {
             JsonFields m = new JsonFields(Json.object(each), Set.of("reason", "count", "first", "last"), "", wrong);
             Instant first = m.time("first").orElse(Instant.EPOCH);
             all.add(new MissedFirings(
-                    Words.find(MissedFirings.Reason.values(), MissedFirings.Reason::text, m.text("reason", ""))
+                    EnumLookup.find(MissedFirings.Reason.values(), MissedFirings.Reason::text, m.text("reason", ""))
                             .orElse(MissedFirings.Reason.MISFIRE),
                     m.integer("count", 1, Long.MAX_VALUE, 1),
                     first,

@@ -65,8 +65,8 @@ public record JobState(
         unknown = unknown.isEmpty()
                 ? Collections.emptySortedMap()
                 : Collections.unmodifiableSortedMap(new TreeMap<>(unknown));
-        anchor = Shared.value(anchor);
-        next = Shared.value(next); // many jobs are due together
+        anchor = Interner.value(anchor);
+        next = Interner.value(next); // many jobs are due together
     }
 
     /** The state of a job just created. */

@@ -136,6 +136,6 @@ final class RecentGroups extends AbstractList<RecentGroup> implements RandomAcce
     private static JobStatus status(String text) {
         return text.equals(JobStatus.SUCCESS.text())
                 ? JobStatus.SUCCESS
-                : Words.find(STATUSES, JobStatus::text, text).orElse(JobStatus.FAILED);
+                : EnumLookup.find(STATUSES, JobStatus::text, text).orElse(JobStatus.FAILED);
     }
 }

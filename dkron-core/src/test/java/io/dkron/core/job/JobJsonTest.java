@@ -174,7 +174,9 @@ class JobJsonTest {
                         "{\"name\":\"j\",\"schedule\":\"@hourly\",\"wat\":1,\"id\":5,\"success_count\":\"x\",\"next\":1,\"status\":2,"
                                 + "\"recent\":[],\"missed_count\":1,\"dependent_jobs\":{},\"last_error\":0,\"Zz\":{}}"),
                 V4);
-        assertThat(parsed.slips()).extracting(Slip::warning).containsExactly("unknown field wat", "unknown field Zz");
+        assertThat(parsed.warnings())
+                .extracting(JobWarning::warning)
+                .containsExactly("unknown field wat", "unknown field Zz");
         assertThat(parsed.counters()).isEmpty();
     }
 
@@ -183,8 +185,8 @@ class JobJsonTest {
         JobJson.Parsed parsed = JobJson.parse(
                 utf8("{\"name\":\"j\",\"schedule\":\"@every -5m\",\"retires\":2,\"command\":\"date\"}"), V4);
 
-        assertThat(parsed.slips())
-                .extracting(Slip::warning)
+        assertThat(parsed.warnings())
+                .extracting(JobWarning::warning)
                 .containsExactly(
                         "unknown field retires; did you mean retries?",
                         "unknown field command; did you mean executor_config.command?",
@@ -229,15 +231,15 @@ class JobJsonTest {
                                         .replace("yes", "on")
                                         .replaceAll(",\"proc.*", "}")),
                                 V4)
-                        .slips())
+                        .warnings())
                 .isEmpty();
 
         List<JobJson.Parsed> restored = new ArrayList<>();
         JobJson.readBackup(
                 new ByteArrayInputStream(utf8("[" + job.replace("SHELL", "yes") + "]")), V4, () -> {}, restored::add);
         assertThat(restored.get(0).definition().executorConfig()).containsEntry("shell", "yes");
-        assertThat(restored.get(0).slips())
-                .extracting(Slip::warning)
+        assertThat(restored.get(0).warnings())
+                .extracting(JobWarning::warning)
                 .contains("jobs[0].executor_config.shell must be true or false, not \"yes\"");
     }
 
@@ -260,7 +262,7 @@ class JobJsonTest {
     void linesOfAddressesThatMailsReachAreAccepted(String addresses) {
         String job = "{\"name\":\"j\",\"schedule\":\"@daily\",\"owner_email\":\"" + addresses + "\"}";
 
-        assertThat(JobJson.parse(utf8(job), V4).slips()).isEmpty();
+        assertThat(JobJson.parse(utf8(job), V4).warnings()).isEmpty();
     }
 
     @Test
@@ -412,7 +414,7 @@ class JobJsonTest {
                 JobJson.Parsed parsed = JobJson.parse(
                         JobJson.write(job, List.of(), dialect), JobJson.Reading.of(dialect, name -> true));
                 assertThat(parsed.definition()).isEqualTo(job.definition());
-                assertThat(parsed.slips()).isEmpty();
+                assertThat(parsed.warnings()).isEmpty();
             }
         });
     }

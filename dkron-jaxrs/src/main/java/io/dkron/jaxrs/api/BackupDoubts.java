@@ -2,7 +2,7 @@ package io.dkron.jaxrs.api;
 
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
-import io.dkron.core.job.Slip;
+import io.dkron.core.job.JobWarning;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.Problem;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class BackupDoubts {
             warn("job " + name + " occurs more than once: the last one counts");
         }
         String at = "jobs[" + place + "].";
-        for (Slip slip : Warnings.slips(parsed, offers)) {
+        for (JobWarning slip : Warnings.slips(parsed, offers)) {
             String field = slip.problem().field();
             slip(new Problem(
                     field.startsWith(at) ? field : at + field, slip.problem().message()));

@@ -3,7 +3,7 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
-import io.dkron.core.job.Slip;
+import io.dkron.core.job.JobWarning;
 import io.dkron.core.processor.Processor;
 import io.dkron.core.text.NearestName;
 import io.dkron.server.service.ClusterService;
@@ -34,14 +34,14 @@ record Offers(List<Installed> executors, List<Installed> processors) {
     /** Warnings about processors that are not installed, and about an executor whose name looks like a typo. */
     List<String> doubts(JobDefinition job) {
         List<String> doubts = new ArrayList<>();
-        String hint = hasExecutor(job.executor()) ? "" : Slip.hint(job.executor(), names(executors));
+        String hint = hasExecutor(job.executor()) ? "" : JobWarning.hint(job.executor(), names(executors));
         if (!hint.isEmpty()) {
             doubts.add("executor " + job.executor() + hint);
         }
         job.processors().keySet().stream()
                 .filter(name -> !names(processors).contains(name))
-                .forEach(name ->
-                        doubts.add("no processor " + name + " is installed" + Slip.hint(name, names(processors))));
+                .forEach(name -> doubts.add(
+                        "no processor " + name + " is installed" + JobWarning.hint(name, names(processors))));
         return doubts;
     }
 
@@ -50,8 +50,8 @@ record Offers(List<Installed> executors, List<Installed> processors) {
     }
 
     /** Configuration keys that the job's executor and processors do not know. Those that declare no keys accept any. */
-    List<Slip> unknownKeys(JobDefinition job) {
-        List<Slip> slips = new ArrayList<>();
+    List<JobWarning> unknownKeys(JobDefinition job) {
+        List<JobWarning> slips = new ArrayList<>();
         String executor = job.executor();
         keys(executors, executor)
                 .filter(known -> !known.isEmpty())
@@ -64,13 +64,13 @@ record Offers(List<Installed> executors, List<Installed> processors) {
         return slips;
     }
 
-    private static List<Slip> unknown(Set<String> keys, Collection<String> known, String path, String owner) {
+    private static List<JobWarning> unknown(Set<String> keys, Collection<String> known, String path, String owner) {
         boolean any = known.equals(FORWARD);
         return keys.stream()
                 .filter(key -> !known.contains(key))
                 .limit(JobJson.MOST_FAULTS)
                 .filter(key -> !any || NearestName.of(key, known).isPresent())
-                .map(key -> Slip.key(path, key, owner, known))
+                .map(key -> JobWarning.key(path, key, owner, known))
                 .toList();
     }
 

@@ -3,7 +3,7 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobRules;
-import io.dkron.core.job.Slip;
+import io.dkron.core.job.JobWarning;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.schedule.At;
 import io.dkron.jaxrs.message.Call;
@@ -45,17 +45,18 @@ final class Warnings {
     }
 
     /** Probable mistakes, such as unknown fields. */
-    static List<Slip> slips(JobJson.Parsed parsed, Offers offers) {
-        List<Slip> slips = new ArrayList<>(parsed.slips());
+    static List<JobWarning> slips(JobJson.Parsed parsed, Offers offers) {
+        List<JobWarning> slips = new ArrayList<>(parsed.warnings());
         slips.addAll(offers.unknownKeys(parsed.definition()));
         return slips;
     }
 
     /** Refuses a job with slips if the client asked for that with {@code ?strict}. */
     static JobJson.Parsed strict(Call call, JobJson.Parsed parsed, Offers offers) {
-        List<Slip> slips = call.query().flag("strict") ? slips(parsed, offers) : List.of();
+        List<JobWarning> slips = call.query().flag("strict") ? slips(parsed, offers) : List.of();
         if (!slips.isEmpty()) {
-            throw new InvalidInputException(slips.stream().map(Slip::problem).toList());
+            throw new InvalidInputException(
+                    slips.stream().map(JobWarning::problem).toList());
         }
         return parsed;
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
-import io.dkron.core.job.Slip;
+import io.dkron.core.job.JobWarning;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.processor.Processor;
 import io.dkron.server.service.Installed;
@@ -32,8 +32,8 @@ class WarningsTest {
     private static List<String> of(JobDefinition definition, String... unknown) {
         Optional<Instant> next =
                 Optional.of(Instant.EPOCH).filter(n -> !definition.schedule().endsWith("30 2 *"));
-        List<Slip> slips = Stream.of(unknown)
-                .map(text -> new Slip(new Problem("wat", text), text))
+        List<JobWarning> slips = Stream.of(unknown)
+                .map(text -> new JobWarning(new Problem("wat", text), text))
                 .toList();
         return Warnings.of(new JobJson.Parsed(definition, slips, Optional.empty()), next, OFFERS);
     }

@@ -9,7 +9,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.history.Change;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.Slip;
+import io.dkron.core.job.JobWarning;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.store.Keys;
@@ -84,7 +84,7 @@ public record CalendarRequests(Keys keys, Writes writes, ChangeLog changes, Jobs
                 .map(name -> new Problem(
                         job.days().exclude().contains(name) ? "exclude" : "only",
                         "there is no calendar " + name
-                                + Slip.hint(name, jobs.calendars().keySet())))
+                                + JobWarning.hint(name, jobs.calendars().keySet())))
                 .toList();
     }
 }

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class SharedTest {
+class InternerTest {
     @Test
     void jobsWithEqualPartsHoldTheSameObjects() {
         JobDefinition one = job("one").build();
@@ -32,8 +32,8 @@ class SharedTest {
     @Test
     void valuesThatFallIntoOneSlotStayWhatTheyAre() {
         for (int i = 0; i < 100_000; i++) {
-            assertThat(Shared.text("text " + i)).isEqualTo("text " + i);
-            assertThat(Shared.value(Instant.ofEpochSecond(i))).isEqualTo(Instant.ofEpochSecond(i));
+            assertThat(Interner.text("text " + i)).isEqualTo("text " + i);
+            assertThat(Interner.value(Instant.ofEpochSecond(i))).isEqualTo(Instant.ofEpochSecond(i));
         }
     }
 

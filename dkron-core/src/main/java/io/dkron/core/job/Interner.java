@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * <p>A table of fixed size holds recent values, one per slot; a new value replaces the old one, so no cleanup is
  * needed. Long values rarely repeat and are not shared. Safe for use by many threads, since all values are immutable.
  */
-final class Shared {
+final class Interner {
     private static final int SLOTS = 2_048; // a power of two
     private static final int LONGEST_TEXT = 128;
     private static final int MOST_ENTRIES = 16;
@@ -22,7 +22,7 @@ final class Shared {
 
     private static final AtomicReferenceArray<Object> SEEN = new AtomicReferenceArray<>(SLOTS);
 
-    private Shared() {}
+    private Interner() {}
 
     /** The same text, shared if possible. */
     static String text(String text) {

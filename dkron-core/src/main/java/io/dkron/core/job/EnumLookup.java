@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Finds a constant of an enumeration by its text in JSON, ignoring case. */
-final class Words {
-    private Words() {}
+final class EnumLookup {
+    private EnumLookup() {}
 
     static <E> Optional<E> find(E[] all, Function<E, String> text, String word) {
         String plain = word.strip();

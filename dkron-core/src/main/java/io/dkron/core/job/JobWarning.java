@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param problem the error if the client asked for strict checks
  * @param warning the warning if the job is accepted
  */
-public record Slip(Problem problem, String warning) {
+public record JobWarning(Problem problem, String warning) {
     /** Names of such fields in other schedulers. */
     private static final Map<String, String> ELSEWHERE = Map.ofEntries(
             Map.entry("cron", "schedule"),
@@ -33,38 +33,38 @@ public record Slip(Problem problem, String warning) {
             Map.entry("enabled", "disabled"),
             Map.entry("labels", "metadata"));
 
-    public Slip {
+    public JobWarning {
         Objects.requireNonNull(problem, "problem");
         Objects.requireNonNull(warning, "warning");
     }
 
     /** A value that has another effect than its text suggests. */
-    static Slip of(Problem problem) {
-        return new Slip(problem, problem.field() + " " + problem.message());
+    static JobWarning of(Problem problem) {
+        return new JobWarning(problem, problem.field() + " " + problem.message());
     }
 
     /** An {@code @every} with a period of zero or less. */
-    static Slip backwards(String field, String schedule) {
-        return new Slip(
+    static JobWarning backwards(String field, String schedule) {
+        return new JobWarning(
                 new Problem(field, "can't parse job schedule: the period must be above zero: " + schedule),
                 "schedule " + schedule + " fires every second, since its period is not above zero");
     }
 
     /** A field that jobs do not have. */
-    static Slip field(String prefix, String name) {
+    static JobWarning field(String prefix, String name) {
         Optional<String> meant = Optional.ofNullable(ELSEWHERE.get(name.toLowerCase(Locale.ROOT)))
                 .or(() -> NearestName.of(name, JobFields.DEFINED));
         return unknown(prefix + name, "is not a field of a job", meant);
     }
 
     /** An unknown key in the configuration of {@code owner}, which has the keys {@code known}. */
-    public static Slip key(String path, String name, String owner, Collection<String> known) {
+    public static JobWarning key(String path, String name, String owner, Collection<String> known) {
         return unknown(path + name, "is not a key of " + owner, NearestName.of(name, known));
     }
 
-    private static Slip unknown(String path, String fault, Optional<String> meant) {
+    private static JobWarning unknown(String path, String fault, Optional<String> meant) {
         String hint = meant.map(name -> "; did you mean " + name + "?").orElse("");
-        return new Slip(new Problem(path, fault + hint), "unknown field " + path + hint);
+        return new JobWarning(new Problem(path, fault + hint), "unknown field " + path + hint);
     }
 
     /** {@code ; did you mean shell?}, or an empty text if no known name is similar. */
