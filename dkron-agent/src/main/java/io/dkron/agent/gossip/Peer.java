@@ -1,8 +1,8 @@
 package io.dkron.agent.gossip;
 
-import io.dkron.core.cluster.Feature;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.feature.Feature;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package io.dkron.jaxrs.access;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
-import io.dkron.core.cluster.Feature;
+import io.dkron.core.feature.Feature;
 import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.problem.ApiProblem;

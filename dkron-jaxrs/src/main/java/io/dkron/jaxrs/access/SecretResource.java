@@ -2,8 +2,8 @@ package io.dkron.jaxrs.access;
 
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
-import io.dkron.core.cluster.Feature;
 import io.dkron.core.config.Settings;
+import io.dkron.core.feature.Feature;
 import io.dkron.core.job.SecretUse;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;

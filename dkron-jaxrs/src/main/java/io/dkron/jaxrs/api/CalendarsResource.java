@@ -1,10 +1,10 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
-import io.dkron.core.cluster.Feature;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.InvalidInputException;

@@ -1,6 +1,6 @@
 package io.dkron.jaxrs.problem;
 
-import io.dkron.core.cluster.Feature;
+import io.dkron.core.feature.Feature;
 import io.dkron.core.schedule.At;
 import io.dkron.server.service.ClusterService;
 import java.util.List;

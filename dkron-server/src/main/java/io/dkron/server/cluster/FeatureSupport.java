@@ -1,7 +1,7 @@
 package io.dkron.server.cluster;
 
 import io.dkron.agent.gossip.Peer;
-import io.dkron.core.cluster.Feature;
+import io.dkron.core.feature.Feature;
 import io.dkron.raft.RaftOperations;
 import java.util.Collection;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.dkron.server.cluster;
 
 import io.dkron.agent.gossip.Peer;
-import io.dkron.core.cluster.Feature;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.executor.ConfigKey;
+import io.dkron.core.feature.Feature;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.leader.OwnAgent;
 import io.dkron.server.leader.StoreWriter;

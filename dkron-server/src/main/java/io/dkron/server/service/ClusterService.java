@@ -1,9 +1,9 @@
 package io.dkron.server.service;
 
-import io.dkron.core.cluster.Feature;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.cluster.TargetSelector;
+import io.dkron.core.feature.Feature;
 import io.dkron.raft.RaftOperations;
 import java.time.Duration;
 import java.util.List;

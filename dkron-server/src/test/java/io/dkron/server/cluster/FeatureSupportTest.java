@@ -3,9 +3,9 @@ package io.dkron.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.agent.gossip.Peer;
-import io.dkron.core.cluster.Feature;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.feature.Feature;
 import io.dkron.raft.RaftOperations;
 import java.util.List;
 import java.util.Map;

@@ -2,9 +2,9 @@ package io.dkron.server.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dkron.core.cluster.Feature;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.feature.Feature;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.service.ClusterService.ForgetAnswer;
 import io.dkron.server.service.ClusterService.LeaveAnswer;

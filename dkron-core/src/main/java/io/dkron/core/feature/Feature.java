@@ -1,4 +1,4 @@
-package io.dkron.core.cluster;
+package io.dkron.core.feature;
 
 import java.util.Arrays;
 import java.util.Locale;
