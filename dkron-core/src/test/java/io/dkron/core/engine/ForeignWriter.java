@@ -42,7 +42,29 @@ final class ForeignWriter {
     ForeignWriter(SimulatedCluster cluster, SimulatedClient client) {
         this.cluster = cluster;
         this.client = client;
+    }
+
+    /** Writes at random until it is stopped. */
+    ForeignWriter start() {
         next();
+        return this;
+    }
+
+    /** Stores this job with all its fields. */
+    void overwrite(Job job) {
+        commit(
+                job.name(),
+                new Batch().put(key(job.name()), cluster.layout.jobs().write(job)));
+    }
+
+    /** Stores this job as Dkron 1.x does, without the fields that it does not know. */
+    void eraseState(Job job) {
+        commit(job.name(), new Batch().put(key(job.name()), withoutWhatIsOurs(job)));
+    }
+
+    private void commit(JobName name, Batch batch) {
+        cluster.history.foreign(batch);
+        client.foreign(name);
     }
 
     private void next() {
@@ -73,8 +95,7 @@ final class ForeignWriter {
             batch.put(key(name), withoutWhatIsOurs(new Job(created, JobState.created("", cluster.engineTime()))));
         }
         if (!batch.isEmpty()) {
-            cluster.history.foreign(batch);
-            client.foreign(name);
+            commit(name, batch);
         }
     }
 

@@ -49,7 +49,15 @@ import java.util.stream.Collectors;
 
 /** Sees every batch that applies, whatever its sender learnt of it, and holds each against the rules. */
 final class HistoryChecker {
+    /** Ends a simulation at its first violation. An error, so that the engine does not take it for a store's failure. */
+    static final class Violation extends AssertionError {
+        Violation(String what) {
+            super(what);
+        }
+    }
+
     final List<String> violations = new ArrayList<>();
+    boolean failFast;
     long fired;
     long missed;
     long ended;
@@ -791,5 +799,8 @@ final class HistoryChecker {
 
     void violation(String what) {
         violations.add(what);
+        if (failFast) {
+            throw new Violation(what);
+        }
     }
 }

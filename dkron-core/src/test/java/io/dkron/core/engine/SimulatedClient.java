@@ -37,12 +37,28 @@ final class SimulatedClient {
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private long ids;
-    boolean stopped;
+    boolean stopped = true;
 
     SimulatedClient(SimulatedCluster cluster) {
         this.cluster = cluster;
         this.simulation = cluster.simulation;
+    }
+
+    /** Sends random requests until it is stopped. */
+    SimulatedClient start() {
+        stopped = false;
         simulation.after(Duration.ofMillis(200), this::next);
+        return this;
+    }
+
+    /** Sends this one request. */
+    void save(JobDefinition job) {
+        Request request = Request.system("r" + ++ids, false);
+        submit(
+                request,
+                now -> new Event.Save(now, request, job, List.of(), Condition.NONE, false, false),
+                job.name(),
+                0);
     }
 
     private void next() {

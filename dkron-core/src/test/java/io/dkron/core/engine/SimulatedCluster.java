@@ -257,6 +257,21 @@ final class SimulatedCluster {
         }
     }
 
+    /**
+     * Disables the job, and repeats the request as a client does: an idle leader learns only by its next commit that
+     * another server has raised the term.
+     *
+     * @param answers gets the outcome of each attempt
+     */
+    void disable(Request request, JobName job, Consumer<Outcome> answers) {
+        ask(now -> new Event.Toggle(now, request, job, Condition.NONE, Optional.of(Boolean.TRUE)), outcome -> {
+            answers.accept(outcome);
+            if (outcome instanceof Outcome.Unavailable || outcome instanceof Outcome.NoLeader) {
+                simulation.after(Duration.ofSeconds(1), () -> disable(request, job, answers));
+            }
+        });
+    }
+
     /** The time of whoever leads, else of any. */
     Instant engineTime() {
         return raftLeader == null ? simulation.now() : raftLeader.now();

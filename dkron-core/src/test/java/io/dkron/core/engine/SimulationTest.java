@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Minutes of a cluster's life with everything failing that can, many times over. Every seed is one course of events;
@@ -36,7 +36,7 @@ class SimulationTest {
     /** Of histories without a rule, of which one in twenty or so is bad enough to show that. */
     private static final int MOST_TRIED = 600;
 
-    private static final Limits SMALLEST = new Limits(32, 256 << 10, 128 << 10);
+    static final Limits SMALLEST = new Limits(32, 256 << 10, 128 << 10);
 
     /** Courses of the usual run: each size of cluster, and the smallest store under two, three and five servers. */
     private static final int USUAL = 13;
@@ -76,7 +76,7 @@ class SimulationTest {
 
     /** Lives through one seed, tells what went wrong, and counts. */
     private static long[] whatHappened(long seed, Queue<String> violations) {
-        SimulatedCluster cluster = run(seed, Sabotage.NONE);
+        SimulatedCluster cluster = run(seed, cluster(seed, Sabotage.NONE));
         HistoryChecker seen = cluster.history;
         seen.violations.forEach(violation -> violations.add("seed " + seed + ": " + violation));
         // At once: thousands of seeds take long, and the first bad one can be studied meanwhile.
@@ -104,78 +104,41 @@ class SimulationTest {
                 .toArray();
     }
 
-    /** P21: Dkron 1.x drops the start or the expiry of a dependent, and its parent succeeds before the leader knows. */
-    @ParameterizedTest
-    @ValueSource(longs = {16_375_565, 16_376_817})
-    void aLeaderMayDecideByAJobAsItWasBeforeAForeignWrite(long seed) {
-        assertThat(run(seed, Sabotage.NONE).history.violations).isEmpty();
-    }
-
-    /** P21: Dkron 1.x writes a job after a save of it was stored, and before the client has the answer. */
-    @Test
-    void aForeignWriteMayOvertakeTheAnswerToASave() {
-        assertThat(run(16_377_061, Sabotage.NONE).history.violations).isEmpty();
-    }
-
     /**
-     * P21: Dkron 1.x erases the state of a job whose executions were deleted, and the clock is set back. The time of its
-     * last result went with the executions, so no record is left of the instant.
+     * @param first where the search begins: a seed that shows the fault, since most do not
+     * @param expected the start of the violation that the checker must report
      */
-    @Test
-    void anInstantMayFireAgainIfNoRecordOfItIsLeft() {
-        assertThat(run(8_657_625, Sabotage.NONE).history.violations).isEmpty();
-    }
-
-    /** P19, P21: such an instant is sent to the agent that ran it before, which refuses it. The execution must end. */
-    @Test
-    void anInstantThatFiresAgainDoesNotStayRunning() {
-        assertThat(run(8_440_865, Sabotage.NONE).history.violations).isEmpty();
-    }
-
-    /** P4: a deposed server raised the term, and the leader has nothing to commit until the last requests come. */
-    @Test
-    void anIdleLeaderWhoseTermIsOverTakesARepeatedRequest() {
-        assertThat(run(8_726_162, Sabotage.NONE).history.violations).isEmpty();
-    }
-
-    /** P24: a job is deleted, the clock is set back, and a new job of that name misses the same instant. */
-    @Test
-    void jobsOfOneNameMayEachHaveAnAlertOfTheSameInstant() {
-        assertThat(run(13_643_580, Sabotage.NONE).history.violations).isEmpty();
-    }
-
-    /** P24: an unusual run, a usual one and another unusual one are reported together. */
-    @Test
-    void twoAlertsThatOpenAtOneInstantAreBothTold() {
-        assertThat(run(8_835_651, Sabotage.NONE).history.violations).isEmpty();
-    }
-
-    /** The job of a restore fills a batch of the smallest store, and the record of the request comes in the next. */
-    @Test
-    void aRestoreMayRaiseCountersBeforeItsRequestIsStored() {
-        assertThat(run(4_626_205, Sabotage.NONE).history.violations).isEmpty();
-    }
-
-    /** @param first where to begin: a seed that showed it soon, for many show nothing */
     @ParameterizedTest
-    @CsvSource({"FENCE, 8", "BINDING, 92", "JOURNAL_NAMES, 125", "RESULT_ONCE, 2", "TODO, 3", "OUTBOX, 2", "MEMORY, 10"
+    @CsvSource({
+        "FENCE, 8, P4 a batch of",
+        "BINDING, 92, P11 runs though another took its place",
+        "JOURNAL_NAMES, 125, P2 started twice",
+        "RESULT_ONCE, 2, counters are not the results",
+        "TODO, 3, P5 a target is lost",
+        "OUTBOX, 2, P24 nobody will be told",
+        "MEMORY, 10, P18 given up though its nodes may come back"
     })
-    void aRuleThatIsNotKeptIsNoticed(Sabotage rule, long first) {
-        Optional<String> noticed = LongStream.range(first, first + MOST_TRIED)
-                .mapToObj(seed -> firstViolation(seed, rule))
-                .flatMap(Optional::stream)
+    void aRuleThatIsNotKeptIsNoticed(Sabotage rule, long first, String expected) {
+        OptionalLong noticed = LongStream.range(first, first + MOST_TRIED)
+                .filter(seed -> firstViolation(seed, rule)
+                        .filter(v -> v.startsWith(expected))
+                        .isPresent())
                 .findFirst();
         assertThat(noticed)
-                .as("%d seeds from %d went well without %s", MOST_TRIED, first, rule)
+                .as("without %s, none of %d seeds from %d showed \"%s\"", rule, MOST_TRIED, first, expected)
                 .isPresent();
-        System.out.printf("without %s: %s%n", rule, noticed.orElseThrow());
+        System.out.printf("without %s: noticed at seed %d%n", rule, noticed.orElseThrow());
     }
 
+    /** Stops at the first violation: what follows on a damaged store proves nothing. Any other exception fails the test. */
     private static Optional<String> firstViolation(long seed, Sabotage rule) {
+        SimulatedCluster cluster = cluster(seed, rule);
+        cluster.history.failFast = true;
         try {
-            return run(seed, rule).history.violations.stream().findFirst().map(violation -> seed + ": " + violation);
-        } catch (RuntimeException e) { // without the rule even the store can make no sense
-            return Optional.of(seed + ": " + e);
+            run(seed, cluster);
+            return Optional.empty();
+        } catch (HistoryChecker.Violation violation) {
+            return Optional.of(violation.getMessage());
         }
     }
 
@@ -235,18 +198,21 @@ class SimulationTest {
         }
     }
 
-    static SimulatedCluster run(long seed, Sabotage sabotage) {
+    private static SimulatedCluster cluster(long seed, Sabotage sabotage) {
         int servers = seed % 5 == 0 ? 1 : seed % 5 == 1 ? 2 : seed % 5 == 2 ? 5 : 3;
         boolean small = seed % 6 == 1 || sabotage == Sabotage.TODO; // more targets than fit into a batch
-        SimulatedCluster cluster =
-                new SimulatedCluster(seed, servers, small ? 28 : 2, small ? SMALLEST : Limits.NONE, sabotage);
+        return new SimulatedCluster(seed, servers, small ? 28 : 2, small ? SMALLEST : Limits.NONE, sabotage);
+    }
+
+    private static SimulatedCluster run(long seed, SimulatedCluster cluster) {
+        boolean small = cluster.store.limits().equals(SMALLEST);
         cluster.simulation.runFor(Duration.ofSeconds(3));
-        SimulatedClient client = new SimulatedClient(cluster);
+        SimulatedClient client = new SimulatedClient(cluster).start();
         cluster.network.faulty = true;
         cluster.store.fates(() -> fate(cluster));
         Mischief mischief = new Mischief(cluster);
         Optional<ForeignWriter> foreign =
-                seed % 4 == 1 ? Optional.of(new ForeignWriter(cluster, client)) : Optional.empty();
+                seed % 4 == 1 ? Optional.of(new ForeignWriter(cluster, client).start()) : Optional.empty();
         cluster.simulation.runFor(Duration.ofMinutes(small ? 3 : 8)); // with many targets more happens in less time
         client.stopped = true;
         foreign.ifPresent(f -> f.stopped = true);
@@ -275,20 +241,9 @@ class SimulationTest {
         cluster.jobsFail = false;
         int id = 0;
         for (Job job : List.copyOf(cluster.history.jobs().values())) {
-            disable(cluster, Request.system("end" + id++, false), job);
+            cluster.disable(Request.system("end" + id++, false), job.name(), outcome -> {});
         }
         cluster.simulation.runFor(Duration.ofMinutes(6)); // less than clocks were set back: no wait may grow by that
-    }
-
-    /** Asks again as a client does: an idle leader learns only by its next commit that another has raised the term. */
-    private static void disable(SimulatedCluster cluster, Request request, Job job) {
-        cluster.ask(
-                now -> new Event.Toggle(now, request, job.name(), Condition.NONE, Optional.of(Boolean.TRUE)),
-                outcome -> {
-                    if (outcome instanceof Outcome.Unavailable || outcome instanceof Outcome.NoLeader) {
-                        cluster.simulation.after(Duration.ofSeconds(1), () -> disable(cluster, request, job));
-                    }
-                });
     }
 
     private static void check(SimulatedCluster cluster, SimulatedClient client) {
