@@ -2,8 +2,6 @@ package io.dkron.core.engine;
 
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
-import io.dkron.core.engine.commit.RemainingWorkJson;
-import io.dkron.core.engine.commit.RequestRecordJson;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Unreadable;
 import io.dkron.core.execution.Execution;

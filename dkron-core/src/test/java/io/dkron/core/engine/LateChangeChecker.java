@@ -2,7 +2,6 @@ package io.dkron.core.engine;
 
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.engine.commit.RequestMemory;
-import io.dkron.core.engine.commit.RequestRecordJson;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Keys;
 import java.time.Duration;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.Grant;
 import io.dkron.core.cluster.LeaderRecords;
-import io.dkron.core.engine.commit.RequestRecordJson;
 import io.dkron.core.engine.leader.TakeoverAttempt;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;

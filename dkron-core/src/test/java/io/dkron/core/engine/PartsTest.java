@@ -3,7 +3,6 @@ package io.dkron.core.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.cluster.Member;
-import io.dkron.core.engine.commit.RemainingWorkJson;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunOrder;

@@ -3,7 +3,6 @@ package io.dkron.core.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.engine.commit.RequestMemory;
-import io.dkron.core.engine.commit.RequestRecordJson;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;

@@ -2,7 +2,9 @@ package io.dkron.core.engine.commit;
 
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.RemainingWork;
+import io.dkron.core.engine.RemainingWorkJson;
 import io.dkron.core.engine.RequestRecord;
+import io.dkron.core.engine.RequestRecordJson;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
 import java.nio.charset.StandardCharsets;

@@ -7,6 +7,7 @@ import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.EngineSettings;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.RequestRecord;
+import io.dkron.core.engine.RequestRecordJson;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.ExecutionId;

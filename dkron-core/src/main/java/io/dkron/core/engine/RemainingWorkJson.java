@@ -1,6 +1,5 @@
-package io.dkron.core.engine.commit;
+package io.dkron.core.engine;
 
-import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;

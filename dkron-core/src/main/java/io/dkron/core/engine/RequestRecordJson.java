@@ -1,11 +1,9 @@
-package io.dkron.core.engine.commit;
+package io.dkron.core.engine;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.dkron.core.engine.ChangeTarget;
-import io.dkron.core.engine.RequestRecord;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.core.store.Codec;
