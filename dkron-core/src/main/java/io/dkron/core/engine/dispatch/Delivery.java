@@ -35,8 +35,8 @@ public final class Delivery {
     private final Writes writes;
     private final OpenOrders orders;
     private final NotificationPolicy notifications;
-    private final Substitutes substitutes;
-    private final Endings endings;
+    private final SubstitutionHandler substitutes;
+    private final ExecutionFinisher finisher;
 
     public Delivery(
             LeaderContext context,
@@ -46,8 +46,8 @@ public final class Delivery {
             Writes writes,
             OpenOrders orders,
             NotificationPolicy notifications,
-            Substitutes substitutes,
-            Endings endings) {
+            SubstitutionHandler substitutes,
+            ExecutionFinisher finisher) {
         this.context = context;
         this.jobs = jobs;
         this.members = members;
@@ -56,7 +56,7 @@ public final class Delivery {
         this.orders = orders;
         this.notifications = notifications;
         this.substitutes = substitutes;
-        this.endings = endings;
+        this.finisher = finisher;
     }
 
     /** Sends the order for a recorded execution, and notifies of its start, once the record is stored. */
@@ -110,7 +110,7 @@ public final class Delivery {
     }
 
     private void notSent(OpenOrder sent, Handover handover, Instant now) {
-        boolean again = now.isBefore(sent.since.plus(patience(handover.key().node())));
+        boolean again = now.isBefore(sent.since.plus(offerTimeout(handover.key().node())));
         if (!again || replaceable(sent, now)) {
             giveUp(sent, "node " + handover.key().node() + " could not be reached: " + handover.detail(), now);
             return;
@@ -126,7 +126,7 @@ public final class Delivery {
      * How long an order is offered to the node. A node that is restarting gets almost the time after which its
      * executions count as lost; an order that did not arrive must not be lost.
      */
-    private Duration patience(String node) {
+    private Duration offerTimeout(String node) {
         Duration usual = context.settings().dispatchFor();
         Duration restart = context.settings().lostAfter().minus(AGAIN.multipliedBy(2));
         boolean away = members.find(node).filter(Member::away).isPresent();
@@ -165,7 +165,7 @@ public final class Delivery {
 
     private void undelivered(Execution execution, String reason, Instant now) {
         if (execution.cancelAsked()) {
-            endings.end(
+            finisher.end(
                     execution, ExecutionState.CANCELLED, Reason.CANCELLED, "cancelled before it started", false, now);
             return;
         }
@@ -176,7 +176,7 @@ public final class Delivery {
         if (instead.isPresent()) {
             start(entry, instead.get(), now);
         } else {
-            endings.end(execution, ExecutionState.FAILED, Reason.NOT_STARTED, reason, true, now);
+            finisher.end(execution, ExecutionState.FAILED, Reason.NOT_STARTED, reason, true, now);
         }
     }
 

@@ -38,7 +38,7 @@ public final class Reconciliation {
     private final OpenOrders orders;
     private final Delivery delivery;
     private final Predicate<RunKey> processing;
-    private final Endings endings;
+    private final ExecutionFinisher finisher;
 
     /** @param processing whether the result of a run is in, and its processors are at work */
     public Reconciliation(
@@ -50,7 +50,7 @@ public final class Reconciliation {
             OpenOrders orders,
             Delivery delivery,
             Predicate<RunKey> processing,
-            Endings endings) {
+            ExecutionFinisher finisher) {
         this.context = context;
         this.jobs = jobs;
         this.members = members;
@@ -59,7 +59,7 @@ public final class Reconciliation {
         this.orders = orders;
         this.delivery = delivery;
         this.processing = processing;
-        this.endings = endings;
+        this.finisher = finisher;
     }
 
     /** An execution of an earlier leader: its agent is asked before anything is decided (protocol P1). */
@@ -186,7 +186,7 @@ public final class Reconciliation {
 
     private void fail(OpenOrder order, Reason reason, String message, boolean mayRetry, Instant now) {
         orders.remove(order.key());
-        orders.execution(order).ifPresent(e -> endings.end(e, ExecutionState.FAILED, reason, message, mayRetry, now));
+        orders.execution(order).ifPresent(e -> finisher.end(e, ExecutionState.FAILED, reason, message, mayRetry, now));
     }
 
     /**
@@ -216,7 +216,7 @@ public final class Reconciliation {
                     now.plus(context.settings().lostAfter()),
                     later -> orders.execution(order.get())
                             .filter(e -> !processing.test(e.key()))
-                            .ifPresent(e -> endings.end(
+                            .ifPresent(e -> finisher.end(
                                     e,
                                     ExecutionState.FAILED,
                                     Reason.OUTCOME_UNKNOWN,

@@ -10,7 +10,7 @@ import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.commit.CommitQueue;
 import io.dkron.core.engine.commit.RequestMemory;
 import io.dkron.core.engine.firing.ClockRules;
-import io.dkron.core.engine.firing.Dependents;
+import io.dkron.core.engine.firing.DependentStarter;
 import io.dkron.core.engine.firing.Firing;
 import io.dkron.core.engine.firing.NodeWait;
 import io.dkron.core.engine.job.ChangeLog;
@@ -67,7 +67,7 @@ final class Leadership {
     private final Outbox outbox;
     private final Retention retention;
     private final Runs runs;
-    private final Dependents dependents;
+    private final DependentStarter dependents;
     private final Firing firing;
     private final NodeWait nodeWait;
     private final Removal removal;
@@ -98,7 +98,7 @@ final class Leadership {
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
         runs = new Runs(context, jobs, members, timers, commits, sizes, retention, notifications, this::succeeded);
-        dependents = new Dependents(jobs, commits, runs.groups());
+        dependents = new DependentStarter(jobs, commits, runs.groups());
         nodeWait = new NodeWait(context, jobs, members);
         firing = new Firing(
                 context, jobs, commits, nodeWait, runs.groups(), new MissedRunReporter(commits, notifications, outbox));

@@ -4,7 +4,7 @@ import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.commit.CommitQueue;
 import io.dkron.core.engine.firing.ClockRules;
-import io.dkron.core.engine.firing.Dependents;
+import io.dkron.core.engine.firing.DependentStarter;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.job.Removal;
 import io.dkron.core.engine.job.Saving;
@@ -30,7 +30,7 @@ final class Recovery {
     private final Jobs jobs;
     private final CommitQueue commits;
     private final Runs runs;
-    private final Dependents dependents;
+    private final DependentStarter dependents;
     private final Saving saving;
     private final Removal removal;
     private final Outbox outbox;
@@ -42,7 +42,7 @@ final class Recovery {
             Jobs jobs,
             CommitQueue commits,
             Runs runs,
-            Dependents dependents,
+            DependentStarter dependents,
             Saving saving,
             Removal removal,
             Outbox outbox) {

@@ -1,7 +1,7 @@
 package io.dkron.core.engine.run;
 
 import io.dkron.core.engine.commit.Writes;
-import io.dkron.core.engine.dispatch.Endings;
+import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.dispatch.Reconciliation;
 import io.dkron.core.engine.dispatch.RunsByNode;
 import io.dkron.core.engine.state.Jobs;
@@ -32,7 +32,7 @@ public final class LostNodes {
     private final RunsByNode runs;
     private final Reconciliation reconciliation;
     private final Reports reports;
-    private final Endings endings;
+    private final ExecutionFinisher finisher;
     private final Map<String, Instant> away = new HashMap<>();
 
     /** @param lostAfter how long a node may be away before its executions are lost */
@@ -45,7 +45,7 @@ public final class LostNodes {
             RunsByNode runs,
             Reconciliation reconciliation,
             Reports reports,
-            Endings endings) {
+            ExecutionFinisher finisher) {
         this.lostAfter = lostAfter;
         this.jobs = jobs;
         this.members = members;
@@ -54,7 +54,7 @@ public final class LostNodes {
         this.runs = runs;
         this.reconciliation = reconciliation;
         this.reports = reports;
-        this.endings = endings;
+        this.finisher = finisher;
     }
 
     /** An execution of an earlier leader: its node may be away, or it is lost already. */
@@ -108,7 +108,7 @@ public final class LostNodes {
         String reason = "node " + execution.node() + " is out of reach, the execution may still run there";
         writes.warn(
                 "execution lost job=" + execution.job() + " execution=" + execution.id() + " node=" + execution.node());
-        endings.end(execution, ExecutionState.LOST, Reason.OUTCOME_UNKNOWN, reason, false, now);
+        finisher.end(execution, ExecutionState.LOST, Reason.OUTCOME_UNKNOWN, reason, false, now);
         jobs.find(execution.job())
                 .ifPresent(entry -> entry.find(execution.id()).ifPresent(lost -> {
                     reconciliation.doubt(entry, lost, now);
@@ -155,6 +155,6 @@ public final class LostNodes {
     }
 
     private void release(Execution execution, String reason, Instant now) {
-        endings.end(execution, ExecutionState.FAILED, Reason.OUTCOME_UNKNOWN, reason, false, now);
+        finisher.end(execution, ExecutionState.FAILED, Reason.OUTCOME_UNKNOWN, reason, false, now);
     }
 }

@@ -3,7 +3,7 @@ package io.dkron.core.engine.run;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
-import io.dkron.core.engine.dispatch.Endings;
+import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
@@ -17,11 +17,11 @@ import io.dkron.core.job.JobStatus;
 import java.time.Instant;
 
 /** Records how executions ended, with all that follows: the job's counters, a retry, the end of the group. */
-public final class Results implements Endings {
+public final class Results implements ExecutionFinisher {
     private final Jobs jobs;
     private final Writes writes;
     private final Delivery delivery;
-    private final Retries retries;
+    private final RetryHandler retries;
     private final Retention retention;
     private final NotificationPolicy notifications;
     private final SuccessHandler successes;
@@ -31,7 +31,7 @@ public final class Results implements Endings {
             Jobs jobs,
             Writes writes,
             Delivery delivery,
-            Retries retries,
+            RetryHandler retries,
             Retention retention,
             NotificationPolicy notifications,
             SuccessHandler successes) {

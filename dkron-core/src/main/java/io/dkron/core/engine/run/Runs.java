@@ -3,11 +3,11 @@ package io.dkron.core.engine.run;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Cancellations;
 import io.dkron.core.engine.dispatch.Delivery;
-import io.dkron.core.engine.dispatch.Endings;
+import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.dispatch.OpenOrders;
 import io.dkron.core.engine.dispatch.Reconciliation;
 import io.dkron.core.engine.dispatch.RunsByNode;
-import io.dkron.core.engine.dispatch.Substitutes;
+import io.dkron.core.engine.dispatch.SubstitutionHandler;
 import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -26,7 +26,7 @@ import java.time.Instant;
 public final class Runs {
     private final Cancellations cancellations;
     private final Delivery delivery;
-    private final Retries retries;
+    private final RetryHandler retries;
     private final Results results;
     private final GroupStarter groups;
     private final Reports reports;
@@ -44,14 +44,14 @@ public final class Runs {
             Retention retention,
             NotificationPolicy notifications,
             SuccessHandler successes) {
-        Endings endings = this::end; // whoever starts a run may have to end it, and an end may start a retry
+        ExecutionFinisher finisher = this::end; // whoever starts a run may have to end it, and an end may start a retry
         RunNumbers numbers = new RunNumbers();
         RunsByNode runs = new RunsByNode(jobs);
         cancellations = new Cancellations(context.fence(), writes);
         OpenOrders orders = new OpenOrders(context.fence(), jobs, members, writes, runs, cancellations);
-        Substitutes substitutes = new Substitutes(context.random(), members, writes, numbers, endings);
-        delivery = new Delivery(context, jobs, members, timers, writes, orders, notifications, substitutes, endings);
-        retries = new Retries(context, jobs, members, timers, writes, sizes, numbers, delivery, endings);
+        SubstitutionHandler substitutes = new SubstitutionHandler(context.random(), members, writes, numbers, finisher);
+        delivery = new Delivery(context, jobs, members, timers, writes, orders, notifications, substitutes, finisher);
+        retries = new RetryHandler(context, jobs, members, timers, writes, sizes, numbers, delivery, finisher);
         results = new Results(jobs, writes, delivery, retries, retention, notifications, successes);
         groups =
                 new GroupStarter(context, members, writes, sizes, numbers, retention, notifications, delivery, results);
@@ -65,9 +65,9 @@ public final class Runs {
                 runs,
                 results);
         reconciliation = new Reconciliation(
-                context, jobs, members, timers, writes, orders, delivery, reports::processing, endings);
+                context, jobs, members, timers, writes, orders, delivery, reports::processing, finisher);
         lostNodes = new LostNodes(
-                context.settings().lostAfter(), jobs, members, timers, writes, runs, reconciliation, reports, endings);
+                context.settings().lostAfter(), jobs, members, timers, writes, runs, reconciliation, reports, finisher);
     }
 
     private void end(
@@ -83,7 +83,7 @@ public final class Runs {
         return delivery;
     }
 
-    public Retries retries() {
+    public RetryHandler retries() {
         return retries;
     }
 

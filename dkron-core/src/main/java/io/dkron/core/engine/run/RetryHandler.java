@@ -3,7 +3,7 @@ package io.dkron.core.engine.run;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
-import io.dkron.core.engine.dispatch.Endings;
+import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Repeats failed attempts, each on the node where it failed, after a pause. */
-public final class Retries {
+public final class RetryHandler {
     private static final Duration AGAIN = Duration.ofSeconds(1);
 
     private final LeaderContext context;
@@ -35,9 +35,9 @@ public final class Retries {
     private final SizeLimits sizes;
     private final RunNumbers numbers;
     private final Delivery delivery;
-    private final Endings endings;
+    private final ExecutionFinisher finisher;
 
-    Retries(
+    RetryHandler(
             LeaderContext context,
             Jobs jobs,
             Members members,
@@ -46,7 +46,7 @@ public final class Retries {
             SizeLimits sizes,
             RunNumbers numbers,
             Delivery delivery,
-            Endings endings) {
+            ExecutionFinisher finisher) {
         this.context = context;
         this.jobs = jobs;
         this.members = members;
@@ -55,7 +55,7 @@ public final class Retries {
         this.sizes = sizes;
         this.numbers = numbers;
         this.delivery = delivery;
-        this.endings = endings;
+        this.finisher = finisher;
     }
 
     /** Whether the job wants another attempt, and the store has room for it. */
@@ -130,7 +130,7 @@ public final class Retries {
         Optional<Member> node = members.alive(waiting.node());
         if (members.excludes(waiting.node(), entry.definition().tags())) {
             String reason = "node " + waiting.node() + " no longer matches the job, so the attempt was not repeated";
-            endings.end(
+            finisher.end(
                     waiting.with().startedAt(now).build(),
                     ExecutionState.FAILED,
                     Reason.NOT_STARTED,
@@ -149,7 +149,7 @@ public final class Retries {
         } else {
             // Further attempts would be for the same node, and each would wait as long.
             String reason = "node " + waiting.node() + " is gone, so the attempt was not repeated";
-            endings.end(
+            finisher.end(
                     waiting.with().startedAt(now).build(),
                     ExecutionState.FAILED,
                     Reason.NOT_STARTED,

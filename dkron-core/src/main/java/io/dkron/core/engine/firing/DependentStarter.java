@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Starts the jobs that follow another one, after a group of that one has ended in success. */
-public final class Dependents {
+public final class DependentStarter {
     private final Jobs jobs;
     private final Writes writes;
     private final GroupStarter groups;
 
-    public Dependents(Jobs jobs, Writes writes, GroupStarter groups) {
+    public DependentStarter(Jobs jobs, Writes writes, GroupStarter groups) {
         this.jobs = jobs;
         this.writes = writes;
         this.groups = groups;

@@ -6,7 +6,7 @@ import io.dkron.core.execution.Termination.Reason;
 import java.time.Instant;
 
 /** Records the end of an execution that no agent reported. */
-public interface Endings {
+public interface ExecutionFinisher {
     /**
      * Records the end, if the job still exists.
      *

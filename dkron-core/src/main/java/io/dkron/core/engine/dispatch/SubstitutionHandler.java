@@ -20,19 +20,20 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Finds another member for a run whose node certainly did not take the order (protocol P11). */
-public final class Substitutes {
+public final class SubstitutionHandler {
     private final RandomGenerator random;
     private final Members members;
     private final Writes writes;
     private final RunNumbers numbers;
-    private final Endings endings;
+    private final ExecutionFinisher finisher;
 
-    public Substitutes(RandomGenerator random, Members members, Writes writes, RunNumbers numbers, Endings endings) {
+    public SubstitutionHandler(
+            RandomGenerator random, Members members, Writes writes, RunNumbers numbers, ExecutionFinisher finisher) {
         this.random = random;
         this.members = members;
         this.writes = writes;
         this.numbers = numbers;
-        this.endings = endings;
+        this.finisher = finisher;
     }
 
     /**
@@ -83,7 +84,7 @@ public final class Substitutes {
         entry.add(instead);
         writes.put(instead);
         Execution replaced = refused.with().replacement(chosen.name()).build();
-        endings.end(
+        finisher.end(
                 replaced,
                 ExecutionState.FAILED,
                 Reason.NOT_STARTED,
