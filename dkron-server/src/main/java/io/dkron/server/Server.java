@@ -36,6 +36,7 @@ import io.dkron.server.service.ClusterService.LeaveAnswer;
 import io.dkron.server.service.Consistency;
 import io.dkron.server.service.Deadlines;
 import io.dkron.server.service.ExecutionService;
+import io.dkron.server.service.FeatureGate;
 import io.dkron.server.service.Heap;
 import io.dkron.server.service.HistoryService;
 import io.dkron.server.service.JobService;
@@ -85,6 +86,7 @@ public final class Server {
     private final ReadSide copy;
     private final LeaderComponents leading;
     private final Membership membership;
+    private final FeatureGate features;
     private final VitalLoops loops;
     private final ServerReadiness readiness;
     private final JobService jobs;
@@ -129,10 +131,11 @@ public final class Server {
         leading = new LeaderComponents(parts, layout, guard, copy, clocks.engine(), metrics, outputs);
         membership = new Membership(
                 parts.cluster(), parts.agent(), copy.model(), leading.writer(), clocks::offsets, parts.workers());
+        features = new FeatureGate(membership::serversWithout);
         loops = new VitalLoops(parts.loops(), this::stopping, this::end);
         RemoteRoute remote = new RemoteRoute(new RemoteRoute.Parts(
                 leading::leads,
-                leading.loop()::ask,
+                features.before(leading.loop()::ask),
                 this::leaderElsewhere,
                 copy.applied(),
                 lagging,
@@ -143,7 +146,7 @@ public final class Server {
                 guard::trouble,
                 clocks.agent(),
                 this::patience));
-        LeaderRoute route = new SettlingRoute(remote, stalls, parts.answers());
+        LeaderRoute route = new SettlingRoute(features.before(remote), stalls, parts.answers());
         barrier = new LeaderBarrier(new LeaderBarrier.Parts(
                 leading::leads,
                 election::confirm,
@@ -409,7 +412,7 @@ public final class Server {
     /** Handles requests that other servers forward to this one. */
     ForwardService forwarding() {
         return new ForwardService(
-                (request, event) -> leading.loop().ask(request, event, parts.workers()),
+                features.before((request, event) -> leading.loop().ask(request, event, parts.workers())),
                 copy.applied()::get,
                 barrier::confirmedIndex,
                 new Deadlines(stalls, clocks.engine(), this::position));

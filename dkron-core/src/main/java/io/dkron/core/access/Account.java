@@ -1,10 +1,12 @@
 package io.dkron.core.access;
 
+import io.dkron.core.feature.Feature;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Somebody who has access.
@@ -104,5 +106,12 @@ public record Account(
     /** Name and kind, by which accounts are told apart. */
     public Owner id() {
         return new Owner(kind, name);
+    }
+
+    /** The features that it uses. A session uses none: a login must work during an upgrade. */
+    public Set<Feature> features() {
+        boolean limited = kind != Kind.SESSION
+                && grants.stream().anyMatch(grant -> !grant.nodes().isNone());
+        return limited ? Set.of(Feature.NODE_LIMITS) : Set.of();
     }
 }

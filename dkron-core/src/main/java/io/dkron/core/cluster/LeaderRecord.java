@@ -1,7 +1,9 @@
 package io.dkron.core.cluster;
 
+import io.dkron.core.feature.FeatureSet;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The stored record of the leader. Every commit requires its current version, which fences former leaders (protocol P3,
@@ -13,8 +15,10 @@ import java.util.Objects;
  * @param nonce random text of this leadership; {@link #NOBODY} if there is no leader
  * @param sequence number of the last commit in this term, from 0
  * @param beat engine time of the last commit
+ * @param features the features in use; only a server that has them all may lead (protocol P26)
  */
-public record LeaderRecord(String clusterId, long term, String node, String nonce, long sequence, Instant beat) {
+public record LeaderRecord(
+        String clusterId, long term, String node, String nonce, long sequence, Instant beat, FeatureSet features) {
     /** The nonce if there is no leader, and any server may take the lead. */
     public static final String NOBODY = "";
 
@@ -25,11 +29,30 @@ public record LeaderRecord(String clusterId, long term, String node, String nonc
         Objects.requireNonNull(node, "node");
         Objects.requireNonNull(nonce, "nonce");
         Objects.requireNonNull(beat, "beat");
+        Objects.requireNonNull(features, "features");
+    }
+
+    /** The record of a cluster that uses no feature. */
+    public LeaderRecord(String clusterId, long term, String node, String nonce, long sequence, Instant beat) {
+        this(clusterId, term, node, nonce, sequence, beat, FeatureSet.NONE);
+    }
+
+    /** This record with further features in use. */
+    public LeaderRecord using(FeatureSet more) {
+        return new LeaderRecord(clusterId, term, node, nonce, sequence, beat, features.plus(more));
+    }
+
+    /** Why a server of this version must not lead this cluster, for the operator; empty if it may. */
+    public Optional<String> needsUpgrade() {
+        return FeatureSet.SUPPORTED.containsAll(features)
+                ? Optional.empty()
+                : Optional.of("the cluster uses features that this server lacks: "
+                        + features.minus(FeatureSet.SUPPORTED).text() + "; it cannot lead until it is upgraded");
     }
 
     /** This record with the id of a recovered cluster. */
     public LeaderRecord in(String cluster) {
-        return new LeaderRecord(cluster, term, node, nonce, sequence, beat);
+        return new LeaderRecord(cluster, term, node, nonce, sequence, beat, features);
     }
 
     /**
@@ -51,7 +74,7 @@ public record LeaderRecord(String clusterId, long term, String node, String nonc
 
     /** The record that the next commit of this leader writes. */
     public LeaderRecord next(Instant now) {
-        return new LeaderRecord(clusterId, term, node, nonce, sequence + 1, now);
+        return new LeaderRecord(clusterId, term, node, nonce, sequence + 1, now, features);
     }
 
     /**
@@ -59,6 +82,6 @@ public record LeaderRecord(String clusterId, long term, String node, String nonc
      * visible until the engine has reacted to it (protocol P17).
      */
     public LeaderRecord succeeded(String by, String newNonce, Instant now) {
-        return new LeaderRecord(clusterId, term + 1, by, newNonce, 0, beat.isAfter(now) ? beat : now);
+        return new LeaderRecord(clusterId, term + 1, by, newNonce, 0, beat.isAfter(now) ? beat : now, features);
     }
 }

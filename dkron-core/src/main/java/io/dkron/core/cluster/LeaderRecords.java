@@ -1,5 +1,7 @@
 package io.dkron.core.cluster;
 
+import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.InvalidInputException;
@@ -8,10 +10,21 @@ import io.dkron.core.store.StoreException;
 import java.io.ByteArrayOutputStream;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Map;
 
-/** The stored form of the leader record. */
+/**
+ * The stored form of the leader record.
+ *
+ * <p>Early versions ignore the field {@code features}, but take over no record that they cannot read. So once the
+ * cluster uses a feature that they lack, the number of the commit moves to {@code sequence}, and {@code seq} holds a
+ * text, which these versions quote in their error (protocol P26).
+ */
 public final class LeaderRecords {
+    private static final String UPGRADE_NOTICE = "this server is too old for the features in use; upgrade it";
+    private static final FeatureSet EARLY_FEATURES = FeatureSet.of(
+            Arrays.stream(Feature.values()).filter(Feature::predatesRecord).toList());
+
     /** Pure, safe for use by many threads. Ignores unknown fields, so that later versions can add some. */
     public static final Codec<LeaderRecord> JSON = new Codec<>() {
         @Override
@@ -22,10 +35,17 @@ public final class LeaderRecords {
                         .text("cluster", record.clusterId())
                         .number("term", record.term())
                         .text("node", record.node())
-                        .text("nonce", record.nonce())
-                        .number("seq", record.sequence())
-                        .text("beat", record.beat().toString())
-                        .endObject();
+                        .text("nonce", record.nonce());
+                if (EARLY_FEATURES.containsAll(record.features())) {
+                    json.number("seq", record.sequence());
+                } else {
+                    json.text("seq", UPGRADE_NOTICE).number("sequence", record.sequence());
+                }
+                json.text("beat", record.beat().toString());
+                if (!record.features().isEmpty()) {
+                    json.text("features", record.features().text());
+                }
+                json.endObject();
             }
             return bytes.toByteArray();
         }
@@ -39,8 +59,9 @@ public final class LeaderRecords {
                         Long.parseLong(text(fields, "term")),
                         text(fields, "node"),
                         text(fields, "nonce"),
-                        Long.parseLong(text(fields, "seq")),
-                        Instant.parse(text(fields, "beat")));
+                        Long.parseLong(text(fields, fields.containsKey("sequence") ? "sequence" : "seq")),
+                        Instant.parse(text(fields, "beat")),
+                        fields.containsKey("features") ? FeatureSet.parse(text(fields, "features")) : FeatureSet.NONE);
             } catch (InvalidInputException | IllegalArgumentException | DateTimeException e) {
                 throw new StoreException("not a leader record: " + e.getMessage(), e);
             }

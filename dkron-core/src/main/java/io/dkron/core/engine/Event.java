@@ -6,11 +6,13 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
+import io.dkron.core.feature.Feature;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFeatures;
 import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.WorkCalendar;
@@ -19,6 +21,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An input of the engine. Each event contains the engine time ({@link TimeKeeper}) at which it is handled, which goes
@@ -268,6 +273,11 @@ public sealed interface Event {
     /** An event that is answered by exactly one {@link Effect.Answer}. */
     sealed interface Command extends Event {
         Request request();
+
+        /** The features that it uses. It is refused while a server lacks one of them (protocol P26). */
+        default Set<Feature> features() {
+            return Set.of();
+        }
     }
 
     /**
@@ -290,6 +300,11 @@ public sealed interface Event {
             implements Command {
         public Save {
             unlessStored = List.copyOf(unlessStored);
+        }
+
+        @Override
+        public Set<Feature> features() {
+            return JobFeatures.of(definition);
         }
     }
 
@@ -334,6 +349,13 @@ public sealed interface Event {
         public Restore {
             jobs = List.copyOf(jobs);
         }
+
+        @Override
+        public Set<Feature> features() {
+            return jobs.stream()
+                    .flatMap(job -> JobFeatures.of(job.definition()).stream())
+                    .collect(Collectors.toSet());
+        }
     }
 
     /**
@@ -344,6 +366,15 @@ public sealed interface Event {
     record ChangeAccess(Instant now, Request request, List<AccountChange> changes) implements Command {
         public ChangeAccess {
             changes = List.copyOf(changes);
+        }
+
+        @Override
+        public Set<Feature> features() {
+            return changes.stream()
+                    .flatMap(change -> change instanceof AccountChange.Put put
+                            ? put.account().features().stream()
+                            : Stream.empty())
+                    .collect(Collectors.toSet());
         }
     }
 
@@ -359,6 +390,11 @@ public sealed interface Event {
             Objects.requireNonNull(name, "name");
             Objects.requireNonNull(secret, "secret");
             Objects.requireNonNull(replaces, "replaces");
+        }
+
+        @Override
+        public Set<Feature> features() {
+            return secret.map(Secret::features).orElse(Set.of());
         }
     }
 
@@ -382,7 +418,12 @@ public sealed interface Event {
      */
     record ChangeCalendar(
             Instant now, Request request, String name, Optional<WorkCalendar> calendar, Condition condition)
-            implements Command {}
+            implements Command {
+        @Override
+        public Set<Feature> features() {
+            return calendar.map(WorkCalendar::features).orElse(Set.of());
+        }
+    }
 
     /** Somebody sees to an open alert. Answered by {@link Outcome.Done}, or {@link Outcome.NotRunning} if there is none. */
     record AcknowledgeAlert(Instant now, Request request, JobName job, Alert.Kind kind, Alert.Acknowledgement seen)

@@ -188,6 +188,13 @@ public sealed interface Outcome {
      */
     record CapacityExceeded(String reason) implements Outcome {}
 
+    /**
+     * A server lacks a feature that the request uses; nothing was done (protocol P26).
+     *
+     * @param reason which feature and which servers, for the user
+     */
+    record NeedsUpgrade(String reason) implements Outcome {}
+
     /** New jobs are currently refused. */
     record Paused() implements Outcome {}
 

@@ -6,7 +6,11 @@ import java.util.stream.Collectors;
 
 /**
  * A capability that may only be used once every server has it, because an older server would ignore or misread it.
- * Servers announce these names by gossip, so a constant is never renamed or removed.
+ * Servers announce these names by gossip and store them, so a constant is never renamed or removed.
+ *
+ * <p>To add one, append a constant and return it from {@code Event.Command.features} of the commands that use it. The
+ * refusal during an upgrade and the record of its first use follow (protocol P26). That first use ends a rollback, so no
+ * default value and nothing that a server does by itself may need a feature.
  */
 public enum Feature {
     SECRET_CALLERS("the callers of a secret"),
@@ -26,6 +30,14 @@ public enum Feature {
         return description;
     }
 
+    /**
+     * Whether versions exist that have this feature but do not record its use. Such a server may lead while the feature
+     * is in use, so the leader record must stay readable for it.
+     */
+    public boolean predatesRecord() {
+        return compareTo(WEEKDAY_BEFORE_LAST_DAY) <= 0;
+    }
+
     /** What a server of this version announces: the names of all features, joined by commas. */
     public static String announcement() {
         return Arrays.stream(values()).map(Feature::text).collect(Collectors.joining(","));
@@ -36,7 +48,8 @@ public enum Feature {
         return Arrays.asList(announcement.split(",")).contains(text());
     }
 
-    private String text() {
+    /** Its name in gossip, in the store and in the API. */
+    public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -1,5 +1,6 @@
 package io.dkron.core.schedule;
 
+import io.dkron.core.feature.Feature;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.InvalidInputException;
@@ -246,6 +247,11 @@ public final class WorkCalendar {
 
     public boolean hasWindows() {
         return !windows.isEmpty();
+    }
+
+    /** The features that it uses. */
+    public Set<Feature> features() {
+        return holidays().isPresent() || hasWindows() ? Set.of(Feature.HOLIDAYS_AND_WINDOWS) : Set.of();
     }
 
     /** The form in the API, as a new map. */

@@ -2,10 +2,12 @@ package io.dkron.core.secret;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
+import io.dkron.core.feature.Feature;
 import io.dkron.core.job.JobDefinition;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * A secret as it is stored.
@@ -54,5 +56,10 @@ public record Secret(
                 || callers.contains(caller.name())
                 || caller.grantsToSave(job).stream()
                         .anyMatch(grant -> grant.unrestricted() || jobs.stream().anyMatch(grant::liesWithin));
+    }
+
+    /** The features that it uses. */
+    public Set<Feature> features() {
+        return callers.isEmpty() ? Set.of() : Set.of(Feature.SECRET_CALLERS);
     }
 }

@@ -22,6 +22,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.ext.Provider;
 import java.lang.reflect.Method;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Compares what the matched method needs with what the caller may do, before the body is read. So the route decides, not the
@@ -58,7 +59,7 @@ public class AccessCheck implements ContainerRequestFilter {
         }
         if (needed.covers(Role.RUN) && caller.hasNodeLimit()) {
             // Limits from the settings were never checked, and an older leader would answer a misleading 403.
-            FeatureCheck.require(cluster, Feature.NODE_LIMITS);
+            FeatureCheck.require(cluster, Set.of(Feature.NODE_LIMITS));
         }
         String job = request.getUriInfo().getPathParameters().getFirst("job");
         if (job != null && !job.isEmpty() && !caller.mayAlways(needed)) {

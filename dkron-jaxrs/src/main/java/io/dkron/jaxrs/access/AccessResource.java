@@ -10,7 +10,6 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
 import io.dkron.jaxrs.message.Call;
@@ -18,7 +17,6 @@ import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
-import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.access.AccessService;
@@ -113,7 +111,6 @@ public class AccessResource {
         List<Grant> wanted =
                 AccessJson.limited(grants.orElse(stored), nodes.orElseGet(() -> NodeLimit.sharedBy(stored)), problems);
         AccessJson.check(problems);
-        requireSupport(wanted);
         Optional<List<Grant>> changed = Optional.of(wanted).filter(all -> grants.isPresent() || nodes.isPresent());
         return done(
                         call,
@@ -124,12 +121,6 @@ public class AccessResource {
                                 changed,
                                 call.caller().name()))
                 .thenApply(answer -> warned(answer, changed.orElse(List.of())));
-    }
-
-    private void requireSupport(List<Grant> grants) {
-        if (!NodeLimit.sharedBy(grants).isNone()) {
-            FeatureCheck.require(cluster, Feature.NODE_LIMITS);
-        }
     }
 
     /** A job on a server can read its keys, so an editor whose jobs get there is not really limited. */
@@ -181,7 +172,6 @@ public class AccessResource {
         problems.unless(in.has("grants"), "grants", "is missing");
         List<Grant> grants = AccessJson.limited(sent, nodes, problems);
         AccessJson.check(problems);
-        requireSupport(grants);
         Request request = Headers.request(call);
         return Failures.answered(
                 call,

@@ -3,7 +3,6 @@ package io.dkron.jaxrs.access;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
 import io.dkron.core.config.Settings;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.SecretUse;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
@@ -13,11 +12,9 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
-import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.secret.CannotOpenException;
 import io.dkron.server.secret.SecretService;
-import io.dkron.server.service.ClusterService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -48,9 +45,6 @@ public class SecretResource {
 
     @Inject
     private Settings settings;
-
-    @Inject
-    private ClusterService cluster;
 
     @GET
     @Needs(Role.ADMIN)
@@ -107,9 +101,6 @@ public class SecretResource {
                 "must be names of jobs such as billing-*, or metadata such as team=billing, not \"" + scope + "\"")));
         callers.ifPresent(names -> checkCallers(names, problems));
         AccessJson.check(problems);
-        if (!callers.orElse(List.of()).isEmpty()) {
-            FeatureCheck.require(cluster, Feature.SECRET_CALLERS);
-        }
         try {
             return AccessResource.done(call, secrets.set(Headers.request(call), name, value, jobs, callers));
         } catch (CannotOpenException e) {

@@ -4,7 +4,6 @@ import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
-import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.InvalidInputException;
@@ -168,9 +167,7 @@ public class CalendarsResource {
             throw ApiProblem.fields(ProblemType.INVALID_CALENDAR, e.problems());
         }
         WorkCalendar calendar = read.calendar();
-        if (calendar.holidays().isPresent() || calendar.hasWindows()) {
-            FeatureCheck.require(cluster, Feature.HOLIDAYS_AND_WINDOWS);
-        }
+        FeatureCheck.require(cluster, calendar.features());
         warnings.addAll(read.warnings());
         Map<String, String> year = yearFrom(today, calendar);
         if (year.isEmpty()) {

@@ -22,7 +22,6 @@ import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
-import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.calendar.CalendarService;
@@ -368,7 +367,6 @@ public class JobsResource {
     }
 
     private JobJson.Parsed accepted(Call call, JobJson.Parsed parsed) {
-        FeatureCheck.requireSchedule(cluster, parsed.definition().schedule());
         return Warnings.strict(call, parsed, Offers.of(cluster));
     }
 

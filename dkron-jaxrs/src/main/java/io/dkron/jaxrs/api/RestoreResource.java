@@ -5,6 +5,7 @@ import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFeatures;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobState;
 import io.dkron.jaxrs.access.Needs;
@@ -108,7 +109,7 @@ public class RestoreResource {
                 upload, settings.bytes(Setting.HTTP_MAX_RESTORE), settings.bytes(Setting.HTTP_MAX_BODY));
         BackupDoubts doubts = new BackupDoubts(Offers.of(cluster));
         JobJson.readBackup(body, JobJson.Reading.of(call.dialect(), jobs::exists), body::next, parsed -> {
-            FeatureCheck.requireSchedule(cluster, parsed.definition().schedule());
+            FeatureCheck.require(cluster, JobFeatures.of(parsed.definition()));
             doubts.look(parsed);
             file.add(job(parsed));
             require(restores.holds(file), file);

@@ -88,6 +88,9 @@ public final class OutcomeMapper {
         if (outcome instanceof Outcome.CapacityExceeded o) {
             return problem(call, ProblemType.TOO_LARGE, o.reason());
         }
+        if (outcome instanceof Outcome.NeedsUpgrade o) {
+            return problem(call, ProblemType.NEEDS_UPGRADE, o.reason());
+        }
         if (outcome instanceof Outcome.Paused) {
             return problem(call, ProblemType.PAUSED, "New job submissions are currently paused");
         }

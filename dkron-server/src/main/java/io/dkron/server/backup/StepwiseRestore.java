@@ -274,6 +274,9 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
         if (outcome instanceof Outcome.CapacityExceeded exceeded) {
             return exceeded.reason();
         }
+        if (outcome instanceof Outcome.NeedsUpgrade) {
+            return "a server that joined meanwhile is too old for it";
+        }
         if (outcome instanceof Outcome.Paused) {
             return "new job submissions are paused";
         }

@@ -115,6 +115,10 @@ final class AnswerMessages {
             message.setNoRoom(o.reason())
                     .setInvalid(ForwardProblems.newBuilder()
                             .addProblems(RequestMessages.problem(new Problem("", o.reason()))));
+        } else if (outcome instanceof Outcome.NeedsUpgrade o) {
+            message.setNeedsUpgrade(o.reason())
+                    .setInvalid(ForwardProblems.newBuilder()
+                            .addProblems(RequestMessages.problem(new Problem("", o.reason()))));
         } else if (outcome instanceof Outcome.JobNotFound o) {
             message.setJobNotFound(o.job().value());
         } else if (outcome instanceof Outcome.ExecutionNotFound o) {
@@ -161,6 +165,9 @@ final class AnswerMessages {
     }
 
     private static Outcome read(ForwardAnswer m) {
+        if (m.hasNeedsUpgrade()) {
+            return new Outcome.NeedsUpgrade(m.getNeedsUpgrade());
+        }
         if (m.hasNoRoom()) {
             return new Outcome.CapacityExceeded(m.getNoRoom());
         }

@@ -186,6 +186,7 @@ class ForwardMessagesTest {
                 new Outcome.NoTarget(JOB),
                 new Outcome.NotRunning(JOB),
                 new Outcome.CapacityExceeded("why"),
+                new Outcome.NeedsUpgrade("why"),
                 new Outcome.Paused(),
                 new Outcome.RollbackAccepted(7),
                 new Outcome.NotRolledBack(),

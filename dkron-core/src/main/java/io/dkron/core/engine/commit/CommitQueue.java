@@ -10,6 +10,8 @@ import io.dkron.core.engine.RequestRecord;
 import io.dkron.core.engine.RequestRecordJson;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -64,6 +66,7 @@ public final class CommitQueue implements Writes {
     private Optional<Flight> flight = Optional.empty();
     private Optional<BatchBuilder> prepared = Optional.empty(); // between the flight and the queue
     private LeaderRecord fence;
+    private FeatureSet features; // in use, including those that no batch has recorded yet
     private long fenceVersion;
     private long position;
 
@@ -74,6 +77,7 @@ public final class CommitQueue implements Writes {
         this.settings = settings;
         this.requests = requests;
         this.fence = takeover.record();
+        this.features = fence.features();
         this.fenceVersion = takeover.version();
         this.inParts = takeover.inParts();
     }
@@ -185,6 +189,27 @@ public final class CommitQueue implements Writes {
         });
     }
 
+    /**
+     * Runs steps that use these features. If they write anything, the features are recorded as in use. The leader record
+     * is part of every batch, so that happens no later than the first of these writes (protocol P26).
+     */
+    public void using(Set<Feature> used, Runnable steps) {
+        int before = queued;
+        steps.run();
+        endStep();
+        if (queued > before && !used.isEmpty()) {
+            features = features.plus(FeatureSet.of(used));
+        }
+    }
+
+    /** Records that the stored data use these features, unless that is known already. */
+    public void found(FeatureSet used) {
+        if (!features.containsAll(used)) {
+            features = features.plus(used);
+            prove();
+        }
+    }
+
     /** Writes the leader record, unless a batch is on its way that does. */
     public void beat() {
         if (queue.isEmpty() && parts.isEmpty() && prepared.isEmpty() && flight.isEmpty()) {
@@ -255,7 +280,7 @@ public final class CommitQueue implements Writes {
     }
 
     private Effect commit(long sequence, Instant now) {
-        LeaderRecord next = fence.next(now);
+        LeaderRecord next = fence.next(now).using(features);
         BatchBuilder builder = prepared.orElseGet(this::nextBatch);
         prepared = Optional.empty();
         Map<String, UnitOfWork.Write> writes = builder.writes();

@@ -186,6 +186,8 @@ final class Leadership {
     /** Goes on with what an earlier leader left unfinished. */
     void recover(Takeover takeover, ClockRules clock) {
         new Recovery(takeover, uids, jobs, commits, runs, dependents, saving, removal, outbox).run(clock);
+        commits.found(UnrecordedFeatures.in(takeover));
+        commits.endStep();
     }
 
     /** Takes the event to the part that it concerns. What it changes is collected until {@link #flush}. */
@@ -236,8 +238,7 @@ final class Leadership {
 
     /** Handles a request; its answer is among the effects of a later {@link #flush} or {@link #committed}. */
     void ask(Event.Command asked, Instant now) {
-        requests.handle(asked, now);
-        commits.endStep();
+        commits.using(asked.features(), () -> requests.handle(asked, now));
     }
 
     /**

@@ -37,6 +37,10 @@ public final class TakeoverAttempt {
         try {
             Optional<Entry> found = store.get(layout.keys().leader());
             Optional<LeaderRecord> stored = found.map(e -> LeaderRecords.JSON.read(e.value()));
+            Optional<String> tooOld = stored.flatMap(LeaderRecord::needsUpgrade);
+            if (tooOld.isPresent()) {
+                return new Takeover.Result.Failed(tooOld.get());
+            }
             Progress shown = stored.map(Progress::of).orElse(Progress.NONE);
             if (shown.isBehind(claim.seen()) && !claim.accepted()) {
                 return behind(store, layout, found, new Takeover.Result.RolledBack(claim.seen(), shown));
@@ -122,7 +126,8 @@ public final class TakeoverAttempt {
         LeaderRecord mine = claim.cluster().map(next::in).orElse(next);
         boolean below = claim.accepted() && mine.term() <= seen.term();
         return below
-                ? new LeaderRecord(mine.clusterId(), seen.term() + 1, mine.node(), mine.nonce(), 0, mine.beat())
+                ? new LeaderRecord(
+                        mine.clusterId(), seen.term() + 1, mine.node(), mine.nonce(), 0, mine.beat(), mine.features())
                 : mine;
     }
 }
