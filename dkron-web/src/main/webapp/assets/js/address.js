@@ -37,8 +37,7 @@ export function jobApi(name, ...rest) {
 }
 
 /**
- * Parses a page's address to {page, job, id}. The page is overview, jobs, job, run, editor, members, access or reference. An
- * editor without a job is for a new one.
+ * Parses a page's address to {page, job, id}. An editor without a job is for a new one.
  */
 export function readPath(pathname) {
     const [, , noun, job, runs, id] = unprefixed(pathname).split('/').map(decodeURIComponent);
@@ -48,14 +47,11 @@ export function readPath(pathname) {
     if (noun === 'cluster') {
         return { page: 'members' };
     }
-    if (['access', 'calendars', 'reports'].includes(noun)) {
-        return { page: noun };
-    }
     if (noun === 'api') {
         return { page: 'reference' };
     }
     if (!job) {
-        return { page: 'jobs' };
+        return { page: noun };
     }
     if (runs === 'edit' || (job === 'new' && runs === undefined)) {
         return runs === 'edit' ? { page: 'editor', job } : { page: 'editor' };

@@ -80,6 +80,7 @@ function startBindings() {
         field.select();
     });
     bind('g o', 'keys.overview', go('/ui/'));
+    bind('g r', 'keys.runs', go('/ui/runs'));
     bind('g j', 'keys.jobs', go('/ui/jobs'));
     bind('g c', 'keys.cluster', go('/ui/cluster'));
     bind('?', 'keys.help', showHelp);

@@ -39,6 +39,8 @@ class ShellIT {
         Map<String, String> pages = Map.of(
                 "/ui/",
                 "Overview",
+                "/ui/runs",
+                "Runs",
                 "/ui/jobs",
                 "Jobs",
                 "/ui/cluster",
@@ -53,6 +55,19 @@ class ShellIT {
             assertThat(visitor.at(".rail a[aria-current=page]")).hasText(title);
             assertThat(visitor.page).hasTitle(title + " \u00b7 Dkron");
         });
+    }
+
+    @Test
+    void aPhoneShowsTheMainPagesAndTheOthersBehindMore() {
+        visitor.page.setViewportSize(390, 844);
+        opened("/ui/runs");
+        assertThat(visitor.at(".rail a[href='/ui/jobs']")).isVisible();
+        assertThat(visitor.at(".rail a[href='/ui/cluster']")).isHidden();
+        visitor.at(".rail-toggle").click();
+        visitor.findsItAccessible();
+        visitor.at(".rail a[href='/ui/cluster']").click();
+        assertThat(visitor.at("h1")).hasText("Cluster");
+        visitor.needsNoSidewaysScrolling();
     }
 
     @Test

@@ -7,15 +7,23 @@ import jakarta.servlet.ServletContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The dashboard's files, kept in memory: about 100 kB. Their addresses contain a hash of all files, so that browsers
@@ -25,6 +33,7 @@ import java.util.TreeMap;
 public class Assets {
     private static final String ROOT = "/assets/";
     private static final int HASH_DIGITS = 12;
+    private static final Pattern IMPORT = Pattern.compile("(?:from |import ?\\(?)'(\\.[\\w./-]+\\.js)'");
 
     @Inject
     private ServletContext context;
@@ -33,6 +42,7 @@ public class Assets {
     private Words words;
 
     private final Map<String, Asset> files = new TreeMap<>();
+    private final Map<Route.Page, Set<String>> scripts = new EnumMap<>(Route.Page.class);
     private String hash = "";
 
     @PostConstruct
@@ -44,6 +54,9 @@ public class Assets {
             files.put(name, Asset.of(name, module.getBytes(StandardCharsets.UTF_8)));
         }
         hash = hashOf(files);
+        for (Route.Page page : Route.Page.values()) {
+            scripts.put(page, withImports(files, "js/app.js", "js/" + page.text() + ".js"));
+        }
     }
 
     private void read(String folder) {
@@ -92,29 +105,33 @@ public class Assets {
 
     /** The scripts that a page needs, so that the browser can load them all at once. */
     public List<String> modules(String language, Route.Page page) {
-        List<String> others = List.of(
-                        "overview",
-                        "jobs",
-                        "job",
-                        "run",
-                        "members",
-                        "access",
-                        "editor",
-                        "reference",
-                        "calendars",
-                        "reports")
-                .stream()
-                .filter(name -> !name.equals(page.text()))
-                .toList();
-        return files.keySet().stream()
-                .filter(name -> name.startsWith("js/") || name.equals(wordsModule(language)))
-                .filter(name -> others.stream().noneMatch(other -> belongsTo(other, name)))
+        List<String> modules = new ArrayList<>(scripts.get(page));
+        modules.add(wordsModule(language));
+        return modules;
+    }
+
+    /** The common style sheet, and those that are named like a script of the page. */
+    public List<String> styles(Route.Page page) {
+        Stream<String> own =
+                scripts.get(page).stream().map(script -> script.replaceFirst("^js/(.*)\\.js$", "css/$1.css"));
+        return Stream.concat(Stream.of("app.css"), own.filter(name -> name.endsWith(".css") && files.containsKey(name)))
                 .toList();
     }
 
-    /** Whether only this page needs the script. */
-    private static boolean belongsTo(String page, String script) {
-        return script.equals("js/" + page + ".js") || script.startsWith("js/" + page + "-");
+    /** These scripts, as far as they exist, and all that they import, directly or not. */
+    static Set<String> withImports(Map<String, Asset> files, String... roots) {
+        Set<String> found = new TreeSet<>();
+        Deque<String> open = new ArrayDeque<>(List.of(roots));
+        while (!open.isEmpty()) {
+            String name = open.pop();
+            if (files.containsKey(name) && found.add(name)) {
+                IMPORT.matcher(new String(files.get(name).plain(), StandardCharsets.UTF_8))
+                        .results()
+                        .forEach(match -> open.push(
+                                URI.create(name).resolve(match.group(1)).getPath()));
+            }
+        }
+        return found;
     }
 
     private static String wordsModule(String language) {

@@ -5,7 +5,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -16,9 +15,13 @@ import java.util.Optional;
  * @param run the execution's id, decoded; empty except for {@link Page#RUN}
  */
 public record Route(Page page, String job, String run) {
-    /** All pages. */
+    /**
+     * All pages. A page named {@code x} has the view {@code views/x.xhtml}, the script {@code assets/js/x.js}, perhaps
+     * the style sheet {@code assets/css/x.css}, and the text {@code x.title}. A {@link NavigationEntry} gives it its address.
+     */
     public enum Page {
         OVERVIEW("overview"),
+        RUNS("runs"),
         JOBS("jobs"),
         JOB("job"),
         RUN("run"),
@@ -48,18 +51,6 @@ public record Route(Page page, String job, String run) {
     /** The form for a new job. The page of a job named {@code new} has the same address with a {@code /} at the end. */
     private static final String NEW_JOB = "/jobs/new";
 
-    private static final Map<String, Page> NAMED = Map.of(
-            "cluster",
-            Page.MEMBERS,
-            "access",
-            Page.ACCESS,
-            "api",
-            Page.REFERENCE,
-            "calendars",
-            Page.CALENDARS,
-            "reports",
-            Page.REPORTS);
-
     public Route {
         Objects.requireNonNull(page, "page");
         Objects.requireNonNull(job, "job");
@@ -78,14 +69,15 @@ public record Route(Page page, String job, String run) {
         if (segments.isEmpty()) {
             return new Route(Page.OVERVIEW, "", "");
         }
-        if (segments.size() == 1 && NAMED.containsKey(segments.get(0))) {
-            return new Route(NAMED.get(segments.get(0)), "", "");
+        if (segments.size() == 1) {
+            return NavigationEntry.at(segments.get(0))
+                    .map(entry -> new Route(entry.page(), "", ""))
+                    .orElse(NOT_FOUND);
         }
         if (!segments.get(0).equals("jobs")) {
             return NOT_FOUND;
         }
         return switch (segments.size()) {
-            case 1 -> new Route(Page.JOBS, "", "");
             case 2 -> new Route(Page.JOB, segments.get(1), "");
             case 3 -> segments.get(2).equals("edit") ? new Route(Page.EDITOR, segments.get(1), "") : NOT_FOUND;
             case 4 ->

@@ -43,6 +43,8 @@ public class Shell {
     @Inject
     private Instance<AccessService> access;
 
+    private Map<String, String> texts = Map.of();
+
     private Route route() {
         return request.getAttribute(ROUTE) instanceof Route route ? route : Route.NOT_FOUND;
     }
@@ -69,12 +71,35 @@ public class Shell {
 
     /** The texts by key. */
     public Map<String, String> getWords() {
-        return allWords.in(getLanguage());
+        if (texts.isEmpty()) {
+            texts = allWords.in(getLanguage());
+        }
+        return texts;
     }
 
     /** The address of the directory with the files. */
     public String getAssets() {
         return getRoot() + "/assets/" + allAssets.hash();
+    }
+
+    /** The entries of a group of the navigation. */
+    public List<NavigationEntry> navigation(String group) {
+        return NavigationEntry.in(NavigationEntry.Group.valueOf(group));
+    }
+
+    /** The text of an entry of the navigation. */
+    public String label(NavigationEntry entry) {
+        return getWords().get(entry.page().text() + ".title");
+    }
+
+    /** Whether the page belongs to this entry of the navigation. */
+    public boolean isCurrent(NavigationEntry entry) {
+        return entry.covers(route().page());
+    }
+
+    /** The page's style sheets, relative to {@link #getAssets()}. */
+    public List<String> getStyles() {
+        return allAssets.styles(route().page());
     }
 
     /** The scripts to preload, relative to {@link #getAssets()}. */
@@ -93,7 +118,7 @@ public class Shell {
             case JOBS -> request.getQueryString() == null ? "/v1/jobs?_start=0&_end=50&_sort=name&_order=ASC" : "";
             case JOB -> "/v1/jobs/" + Route.encode(route().job());
             case EDITOR -> route().job().isEmpty() ? "/v1/executors" : "/v1/jobs/" + Route.encode(route().job());
-            case RUN, ACCESS, CALENDARS, REPORTS, NOT_FOUND -> "";
+            default -> "";
         };
     }
 
@@ -132,19 +157,13 @@ public class Shell {
     public String getTitle() {
         Map<String, String> words = getWords();
         String title = switch (route().page()) {
-            case OVERVIEW -> words.get("overview.title");
-            case JOBS -> words.get("jobs.title");
-            case MEMBERS -> words.get("members.title");
-            case CALENDARS -> words.get("calendars.title");
-            case REPORTS -> words.get("reports.title");
-            case ACCESS -> words.get("access.title");
-            case REFERENCE -> words.get("reference.title");
             case JOB, RUN -> shown(route().job());
             case EDITOR ->
                 route().job().isEmpty()
                         ? words.get("editor.new")
                         : words.get("editor.edit") + " " + shown(route().job());
             case NOT_FOUND -> words.get("notFound.title");
+            default -> words.get(getPage() + ".title");
         };
         return title + " · Dkron";
     }

@@ -34,6 +34,18 @@ class AssetsTest {
     }
 
     @Test
+    void aPageNeedsWhatItsScriptsImportAndNothingElse() {
+        Map<String, Asset> files = Map.of(
+                "js/a.js", script("import { b } from './b.js';\nawait import('./c.js');"),
+                "js/b.js", script("import './a.js';\nimport d from '../lib/d.js';"),
+                "js/c.js", script(""),
+                "lib/d.js", script(""),
+                "js/other.js", script("import './a.js';"));
+        assertThat(Assets.withImports(files, "js/a.js", "js/absent.js"))
+                .containsExactly("js/a.js", "js/b.js", "js/c.js", "lib/d.js");
+    }
+
+    @Test
     void aFileOfUnknownKindIsRefusedAtStart() {
         assertThatThrownBy(() -> Asset.of("x.exe", new byte[0])).hasMessageContaining("x.exe");
     }
