@@ -19,7 +19,11 @@ export class ApiError extends Error {
     }
 }
 
-/** Sends a request. Returns {data, response}, or {text, response} if raw. Long integers in the data are strings. */
+/**
+ * Sends a request. Returns {data, response}, or {text, response} if raw. Long integers in the data are strings.
+ * @param {string} url
+ * @param {RequestInit & {raw?: boolean}} [options]
+ */
 export async function request(url, { raw = false, ...options } = {}) {
     let response;
     let text;
