@@ -1,15 +1,14 @@
 package io.dkron.connectors.dynamodb;
 
+import io.dkron.core.pem.PemParser;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.StoreRequest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.ssl.TrustManagerFactory;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
@@ -33,19 +32,13 @@ final class Tls {
     }
 
     private static TrustManagerFactory trusted(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            int number = 0;
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                store.setCertificateEntry("ca" + number++, certificate);
-            }
-            if (number == 0) {
+        try {
+            List<X509Certificate> authorities = PemParser.certificates(Files.readAllBytes(file));
+            if (authorities.isEmpty()) {
                 throw new StoreException("trusted-ca-file: " + file + " contains no certificate");
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(store);
+            factory.init(PemParser.trustStore(authorities));
             return factory;
         } catch (IOException | GeneralSecurityException e) {
             throw new StoreException("trusted-ca-file: " + file + " cannot be read: " + e.getMessage(), e);

@@ -1,4 +1,4 @@
-package io.dkron.agent.pem;
+package io.dkron.core.pem;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
