@@ -1,8 +1,8 @@
 package io.dkron.cli.importing;
 
-import io.dkron.cli.file.Crontab;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -33,7 +33,7 @@ final class ProgramName {
 
     /** Lower-case letters, digits, {@code -} and {@code _}; never empty. */
     static String of(String script) {
-        String name = find(script, 0).orElseGet(() -> Crontab.name(script.strip()));
+        String name = find(script, 0).orElseGet(() -> baseName(script.strip()));
         return name.substring(0, Math.min(name.length(), MAX_LENGTH));
     }
 
@@ -60,12 +60,21 @@ final class ProgramName {
             } else if (!NO_PROGRAM.matcher(word).matches()) {
                 if (!prefix.equals("flock")) {
                     return Optional.of(
-                            Crontab.name(file.equals("run-parts") ? directory(words) : file.replace(' ', '-')));
+                            baseName(file.equals("run-parts") ? directory(words) : file.replace(' ', '-')));
                 }
                 prefix = "flock FILE";
             }
         }
         return Optional.empty();
+    }
+
+    /** The program's name without its directory and extension. */
+    private static String baseName(String command) {
+        String program = command.split("\\s", 2)[0].toLowerCase(Locale.ROOT);
+        String name = program.substring(program.lastIndexOf('/') + 1)
+                .replaceAll("\\..*", "")
+                .replaceAll("[^a-z0-9_-]", "");
+        return name.isEmpty() ? "job1" : name;
     }
 
     /** {@code cron-daily} for {@code run-parts /etc/cron.daily}. */

@@ -249,16 +249,14 @@ class JobFilesTest {
     }
 
     @Test
-    void aCrontabIsToldWithWhatItsLinesBecome() {
+    void aCrontabIsRefusedWithTheCommandThatImportsIt() {
         for (String crontab : List.of(
                 "*/5 * * * * /opt/poll.sh --all\n0 3 * * 1-5 /opt/backup.sh\n",
                 "# ours\nMAILTO=ops\n\n*/5 * * * *   /opt/poll.sh --all\n@daily x\n",
                 "*/5 * * * * /opt/poll.sh --all")) {
             assertThat(faults(crontab))
                     .containsExactly(
-                            "standard input: this is a crontab. dkron import crontab makes jobs of it. Or write each line as a job, with the second before"
-                                    + " the minute: {\"name\":\"poll\",\"schedule\":\"0 */5 * * * *\",\"executor\":\"shell\","
-                                    + "\"executor_config\":{\"command\":\"/opt/poll.sh --all\",\"shell\":\"true\"}}");
+                            "standard input: this is a crontab; convert it with: dkron import crontab FILE > jobs.yaml");
         }
         assertThat(faults("just a text\n")).containsExactly("standard input:1: must be a job with keys and values");
     }
