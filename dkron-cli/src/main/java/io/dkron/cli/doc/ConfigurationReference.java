@@ -35,7 +35,18 @@ public final class ConfigurationReference {
             is written as a list or as one text, split at commas. An unknown key causes a warning with the nearest
             known name; a malformed file is an error with its line.
 
-            A duration is written `500ms`, `10s`, `1h30m`; a size `256000`, `64MiB`, `1MB`.
+            Control characters and line breaks are refused, except in templates and secrets. `node-name` must not
+            contain slashes, backslashes or quotes either, since it is part of paths and headers.
+
+            ## Durations and sizes
+
+            A duration is written `500ms`, `10s`, `1h30m`. A size is a number of bytes, or has a unit in any case. `1MB`
+            means less in a setting than in a job, where it keeps the meaning of the original Dkron:
+
+            | where | `1MB` is | units |
+            |---|---|---|
+            | settings | 1,000,000 bytes | `B`; `kB`, `MB`, `GB` (powers of 1000); `KiB`, `MiB`, `GiB` (powers of 1024); whole numbers only |
+            | a job's `mem_limit` and `keep_logs.size` | 1,048,576 bytes | `B`; `KB`, `MB`, `GB`, `TB`, also without the `B` (powers of 1024); fractions too |
 
             """;
 

@@ -59,8 +59,7 @@ final class ProgramName {
                 prefix = file;
             } else if (!NO_PROGRAM.matcher(word).matches()) {
                 if (!prefix.equals("flock")) {
-                    return Optional.of(
-                            baseName(file.equals("run-parts") ? directory(words) : file.replace(' ', '-')));
+                    return Optional.of(baseName(file.equals("run-parts") ? directory(words) : file.replace(' ', '-')));
                 }
                 prefix = "flock FILE";
             }
