@@ -2,13 +2,14 @@ package io.dkron.server;
 
 import io.dkron.agent.gossip.Peers;
 import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.kind.RecordCache;
 import io.dkron.core.store.BatchListener;
 import io.dkron.core.store.Layout;
 import io.dkron.server.access.AccessDirectory;
 import io.dkron.server.access.AccessFactory;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.audit.AuditFeed;
-import io.dkron.server.calendar.CalendarDirectory;
 import io.dkron.server.cluster.Clusters;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.live.OutputHub;
@@ -49,6 +50,7 @@ import java.util.stream.Collectors;
  * @param lists executions of jobs, without their outputs
  * @param accounts who has access
  * @param secrets of jobs
+ * @param records of the kinds that are cached
  * @param audits get the records of what people changed
  */
 record ReadSide(
@@ -61,7 +63,7 @@ record ReadSide(
         KnownExecutions lists,
         AccessDirectory accounts,
         SecretDirectory secrets,
-        CalendarDirectory calendars,
+        RecordCache records,
         List<AuditFeed> audits) {
     private static final int LISTS_SHARE = 32; // of the heap
     private static final Duration SHARED_LASTS = Duration.ofSeconds(2); // Dkron 1.x may write to such a store too
@@ -97,20 +99,19 @@ record ReadSide(
                 System::nanoTime);
         AccessDirectory accounts = new AccessDirectory(layout.keys(), guard);
         Peers peers = parts.cluster().peers();
+        RecordCache records = new RecordCache(layout.keys(), guard, StoredKinds.all());
         SecretDirectory secrets = new SecretDirectory(
-                layout.keys(),
-                guard,
+                records,
                 parts.settings(),
                 () -> peers.all().stream().filter(p -> p.member().server()).count() <= 1);
         List<AuditFeed> audits = AuditFeed.of(parts.settings(), layout.keys(), guard, parts.threads());
-        CalendarDirectory calendars = new CalendarDirectory(layout.keys(), guard);
-        BatchListener listener = lists.andThen(accounts).andThen(secrets).andThen(calendars);
+        BatchListener listener = lists.andThen(accounts).andThen(records);
         for (AuditFeed audit : audits) {
             listener = listener.andThen(audit.listener());
         }
         // The model comes after those: it reports the batch as applied.
         parts.cluster().listener(listener.andThen(model).andThen(BatchListener.of(changed)));
-        return new ReadSide(live, outputs, waits, applied, model, reading, lists, accounts, secrets, calendars, audits);
+        return new ReadSide(live, outputs, waits, applied, model, reading, lists, accounts, secrets, records, audits);
     }
 
     /** Accounts and secrets, to be changed on their way to the leader. */

@@ -170,7 +170,7 @@ public final class Server {
                 caughtUp::trouble,
                 settings.string(Setting.REGION));
         jobs = new JobService(copy.model(), route);
-        calendars = new CalendarService(copy.calendars(), route);
+        calendars = new CalendarService(copy.records(), route);
         reports = new ReportingService(guard, layout.keys());
         restores = new Restores(
                 jobs,

@@ -7,6 +7,8 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.kind.RecordSet;
+import io.dkron.core.kind.StoredKind;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.report.ClosedDays;
 import io.dkron.core.schedule.WorkCalendar;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * What a new leader starts from: the term that it raised, and everything that it read after that (protocol P15). A
@@ -31,8 +34,7 @@ import java.util.Optional;
  * @param broken jobs whose records cannot be read, with their versions; ignored until a job of that name is saved
  * @param requests the remembered requests, by the key of their record
  * @param purges deleted jobs whose executions still have to be deleted, up to this number
- * @param accounts who has access
- * @param secrets of jobs
+ * @param loaded the records of all kinds that are {@linkplain StoredKind#readAtTakeover read at a takeover}
  * @param notices the outbox of notifications, by key, oldest first
  * @param limits of the store
  * @param remaining the unfinished rest of a step that an earlier leader decided, in this order (protocol P5)
@@ -47,11 +49,7 @@ public record Takeover(
         Map<JobName, Long> broken,
         Map<String, List<RequestRecord>> requests,
         Map<JobName, Long> purges,
-        boolean paused,
-        List<Account> accounts,
-        List<Secret> secrets,
-        List<WorkCalendar> calendars,
-        Optional<ClosedDays> days,
+        RecordSet loaded,
         Map<String, Notice> notices,
         Limits limits,
         List<RemainingWork> remaining,
@@ -65,12 +63,40 @@ public record Takeover(
         broken = Map.copyOf(broken);
         requests = Map.copyOf(requests);
         purges = Map.copyOf(purges);
-        accounts = List.copyOf(accounts);
-        secrets = List.copyOf(secrets);
-        calendars = List.copyOf(calendars);
+        Objects.requireNonNull(loaded, "loaded");
         notices = Collections.unmodifiableMap(new LinkedHashMap<>(notices));
         Objects.requireNonNull(limits, "limits");
         remaining = List.copyOf(remaining);
+    }
+
+    /** The records of a kind that is read at a takeover, by name. */
+    public <T> SortedMap<String, T> records(StoredKind<T> kind) {
+        return loaded.of(kind);
+    }
+
+    /** The record of a kind that has a single key. */
+    public <T> Optional<T> single(StoredKind<T> kind) {
+        return Optional.ofNullable(records(kind).get(StoredKind.SINGLE));
+    }
+
+    public boolean paused() {
+        return single(StoredKinds.PAUSED).isPresent();
+    }
+
+    public List<Account> accounts() {
+        return List.copyOf(records(StoredKinds.ACCOUNTS).values());
+    }
+
+    public List<Secret> secrets() {
+        return List.copyOf(records(StoredKinds.SECRETS).values());
+    }
+
+    public List<WorkCalendar> calendars() {
+        return List.copyOf(records(StoredKinds.CALENDARS).values());
+    }
+
+    public Optional<ClosedDays> days() {
+        return single(StoredKinds.CLOSED_DAYS);
     }
 
     /** How an attempt to take the leadership ended. */

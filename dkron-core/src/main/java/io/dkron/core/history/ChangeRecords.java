@@ -60,8 +60,13 @@ public final class ChangeRecords {
 
     /** The place that the key names; empty if it is not that of a change. */
     public static Optional<Place> place(Keys keys, String key) {
-        String path =
-                key.startsWith(keys.history()) ? key.substring(keys.history().length()) : "";
+        return key.startsWith(keys.history())
+                ? place(key.substring(keys.history().length()))
+                : Optional.empty();
+    }
+
+    /** The same for the part of a key after the prefix of all changes. */
+    public static Optional<Place> place(String path) {
         int kind = path.indexOf('/');
         int name = path.lastIndexOf('/');
         if (kind < 0 || name <= kind || !path.substring(name + 1).matches("0\\d{" + (DIGITS - 1) + "}")) {
@@ -75,24 +80,26 @@ public final class ChangeRecords {
     /** @throws UnreadableException if the entry is not the record of a change */
     public static Change read(Place place, Entry entry) {
         try {
-            Map<String, Object> fields = Json.readObject(entry.value());
-            Optional<Job> before = Optional.ofNullable(fields.get("before")).map(job -> JobJson.read(Json.write(job)));
-            return new Change(
-                    place.id(),
-                    Instant.parse(text(fields, "at")),
-                    new Origin(
-                            text(fields, "caller"),
-                            text(fields, "login"),
-                            text(fields, "address"),
-                            text(fields, "client")),
-                    place.subject(),
-                    text(fields, "action"),
-                    text(fields, "detail"),
-                    Long.parseLong(text(fields, "revision")),
-                    before);
-        } catch (RuntimeException e) { // a codec may stumble over anything
+            return read(place, entry.value());
+        } catch (RuntimeException e) { // a codec may fail in any way on damaged data
             throw new UnreadableException(entry.key() + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Throws any {@link RuntimeException} if the value is not the record of a change. */
+    public static Change read(Place place, byte[] value) {
+        Map<String, Object> fields = Json.readObject(value);
+        Optional<Job> before = Optional.ofNullable(fields.get("before")).map(job -> JobJson.read(Json.write(job)));
+        return new Change(
+                place.id(),
+                Instant.parse(text(fields, "at")),
+                new Origin(
+                        text(fields, "caller"), text(fields, "login"), text(fields, "address"), text(fields, "client")),
+                place.subject(),
+                text(fields, "action"),
+                text(fields, "detail"),
+                Long.parseLong(text(fields, "revision")),
+                before);
     }
 
     private static String text(Map<String, Object> fields, String name) {

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.Tally;
 import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -52,6 +54,20 @@ public final class TallyPages {
                             .array());
         }
         return pages.stream().map(ByteArrayOutputStream::toByteArray).toList();
+    }
+
+    /**
+     * Returns the page if it can be read.
+     *
+     * @throws IllegalArgumentException if it is truncated
+     */
+    public static byte[] checked(byte[] page) {
+        try {
+            read(page, new HashMap<>());
+            return page;
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("the page is truncated", e);
+        }
     }
 
     /** @throws BufferUnderflowException if the page is cut */

@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -141,16 +140,6 @@ public final class WorkCalendar {
                         + (ownDays.isPresent() ? ", the holidays of all years included" : ""));
         problems.orThrow();
         return calendar;
-    }
-
-    /** As {@link #ofStored}; empty, after a complaint, if the record is broken. */
-    public static Optional<WorkCalendar> read(byte[] stored, Consumer<String> complain) {
-        try {
-            return Optional.of(ofStored(stored));
-        } catch (InvalidInputException e) {
-            complain.accept(e.getMessage());
-            return Optional.empty();
-        }
     }
 
     private static <T> List<T> items(JsonFields in, String field, String wanted, Function<Object, T> take) {

@@ -10,8 +10,6 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Consumer;
 
 /** The stored form of secrets. */
 public final class SecretRecords {
@@ -56,26 +54,6 @@ public final class SecretRecords {
     };
 
     private SecretRecords() {}
-
-    /**
-     * Reads a record.
-     *
-     * @param name the end of the record's key
-     * @param broken told why a record cannot be read
-     * @return empty for one that cannot be read: it counts as missing, and can be set again
-     */
-    public static Optional<Secret> read(String name, byte[] value, Consumer<String> broken) {
-        try {
-            Secret secret = JSON.read(value);
-            if (secret.name().equals(name)) {
-                return Optional.of(secret);
-            }
-            broken.accept("it holds the secret " + secret.name());
-        } catch (RuntimeException e) { // a codec may stumble over anything
-            broken.accept(String.valueOf(e.getMessage()));
-        }
-        return Optional.empty();
-    }
 
     private static List<String> texts(Map<String, Object> fields, String name) {
         if (fields.get(name) instanceof List<?> texts) {

@@ -9,16 +9,18 @@ import java.util.Optional;
 
 /**
  * The keys in a store. Jobs and executions have the same keys as in Dkron 1.x; our own records are below
- * {@code _dkron}.
+ * {@code _dkron}. Each key belongs to one of the {@code StoredKinds}; a new kind needs no method here.
  */
 public final class Keys {
     private final String keyspace;
+    private final String root;
     private final String jobs;
     private final String executions;
 
     /** @param keyspace prefix of all keys, without surrounding slashes; the setting {@code keyspace} */
     public Keys(String keyspace) {
         this.keyspace = Objects.requireNonNull(keyspace, "keyspace");
+        root = keyspace + "/";
         jobs = keyspace + "/jobs/";
         executions = keyspace + "/executions/";
     }
@@ -38,7 +40,7 @@ public final class Keys {
 
     /** Prefix of all keys. */
     public String root() {
-        return keyspace + "/";
+        return root;
     }
 
     /** Exists while another store is copied to this keyspace; no server may lead meanwhile. */

@@ -1,17 +1,12 @@
 package io.dkron.core.upkeep;
 
-import io.dkron.core.access.AccountRecords;
-import io.dkron.core.cluster.LeaderRecords;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.Execution;
-import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.kind.StoredKind;
 import io.dkron.core.notification.Notice;
-import io.dkron.core.notification.NoticeJson;
-import io.dkron.core.report.ClosedDays;
-import io.dkron.core.schedule.WorkCalendar;
-import io.dkron.core.secret.SecretRecords;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Keys;
@@ -83,13 +78,7 @@ public final class StoreCheck {
      */
     public static Summary run(Store store, Layout layout, Consumer<Finding> consumer) {
         StoreCheck check = new StoreCheck(store, layout, consumer);
-        check.leader();
-        check.purges();
-        check.notices();
-        check.accounts();
-        check.secrets();
-        check.calendarsAndDays();
-        check.history();
+        StoredKinds.all().forEach(check::records);
         check.jobs();
         check.executions();
         check.missing();
@@ -101,53 +90,24 @@ public final class StoreCheck {
         consumer.accept(new Finding(key, problem));
     }
 
-    private void leader() {
-        store.get(keys.leader()).ifPresent(entry -> readable(entry, () -> LeaderRecords.JSON.read(entry.value())));
-        store.get(keys.copying()).ifPresent(entry -> found(entry.key(), "a migration to this keyspace is unfinished"));
-    }
-
-    private void purges() {
-        new Entries(store, keys.purges(), "", PAGE)
-                .forEachRemaining(entry -> name(entry, keys.purges()).ifPresent(purged::add));
-    }
-
-    /** Executions with notifications in the outbox are kept, even if their job was deleted. */
-    private void notices() {
-        new Entries(store, keys.notices(), "", PAGE)
-                .forEachRemaining(entry -> readable(entry, () -> NoticeJson.read(entry.value()))
-                        .map(Notice::subject)
-                        .ifPresent(about -> awaited.add(keys.execution(about.job(), about.execution()))));
-    }
-
-    private void accounts() {
-        new Entries(store, keys.accounts(), "", PAGE)
-                .forEachRemaining(entry -> AccountRecords.read(
-                        entry.key().substring(keys.accounts().length()),
-                        entry.value(),
-                        why -> found(entry.key(), "gives no access, since it cannot be read: " + why)));
-    }
-
-    private void secrets() {
-        new Entries(store, keys.secrets(), "", PAGE)
-                .forEachRemaining(entry -> SecretRecords.read(
-                        entry.key().substring(keys.secrets().length()),
-                        entry.value(),
-                        why -> found(entry.key(), "no run gets this secret, since it cannot be read: " + why)));
-    }
-
-    private void calendarsAndDays() {
-        new Entries(store, keys.calendars(), "", PAGE)
-                .forEachRemaining(entry -> WorkCalendar.read(
-                        entry.value(), why -> found(entry.key(), "lists no day, since it cannot be read: " + why)));
-        store.get(keys.closedDays())
-                .ifPresent(entry -> ClosedDays.read(
-                        entry.value(), why -> found(entry.key(), "gives no reports, since it cannot be read: " + why)));
-    }
-
-    private void history() {
-        new Entries(store, keys.history(), "", PAGE)
-                .forEachRemaining(entry -> ChangeRecords.place(keys, entry.key())
-                        .ifPresent(place -> readable(entry, () -> ChangeRecords.read(place, entry))));
+    /** Checks that the records of a kind can be read, and notes what the checks of jobs and executions need. */
+    private <T> void records(StoredKind<T> kind) {
+        if (kind == StoredKinds.JOBS || kind == StoredKinds.EXECUTIONS) {
+            return; // they are many, so they are read only once, by their own checks
+        }
+        kind.entries(store, keys).forEachRemaining(entry -> {
+            String name = kind.nameOf(keys, entry.key()).orElseThrow();
+            Optional<T> value = kind.read(name, entry.value(), problem -> found(entry.key(), problem));
+            if (kind == StoredKinds.COPYING) {
+                found(entry.key(), "a migration to this keyspace is unfinished");
+            } else if (kind == StoredKinds.PURGES) {
+                name(entry, keys.purges()).ifPresent(purged::add);
+            } else if (value.orElse(null) instanceof Notice notice) {
+                // Its execution is kept until it is delivered, even if the job was deleted.
+                awaited.add(
+                        keys.execution(notice.subject().job(), notice.subject().execution()));
+            }
+        });
     }
 
     private void jobs() {

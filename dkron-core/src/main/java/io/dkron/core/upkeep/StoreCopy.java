@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.kind.StoredKind;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.Entries;
@@ -285,11 +287,12 @@ public final class StoreCopy {
         return store.get(keys.leader()).map(entry -> LeaderRecords.JSON.read(entry.value()));
     }
 
-    /** Whether to copy this key. Leader records and locks, ours and those of Dkron 1.x, are not copied. */
+    /** Whether to copy this key. Keys of later versions are copied; the leader record and locks of Dkron 1.x are not. */
     private boolean copies(String key) {
         String rest = key.substring(from.root().length());
-        return !key.equals(from.leader())
-                && !key.equals(from.copying())
+        return StoredKinds.ownerOf(from, key)
+                        .filter(kind -> kind.scope() == StoredKind.Scope.STORE_LOCAL)
+                        .isEmpty()
                 && !rest.equals("leader")
                 && !rest.startsWith("leader/")
                 && !rest.startsWith("leader___lock")

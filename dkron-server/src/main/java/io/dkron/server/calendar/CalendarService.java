@@ -4,6 +4,8 @@ import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.kind.RecordCache;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.server.service.LeaderRoute;
 import java.util.Map;
@@ -11,10 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Reads calendars here, and changes them at the leader. Safe for many threads. */
-public record CalendarService(CalendarDirectory directory, LeaderRoute leader) {
+public record CalendarService(RecordCache records, LeaderRoute leader) {
     /** By name, in order. */
     public Map<String, WorkCalendar> all() {
-        return directory.all();
+        return records.all(StoredKinds.CALENDARS);
     }
 
     /** @param calendar empty to delete it */

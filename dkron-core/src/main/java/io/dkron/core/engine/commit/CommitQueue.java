@@ -15,6 +15,7 @@ import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.kind.StoredKind;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
@@ -121,6 +122,16 @@ public final class CommitQueue implements Writes {
     @Override
     public void delete(String key) {
         unit.writes().put(key, new UnitOfWork.Delete());
+    }
+
+    @Override
+    public <T> void put(StoredKind<T> kind, String name, T value) {
+        put(kind.key(layout.keys(), name), kind.write(value));
+    }
+
+    @Override
+    public void delete(StoredKind<?> kind, String name) {
+        delete(kind.key(layout.keys(), name));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.kind.StoredKind;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -32,6 +33,11 @@ public interface Writes {
     void put(String key, byte[] value);
 
     void delete(String key);
+
+    /** Writes a record of a kind other than jobs and executions, which have methods of their own. */
+    <T> void put(StoredKind<T> kind, String name, T value);
+
+    void delete(StoredKind<?> kind, String name);
 
     /** Remembers a request that the present step does. It counts as done from the first part on. */
     void done(RequestRecord request);

@@ -1,13 +1,10 @@
 package io.dkron.core.engine.leader;
 
-import io.dkron.core.access.Account;
-import io.dkron.core.access.AccountRecords;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.engine.Claim;
 import io.dkron.core.engine.RemainingWork;
-import io.dkron.core.engine.RemainingWorkJson;
 import io.dkron.core.engine.RequestRecord;
-import io.dkron.core.engine.RequestRecordJson;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.state.SizeLimits;
@@ -18,12 +15,9 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.kind.RecordSet;
+import io.dkron.core.kind.StoredKind;
 import io.dkron.core.notification.Notice;
-import io.dkron.core.notification.NoticeJson;
-import io.dkron.core.report.ClosedDays;
-import io.dkron.core.schedule.WorkCalendar;
-import io.dkron.core.secret.Secret;
-import io.dkron.core.secret.SecretRecords;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.ExecutionRepository;
@@ -35,7 +29,6 @@ import io.dkron.core.store.Stored;
 import io.dkron.core.store.UnreadableException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,9 +77,9 @@ final class TakeoverReader {
         each(
                 layout.keys().purges(),
                 e -> name(e, layout.keys().purges())
-                        .ifPresent(name -> number(e).ifPresent(last -> purges.put(name, last))));
+                        .ifPresent(name -> decode(StoredKinds.PURGES, e).ifPresent(last -> purges.put(name, last))));
         Map<String, Notice> notices = new LinkedHashMap<>();
-        each(layout.keys().notices(), e -> notice(e).ifPresent(n -> notices.put(e.key(), n)));
+        each(layout.keys().notices(), e -> decode(StoredKinds.OUTBOX, e).ifPresent(n -> notices.put(e.key(), n)));
         notices.values().stream()
                 .filter(Notice::last)
                 .forEach(n -> leaving.add(
@@ -97,18 +90,14 @@ final class TakeoverReader {
                         entry ->
                                 name(entry, layout.keys().jobs()).ifPresent(name -> broken.put(name, entry.version())));
         Map<String, List<RequestRecord>> requests = new LinkedHashMap<>();
-        each(layout.keys().requests(), e -> requests.put(e.key(), requests(e)));
-        List<Account> accounts = new ArrayList<>();
-        each(layout.keys().accounts(), e -> account(e).ifPresent(accounts::add));
-        List<Secret> secrets = new ArrayList<>();
-        each(layout.keys().secrets(), e -> secret(e).ifPresent(secrets::add));
-        List<WorkCalendar> calendars = new ArrayList<>();
+        // A damaged record of requests counts as empty, so that it is deleted like one that has expired.
         each(
-                layout.keys().calendars(),
-                e -> WorkCalendar.read(e.value(), ignored(e)).ifPresent(calendars::add));
-        Optional<ClosedDays> days =
-                store.get(layout.keys().closedDays()).flatMap(e -> ClosedDays.read(e.value(), ignored(e)));
-        boolean paused = store.get(layout.keys().paused()).isPresent();
+                layout.keys().requests(),
+                e -> requests.put(e.key(), decode(StoredKinds.REQUESTS, e).orElse(List.of())));
+        RecordSet loaded = RecordSet.read(
+                store,
+                layout.keys(),
+                StoredKinds.all().stream().filter(StoredKind::readAtTakeover).toList());
         return new Takeover(
                 mine,
                 version,
@@ -118,19 +107,16 @@ final class TakeoverReader {
                 broken,
                 requests,
                 purges,
-                paused,
-                accounts,
-                secrets,
-                calendars,
-                days,
+                loaded,
                 notices,
                 limits,
                 remaining,
                 left.isPresent());
     }
 
-    private static Consumer<String> ignored(Entry entry) {
-        return why -> LOG.log(Level.WARNING, "record ignored, it cannot be read: {0}: {1}", entry.key(), why);
+    private <T> Optional<T> decode(StoredKind<T> kind, Entry entry) {
+        return RecordSet.decode(
+                kind, entry.key(), kind.nameOf(layout.keys(), entry.key()).orElseThrow(), entry.value());
     }
 
     private void take(Stored<Job> read, List<RemainingWork> remaining) {
@@ -187,58 +173,12 @@ final class TakeoverReader {
     }
 
     private static List<RemainingWork> remaining(Entry entry) {
-        try {
-            return RemainingWorkJson.CODEC.read(entry.value());
-        } catch (RuntimeException e) { // one broken record must not keep the cluster without a leader
-            LOG.log(
-                    Level.ERROR,
-                    "unfinished work of the previous leader is lost, its record cannot be read: {0}: {1}",
-                    entry.key(),
-                    e.getMessage());
-            return List.of();
-        }
-    }
-
-    /** A record that cannot be read counts as empty, and is deleted like one that has expired. */
-    private static List<RequestRecord> requests(Entry entry) {
-        try {
-            return RequestRecordJson.REQUESTS.read(entry.value());
-        } catch (RuntimeException e) { // one broken record must not keep the cluster without a leader
-            LOG.log(
-                    Level.WARNING,
-                    "requests forgotten, their record cannot be read: {0}: {1}",
-                    entry.key(),
-                    e.getMessage());
-            return List.of();
-        }
-    }
-
-    private Optional<Account> account(Entry entry) {
-        return AccountRecords.read(
-                entry.key().substring(layout.keys().accounts().length()),
-                entry.value(),
-                why -> LOG.log(
-                        Level.WARNING, "account without access, its record is broken: {0}: {1}", entry.key(), why));
-    }
-
-    private Optional<Secret> secret(Entry entry) {
-        return SecretRecords.read(
-                entry.key().substring(layout.keys().secrets().length()),
-                entry.value(),
-                why -> LOG.log(Level.WARNING, "secret ignored, its record cannot be read: {0}: {1}", entry.key(), why));
-    }
-
-    private static Optional<Notice> notice(Entry entry) {
-        try {
-            return Optional.of(NoticeJson.read(entry.value()));
-        } catch (RuntimeException e) { // one broken record must not keep the cluster without a leader
-            LOG.log(
-                    Level.WARNING,
-                    "notification not sent, its record cannot be read: {0}: {1}",
-                    entry.key(),
-                    e.getMessage());
-            return Optional.empty();
-        }
+        return StoredKinds.REMAINING_WORK
+                .read(
+                        StoredKind.SINGLE,
+                        entry.value(),
+                        problem -> LOG.log(Level.ERROR, "damaged record key={0}: {1}", entry.key(), problem))
+                .orElse(List.of());
     }
 
     private static Optional<JobName> name(Entry entry, String prefix) {
@@ -246,18 +186,6 @@ final class TakeoverReader {
             return Optional.of(new JobName(entry.key().substring(prefix.length())));
         } catch (RuntimeException e) { // not our key
             LOG.log(Level.WARNING, "record ignored, its key does not name a job: {0}", entry.key());
-            return Optional.empty();
-        }
-    }
-
-    private static Optional<Long> number(Entry entry) {
-        try {
-            return Optional.of(Long.valueOf(new String(entry.value(), StandardCharsets.UTF_8)));
-        } catch (NumberFormatException e) {
-            LOG.log(
-                    Level.WARNING,
-                    "executions of a deleted job stay in the store, the record of its deletion cannot be read: {0}",
-                    entry.key());
             return Optional.empty();
         }
     }

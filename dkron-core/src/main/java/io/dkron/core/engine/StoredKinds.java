@@ -1,0 +1,153 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.kind.StoredKind.Scope.LEADER_STATE;
+import static io.dkron.core.kind.StoredKind.Scope.STORE_LOCAL;
+import static io.dkron.core.kind.StoredKind.Scope.USER_DATA;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dkron.core.access.Account;
+import io.dkron.core.access.AccountRecords;
+import io.dkron.core.access.Role;
+import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.cluster.LeaderRecords;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionJson;
+import io.dkron.core.history.Change;
+import io.dkron.core.history.ChangeRecords;
+import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobJson;
+import io.dkron.core.job.SecretUse;
+import io.dkron.core.kind.StoredKind;
+import io.dkron.core.kind.StoredKind.Limit;
+import io.dkron.core.notification.Notice;
+import io.dkron.core.notification.NoticeJson;
+import io.dkron.core.report.ClosedDays;
+import io.dkron.core.report.TallyPages;
+import io.dkron.core.schedule.WorkCalendar;
+import io.dkron.core.secret.Secret;
+import io.dkron.core.secret.SecretRecords;
+import io.dkron.core.store.Codec;
+import io.dkron.core.store.Keys;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The registry of everything that servers keep in a store. To add a kind, declare it here with {@link #register} and
+ * describe it in {@code docs/store.md}. Names and paths are stored data, and can never change.
+ */
+public final class StoredKinds {
+    private static final List<StoredKind<?>> REGISTERED = new ArrayList<>();
+    private static final Codec<String> TEXT = Codec.of(text -> text.getBytes(UTF_8), value -> new String(value, UTF_8));
+
+    /** A takeover reads jobs itself, together with their versions and unfinished executions. */
+    public static final StoredKind<Job> JOBS =
+            register(StoredKind.of("job", "jobs/", USER_DATA, Codec.of(JobJson::store, JobJson::read)));
+
+    public static final StoredKind<Execution> EXECUTIONS = register(StoredKind.of(
+            "execution",
+            "executions/",
+            USER_DATA,
+            ExecutionJson::store,
+            (name, value, damaged) ->
+                    ExecutionId.parse(name.substring(name.indexOf('/') + 1)).map(id -> ExecutionJson.read(id, value))));
+
+    public static final StoredKind<Account> ACCOUNTS = register(
+            StoredKind.of("account", "_dkron/access/", USER_DATA, AccountRecords.JSON::write, AccountRecords::read)
+                    .ifDamaged("gives no access")
+                    .readAtTakeover());
+
+    public static final StoredKind<Secret> SECRETS =
+            register(StoredKind.of("secret", "_dkron/secrets/", USER_DATA, SecretRecords.JSON)
+                    .namedBy(Secret::name)
+                    .ifDamaged("no run gets this secret")
+                    .managedBy(Role.ADMIN, Limit.NONE)
+                    .referencedBy(job -> SecretUse.names(job.executor(), job.executorConfig())));
+
+    public static final StoredKind<WorkCalendar> CALENDARS = register(StoredKind.of(
+                    "calendar", "_dkron/calendars/", USER_DATA, Codec.of(WorkCalendar::json, WorkCalendar::ofStored))
+            .namedBy(WorkCalendar::name)
+            .ifDamaged("lists no day")
+            .managedBy(
+                    Role.EDIT,
+                    Limit.bytes(2 << 20, "All calendars together may take 2 MiB. Delete some, or their past days."))
+            .referencedBy(job -> job.days().calendars()));
+
+    public static final StoredKind<ClosedDays> CLOSED_DAYS = register(StoredKind.of(
+                    "closed-days",
+                    "_dkron/days",
+                    USER_DATA,
+                    ClosedDays::write,
+                    (name, value, damaged) -> ClosedDays.read(value, damaged))
+            .ifDamaged("gives no reports")
+            .readAtTakeover());
+
+    /** A value is one page in the form of {@link TallyPages}. */
+    public static final StoredKind<byte[]> TALLIES =
+            register(StoredKind.of("tallies", "_dkron/tallies/", USER_DATA, Codec.of(page -> page, TallyPages::checked))
+                    .ifDamaged("gives no reports for its day"));
+
+    public static final StoredKind<Change> HISTORY = register(StoredKind.of(
+            "change",
+            "_dkron/history/",
+            USER_DATA,
+            change -> ChangeRecords.write(change, change.before().map(JobJson::store)),
+            (name, value, damaged) -> ChangeRecords.place(name).map(place -> ChangeRecords.read(place, value))));
+
+    /** Only its presence counts. The value says since when, for people who look into the store. */
+    public static final StoredKind<String> PAUSED = register(
+            StoredKind.of("paused", "_dkron/paused", LEADER_STATE, TEXT).readAtTakeover());
+
+    /** By the name of a deleted job: the number up to which its executions are still to be deleted. */
+    public static final StoredKind<Long> PURGES = register(StoredKind.<Long>of(
+                    "purge",
+                    "_dkron/purges/",
+                    LEADER_STATE,
+                    Codec.of(last -> TEXT.write(last.toString()), value -> Long.valueOf(TEXT.read(value))))
+            .ifDamaged("the executions of this deleted job stay in the store"));
+
+    public static final StoredKind<Notice> OUTBOX = register(StoredKind.of(
+            "notification", "_dkron/outbox/", LEADER_STATE, Codec.of(NoticeJson::write, NoticeJson::read)));
+
+    public static final StoredKind<List<RequestRecord>> REQUESTS =
+            register(StoredKind.of("requests", "_dkron/requests/", LEADER_STATE, RequestRecordJson.REQUESTS)
+                    .ifDamaged("these requests are carried out again if they are repeated"));
+
+    public static final StoredKind<List<RemainingWork>> REMAINING_WORK =
+            register(StoredKind.of("remaining-work", "_dkron/todo", LEADER_STATE, RemainingWorkJson.CODEC)
+                    .ifDamaged("this unfinished work of a leader is lost"));
+
+    public static final StoredKind<LeaderRecord> LEADER =
+            register(StoredKind.of("leader", "_dkron/leader", STORE_LOCAL, LeaderRecords.JSON));
+
+    /** The progress of an unfinished copy into this keyspace. */
+    public static final StoredKind<String> COPYING =
+            register(StoredKind.of("copying", "_dkron/copying", STORE_LOCAL, TEXT));
+
+    private StoredKinds() {}
+
+    private static <T> StoredKind<T> register(StoredKind.Builder<T> declaration) {
+        StoredKind<T> kind = declaration.build();
+        REGISTERED.add(kind);
+        return kind;
+    }
+
+    /** All kinds, in the order of their declarations. */
+    public static List<StoredKind<?>> all() {
+        return Collections.unmodifiableList(REGISTERED);
+    }
+
+    /** The kind of this name; empty for one of a later version. */
+    public static Optional<StoredKind<?>> named(String name) {
+        return REGISTERED.stream().filter(kind -> kind.name().equals(name)).findFirst();
+    }
+
+    /** The kind that this key belongs to; empty for a key of a later version or of another program. */
+    public static Optional<StoredKind<?>> ownerOf(Keys keys, String key) {
+        return REGISTERED.stream()
+                .filter(kind -> kind.nameOf(keys, key).isPresent())
+                .findFirst();
+    }
+}
