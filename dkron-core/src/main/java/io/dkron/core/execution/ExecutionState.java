@@ -34,6 +34,18 @@ public enum ExecutionState {
         return Arrays.stream(values()).filter(state -> state.text.equals(text)).findFirst();
     }
 
+    /** Whether an execution in this state may change to that one. Other fields may change in any state. */
+    public boolean canBecome(ExecutionState next) {
+        return next == this
+                || switch (this) {
+                    // It can succeed: a store that went back in time shows a retry as waiting that has run (protocol
+                    // P14).
+                    case WAITING -> next != LOST;
+                    case RUNNING, LOST -> next.ended();
+                    case SUCCESS, FAILED, CANCELLED -> false;
+                };
+    }
+
     /** Whether there is a result, which for a lost execution is not final. */
     public boolean ended() {
         return this != WAITING && this != RUNNING;

@@ -38,11 +38,26 @@ public final class RunGroup {
         return at;
     }
 
+    /**
+     * Adds or replaces an execution. Every change of an execution's state passes here.
+     *
+     * @throws IllegalStateException if {@link ExecutionState#canBecome} forbids the change
+     */
     public void put(Execution execution) {
         boolean printed = execution.output().size() > 0;
-        executions.put(
+        executions.merge(
                 execution.id(),
-                printed ? execution.with().output(OutputTail.EMPTY).build() : execution);
+                printed ? execution.with().output(OutputTail.EMPTY).build() : execution,
+                RunGroup::replace);
+    }
+
+    private static Execution replace(Execution before, Execution after) {
+        if (!before.state().canBecome(after.state())) {
+            throw new IllegalStateException(
+                    "execution " + after.id() + " of job " + after.job() + " cannot change from "
+                            + before.state().text() + " to " + after.state().text());
+        }
+        return after;
     }
 
     public Optional<Execution> find(ExecutionId id) {

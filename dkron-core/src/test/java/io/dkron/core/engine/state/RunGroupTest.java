@@ -1,6 +1,7 @@
 package io.dkron.core.engine.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.dkron.core.engine.Bench;
 import io.dkron.core.execution.Execution;
@@ -14,8 +15,11 @@ import io.dkron.core.job.JobStatus;
 import io.dkron.core.time.Nanos;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RunGroupTest {
     private static final long NUMBER = Nanos.of(Bench.START);
@@ -88,7 +92,33 @@ class RunGroupTest {
         put("n2", 1, 0, ExecutionState.SUCCESS);
         assertThat(group.status()).isEqualTo(JobStatus.SUCCESS);
         assertThat(group.cancelled()).isTrue();
-        put("n2", 1, 0, ExecutionState.FAILED);
+        put("n2", 2, 5, ExecutionState.FAILED);
         assertThat(group.status()).isEqualTo(JobStatus.FAILED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "WAITING, WAITING RUNNING SUCCESS FAILED CANCELLED",
+        "RUNNING, RUNNING SUCCESS FAILED CANCELLED LOST",
+        "LOST, LOST SUCCESS FAILED CANCELLED",
+        "SUCCESS, SUCCESS",
+        "FAILED, FAILED",
+        "CANCELLED, CANCELLED"
+    })
+    void p19OnlyAllowedChangesOfStateAreTaken(ExecutionState from, String allowed) {
+        for (ExecutionState to : ExecutionState.values()) {
+            String node = "to-" + to;
+            put(node, 1, 0, from);
+            boolean taken = List.of(allowed.split(" ")).contains(to.name());
+            if (taken) {
+                put(node, 1, 0, to);
+            } else {
+                assertThatIllegalStateException()
+                        .isThrownBy(() -> put(node, 1, 0, to))
+                        .withMessageEndingWith("cannot change from " + from.text() + " to " + to.text());
+            }
+            assertThat(group.find(new ExecutionId(NUMBER, node)).map(Execution::state))
+                    .contains(taken ? to : from);
+        }
     }
 }
