@@ -49,7 +49,17 @@ class ArrowsIT {
     /** The packages of the engine, each of which may use those before it. */
     private static final List<String> ENGINE_PACKAGES = Stream.concat(
                     Stream.of(ENGINE),
-                    Stream.of("commit", "state", "notice", "dispatch", "run", "firing", "job", "request", "leader")
+                    Stream.of(
+                                    "commit",
+                                    "state",
+                                    "placement",
+                                    "notice",
+                                    "dispatch",
+                                    "run",
+                                    "firing",
+                                    "job",
+                                    "request",
+                                    "leader")
                             .map(name -> ENGINE + "." + name))
             .toList();
 

@@ -6,6 +6,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Event.Handover;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.NotificationPolicy;
+import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -31,6 +32,7 @@ public final class Delivery {
     private final LeaderContext context;
     private final Jobs jobs;
     private final Members members;
+    private final Placement placement;
     private final Timers timers;
     private final Writes writes;
     private final OpenOrders orders;
@@ -42,6 +44,7 @@ public final class Delivery {
             LeaderContext context,
             Jobs jobs,
             Members members,
+            Placement placement,
             Timers timers,
             Writes writes,
             OpenOrders orders,
@@ -51,6 +54,7 @@ public final class Delivery {
         this.context = context;
         this.jobs = jobs;
         this.members = members;
+        this.placement = placement;
         this.timers = timers;
         this.writes = writes;
         this.orders = orders;
@@ -136,7 +140,7 @@ public final class Delivery {
     private boolean replaceable(OpenOrder sent, Instant now) {
         return !now.isBefore(sent.underWayUntil)
                 && orders.execution(sent)
-                        .filter(e -> !substitutes.of(entry(e), e).isEmpty())
+                        .filter(e -> placement.hasSubstitute(entry(e), e))
                         .isPresent();
     }
 
@@ -187,8 +191,8 @@ public final class Delivery {
             orders.remove(sent.key());
         } else if (execution.get().cancelAsked()) {
             giveUp(sent, "cancelled before it started", now);
-        } else if (members.excludes(
-                sent.key().node(), entry(execution.get()).definition().tags())) {
+        } else if (placement.excludes(
+                entry(execution.get()).definition(), sent.key().node())) {
             giveUp(sent, "node " + sent.key().node() + " no longer matches the job", now);
         } else {
             send(sent);

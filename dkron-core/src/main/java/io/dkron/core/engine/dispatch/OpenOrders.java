@@ -4,6 +4,7 @@ import io.dkron.core.cluster.Fence;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.RunWatch;
+import io.dkron.core.engine.placement.RunsByNode;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.execution.Execution;

@@ -1,10 +1,9 @@
 package io.dkron.core.engine.dispatch;
 
 import io.dkron.core.cluster.Member;
-import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
-import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.RunNumbers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
@@ -13,43 +12,20 @@ import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.job.ExecutionId;
 import java.time.Instant;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.random.RandomGenerator;
 
-/** Finds another member for a run whose node certainly did not take the order (protocol P11). */
+/** Moves a run to another member if its node certainly did not take the order (protocol P11). */
 public final class SubstitutionHandler {
-    private final RandomGenerator random;
-    private final Members members;
+    private final Placement placement;
     private final Writes writes;
     private final RunNumbers numbers;
     private final ExecutionFinisher finisher;
 
-    public SubstitutionHandler(
-            RandomGenerator random, Members members, Writes writes, RunNumbers numbers, ExecutionFinisher finisher) {
-        this.random = random;
-        this.members = members;
+    public SubstitutionHandler(Placement placement, Writes writes, RunNumbers numbers, ExecutionFinisher finisher) {
+        this.placement = placement;
         this.writes = writes;
         this.numbers = numbers;
         this.finisher = finisher;
-    }
-
-    /**
-     * Members that may take the place of the execution's node: those that the job could have chosen too, as it asks for a
-     * number of members, and that the group does not use yet.
-     */
-    List<Member> of(JobEntry entry, Execution execution) {
-        if (execution.attempt() > 1
-                || !TargetSelector.counted(entry.definition().tags())) {
-            return List.of(); // an attempt is repeated where it failed; a job that runs everywhere has no other member
-        }
-        Set<String> taken = new HashSet<>();
-        entry.groups().get(execution.group()).executions().forEach(e -> taken.add(e.node()));
-        return members.matching(entry.definition().tags()).stream()
-                .filter(m -> !taken.contains(m.name()))
-                .toList();
     }
 
     /**
@@ -59,11 +35,11 @@ public final class SubstitutionHandler {
      * @return the new execution, to be started; empty if there is no other member
      */
     Optional<Execution> replace(JobEntry entry, Execution refused, String reason, Instant now) {
-        List<Member> others = of(entry, refused);
-        if (others.isEmpty()) {
+        Optional<Member> other = placement.chooseSubstitute(entry, refused);
+        if (other.isEmpty()) {
             return Optional.empty();
         }
-        Member chosen = others.get(random.nextInt(others.size()));
+        Member chosen = other.get();
         Execution instead = new Execution(
                         new ExecutionId(numbers.next(entry, now), chosen.name()),
                         entry.name(),

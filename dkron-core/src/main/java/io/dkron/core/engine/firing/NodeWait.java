@@ -2,11 +2,10 @@ package io.dkron.core.engine.firing;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
-import io.dkron.core.cluster.TargetSelector;
+import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
-import io.dkron.core.engine.state.Members;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Misfire;
 import java.time.Duration;
@@ -15,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 
 /**
  * Decides whether a due firing waits for its nodes (protocol P18). After an outage the leader is back before the others, and a
@@ -29,13 +27,13 @@ import java.util.SortedMap;
 public final class NodeWait {
     private final LeaderContext context;
     private final Jobs jobs;
-    private final Members members;
+    private final Placement placement;
     private final Map<JobName, Instant> waiting = new HashMap<>(); // due instants that wait
 
-    public NodeWait(LeaderContext context, Jobs jobs, Members members) {
+    public NodeWait(LeaderContext context, Jobs jobs, Placement placement) {
         this.context = context;
         this.jobs = jobs;
-        this.members = members;
+        this.placement = placement;
     }
 
     /**
@@ -44,18 +42,16 @@ public final class NodeWait {
      * @return empty if it does not wait; an instant that is not after now if it has waited long enough and still no member is there
      */
     Optional<Instant> until(JobEntry entry, Instant now) {
-        SortedMap<String, String> tags = entry.definition().tags();
-        List<Member> away = members.away(tags);
+        List<Member> away = placement.away(entry.definition());
         if (away.isEmpty()) {
             return Optional.empty();
         }
         Instant next = entry.state().next().orElseThrow();
-        int there = members.matching(tags).size();
-        if (there == 0) {
+        if (!placement.canPlace(entry.definition())) {
             return Optional.of(next.plus(longest(entry, next)));
         }
         boolean unheard = away.stream().anyMatch(m -> m.status() == MemberStatus.NONE);
-        return unheard && context.beforeElection(next) && TargetSelector.wantsMoreThan(there, tags)
+        return unheard && context.beforeElection(next) && placement.wantsMoreNodes(entry.definition())
                 ? Optional.of(settled(entry, next)).filter(now::isBefore)
                 : Optional.empty();
     }

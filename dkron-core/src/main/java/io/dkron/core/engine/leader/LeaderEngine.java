@@ -62,7 +62,7 @@ public final class LeaderEngine implements Engine {
         this.timetables = timetables;
         this.random = random;
         this.uids = uids;
-        this.members = new Members(settings.region());
+        this.members = new Members();
     }
 
     @Override

@@ -99,7 +99,7 @@ final class Leadership {
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
         runs = new Runs(context, jobs, members, timers, commits, sizes, retention, notifications, this::succeeded);
         dependents = new DependentStarter(jobs, commits, runs.groups());
-        nodeWait = new NodeWait(context, jobs, members);
+        nodeWait = new NodeWait(context, jobs, runs.placement());
         firing = new Firing(
                 context, jobs, commits, nodeWait, runs.groups(), new MissedRunReporter(commits, notifications, outbox));
         removal =

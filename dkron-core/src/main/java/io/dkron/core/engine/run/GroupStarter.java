@@ -5,9 +5,9 @@ import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.notice.NotificationPolicy;
+import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
-import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.state.RunNumbers;
 import io.dkron.core.engine.state.SizeLimits;
@@ -29,7 +29,7 @@ public final class GroupStarter {
     private static final int NAMED = 3; // members that a reason names
 
     private final LeaderContext context;
-    private final Members members;
+    private final Placement placement;
     private final Writes writes;
     private final SizeLimits sizes;
     private final RunNumbers numbers;
@@ -40,7 +40,7 @@ public final class GroupStarter {
 
     GroupStarter(
             LeaderContext context,
-            Members members,
+            Placement placement,
             Writes writes,
             SizeLimits sizes,
             RunNumbers numbers,
@@ -49,7 +49,7 @@ public final class GroupStarter {
             Delivery delivery,
             Results results) {
         this.context = context;
-        this.members = members;
+        this.placement = placement;
         this.writes = writes;
         this.sizes = sizes;
         this.numbers = numbers;
@@ -81,7 +81,7 @@ public final class GroupStarter {
             Optional<Instant> scheduledAt,
             String startedBy,
             Instant now) {
-        List<Member> targets = members.select(entry.definition().tags(), context.random());
+        List<Member> targets = placement.choose(entry.definition());
         boolean asked = trigger == Trigger.MANUAL || trigger == Trigger.CREATE;
         if (targets.isEmpty() && asked) {
             return OptionalLong.empty();
@@ -122,9 +122,8 @@ public final class GroupStarter {
 
     /** Why no member runs it: none ever matched, or those it waited for did not come back. */
     private String noTarget(JobEntry entry, Optional<Instant> scheduledAt, Instant now) {
-        List<String> away = members.away(entry.definition().tags()).stream()
-                .map(Member::name)
-                .toList();
+        List<String> away =
+                placement.away(entry.definition()).stream().map(Member::name).toList();
         String none = "no target nodes found to run job " + entry.name();
         if (away.isEmpty()) {
             return none;

@@ -3,7 +3,8 @@ package io.dkron.core.engine.run;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.dispatch.Reconciliation;
-import io.dkron.core.engine.dispatch.RunsByNode;
+import io.dkron.core.engine.placement.Placement;
+import io.dkron.core.engine.placement.RunsByNode;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.Timers;
@@ -30,6 +31,7 @@ public final class LostNodes {
     private final Timers timers;
     private final Writes writes;
     private final RunsByNode runs;
+    private final Placement placement;
     private final Reconciliation reconciliation;
     private final Reports reports;
     private final ExecutionFinisher finisher;
@@ -43,6 +45,7 @@ public final class LostNodes {
             Timers timers,
             Writes writes,
             RunsByNode runs,
+            Placement placement,
             Reconciliation reconciliation,
             Reports reports,
             ExecutionFinisher finisher) {
@@ -52,6 +55,7 @@ public final class LostNodes {
         this.timers = timers;
         this.writes = writes;
         this.runs = runs;
+        this.placement = placement;
         this.reconciliation = reconciliation;
         this.reports = reports;
         this.finisher = finisher;
@@ -71,7 +75,7 @@ public final class LostNodes {
             if (members.present(node).isPresent()) {
                 away.remove(node);
                 reconciliation.returned(node, runs.on(node), now);
-            } else if (runs.any(node)) {
+            } else if (placement.load(node) > 0) {
                 watch(node, now);
             }
         }

@@ -4,7 +4,7 @@ import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
-import io.dkron.core.engine.dispatch.RunsByNode;
+import io.dkron.core.engine.placement.RunsByNode;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.Timers;

@@ -4,6 +4,7 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.dispatch.ExecutionFinisher;
+import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -30,6 +31,7 @@ public final class RetryHandler {
     private final LeaderContext context;
     private final Jobs jobs;
     private final Members members;
+    private final Placement placement;
     private final Timers timers;
     private final Writes writes;
     private final SizeLimits sizes;
@@ -41,6 +43,7 @@ public final class RetryHandler {
             LeaderContext context,
             Jobs jobs,
             Members members,
+            Placement placement,
             Timers timers,
             Writes writes,
             SizeLimits sizes,
@@ -50,6 +53,7 @@ public final class RetryHandler {
         this.context = context;
         this.jobs = jobs;
         this.members = members;
+        this.placement = placement;
         this.timers = timers;
         this.writes = writes;
         this.sizes = sizes;
@@ -86,8 +90,7 @@ public final class RetryHandler {
                 context.random());
         Instant due = now.plus(pause);
         boolean atOnce = pause.isZero()
-                && members.alive(failed.node()).isPresent()
-                && !members.excludes(failed.node(), entry.definition().tags());
+                && placement.chooseForRetry(entry.definition(), failed).isPresent();
         String journal = members.present(failed.node()).map(Member::journalId).orElse(failed.journal());
         Execution retry = failed.with()
                 .id(new ExecutionId(numbers.next(entry, now), failed.node()))
@@ -127,8 +130,8 @@ public final class RetryHandler {
     }
 
     private void begin(JobEntry entry, Execution waiting, Instant now) {
-        Optional<Member> node = members.alive(waiting.node());
-        if (members.excludes(waiting.node(), entry.definition().tags())) {
+        Optional<Member> node = placement.chooseForRetry(entry.definition(), waiting);
+        if (placement.excludes(entry.definition(), waiting.node())) {
             String reason = "node " + waiting.node() + " no longer matches the job, so the attempt was not repeated";
             finisher.end(
                     waiting.with().startedAt(now).build(),

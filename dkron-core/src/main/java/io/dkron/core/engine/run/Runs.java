@@ -6,9 +6,10 @@ import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.dispatch.OpenOrders;
 import io.dkron.core.engine.dispatch.Reconciliation;
-import io.dkron.core.engine.dispatch.RunsByNode;
 import io.dkron.core.engine.dispatch.SubstitutionHandler;
 import io.dkron.core.engine.notice.NotificationPolicy;
+import io.dkron.core.engine.placement.Placement;
+import io.dkron.core.engine.placement.RunsByNode;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
@@ -24,6 +25,7 @@ import java.time.Instant;
  * Constructs the parts that start, watch and end executions, and connects them. They exist once for each leadership.
  */
 public final class Runs {
+    private final Placement placement;
     private final Cancellations cancellations;
     private final Delivery delivery;
     private final RetryHandler retries;
@@ -47,14 +49,17 @@ public final class Runs {
         ExecutionFinisher finisher = this::end; // whoever starts a run may have to end it, and an end may start a retry
         RunNumbers numbers = new RunNumbers();
         RunsByNode runs = new RunsByNode(jobs);
+        placement = new Placement(context, members, runs);
         cancellations = new Cancellations(context.fence(), writes);
         OpenOrders orders = new OpenOrders(context.fence(), jobs, members, writes, runs, cancellations);
-        SubstitutionHandler substitutes = new SubstitutionHandler(context.random(), members, writes, numbers, finisher);
-        delivery = new Delivery(context, jobs, members, timers, writes, orders, notifications, substitutes, finisher);
-        retries = new RetryHandler(context, jobs, members, timers, writes, sizes, numbers, delivery, finisher);
+        SubstitutionHandler substitutes = new SubstitutionHandler(placement, writes, numbers, finisher);
+        delivery = new Delivery(
+                context, jobs, members, placement, timers, writes, orders, notifications, substitutes, finisher);
+        retries =
+                new RetryHandler(context, jobs, members, placement, timers, writes, sizes, numbers, delivery, finisher);
         results = new Results(jobs, writes, delivery, retries, retention, notifications, successes);
-        groups =
-                new GroupStarter(context, members, writes, sizes, numbers, retention, notifications, delivery, results);
+        groups = new GroupStarter(
+                context, placement, writes, sizes, numbers, retention, notifications, delivery, results);
         reports = new Reports(
                 context.settings().processFor(),
                 sizes.output(context.settings().outputLimit()),
@@ -67,12 +72,25 @@ public final class Runs {
         reconciliation = new Reconciliation(
                 context, jobs, members, timers, writes, orders, delivery, reports::processing, finisher);
         lostNodes = new LostNodes(
-                context.settings().lostAfter(), jobs, members, timers, writes, runs, reconciliation, reports, finisher);
+                context.settings().lostAfter(),
+                jobs,
+                members,
+                timers,
+                writes,
+                runs,
+                placement,
+                reconciliation,
+                reports,
+                finisher);
     }
 
     private void end(
             Execution execution, ExecutionState end, Reason reason, String message, boolean mayRetry, Instant now) {
         results.end(execution, end, reason, message, mayRetry, now);
+    }
+
+    public Placement placement() {
+        return placement;
     }
 
     public Cancellations cancellations() {

@@ -1,4 +1,4 @@
-package io.dkron.core.engine.dispatch;
+package io.dkron.core.engine.placement;
 
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.Execution;
@@ -28,7 +28,7 @@ public final class RunsByNode {
                 .put(execution.key(), new Run(execution.job(), execution.id(), execution.key()));
     }
 
-    void remove(Execution execution) {
+    public void remove(Execution execution) {
         Map<RunKey, Run> runs = byNode.get(execution.node());
         if (runs != null) {
             runs.remove(execution.key());
@@ -38,8 +38,8 @@ public final class RunsByNode {
         }
     }
 
-    public boolean any(String node) {
-        return byNode.containsKey(node);
+    int count(String node) {
+        return byNode.getOrDefault(node, Map.of()).size();
     }
 
     /** The executions without a result on this node, by job and number. */
