@@ -56,6 +56,7 @@ class ArrowsIT {
                                     "notice",
                                     "dispatch",
                                     "run",
+                                    "admission",
                                     "firing",
                                     "job",
                                     "request",

@@ -1,15 +1,13 @@
 package io.dkron.core.engine.firing;
 
 import io.dkron.core.engine.RemainingWork;
-import io.dkron.core.engine.Timetable.Span;
+import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
-import io.dkron.core.engine.run.GroupStarter;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
-import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.JobName;
-import io.dkron.core.job.MissedFirings.Reason;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -18,12 +16,12 @@ import java.util.Optional;
 public final class DependentStarter {
     private final Jobs jobs;
     private final Writes writes;
-    private final GroupStarter groups;
+    private final RunAdmission admission;
 
-    public DependentStarter(Jobs jobs, Writes writes, GroupStarter groups) {
+    public DependentStarter(Jobs jobs, Writes writes, RunAdmission admission) {
         this.jobs = jobs;
         this.writes = writes;
-        this.groups = groups;
+        this.admission = admission;
     }
 
     /** Starts all dependents of the group's job, unless one of the group's executions was cancelled. */
@@ -35,7 +33,6 @@ public final class DependentStarter {
 
     /** Starts the dependents that are left, each in a part of its own. */
     public void follow(RemainingWork.Follow work, Instant now) {
-        String cause = "parent:" + work.uid() + ":" + work.group();
         RemainingWork.Follow left = work;
         for (JobName name : List.copyOf(jobs.childrenOf(work.job()))) {
             Optional<JobEntry> child = jobs.find(name).filter(c -> name.value().compareTo(work.after()) > 0);
@@ -43,23 +40,9 @@ public final class DependentStarter {
                 RemainingWork.Follow before = left;
                 writes.part(() -> before);
                 left = new RemainingWork.Follow(work.job(), work.uid(), work.group(), name.value());
-                writes.within(List.of(left), () -> start(child.get(), cause, now));
+                PendingRun run = PendingRun.dependent(child.get().job(), work.uid(), work.group(), now);
+                writes.within(List.of(left), () -> admission.submit(child.get(), run, now));
             }
-        }
-    }
-
-    private void start(JobEntry child, String cause, Instant now) {
-        boolean may = !child.definition().disabled()
-                && child.definition().startsAt().map(s -> !now.isBefore(s)).orElse(true)
-                && child.definition().expiresAt().map(e -> !now.isAfter(e)).orElse(true);
-        if (!may) {
-            writes.info(
-                    "dependent not started: it is disabled, or outside starts_at and expires_at job=" + child.name());
-        } else if (child.blocked()) {
-            child.missed(new Span(1, now, now), Reason.FORBID);
-            writes.put(child.job());
-        } else {
-            groups.start(child, Trigger.DEPENDENT, cause, Optional.empty(), now);
         }
     }
 }

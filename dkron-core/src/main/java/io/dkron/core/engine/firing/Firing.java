@@ -1,33 +1,34 @@
 package io.dkron.core.engine.firing;
 
 import io.dkron.core.engine.Timetable.Span;
+import io.dkron.core.engine.admission.PendingRuns;
+import io.dkron.core.engine.admission.RunAdmission;
+import io.dkron.core.engine.admission.Verdict;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.MissedRunReporter;
 import io.dkron.core.engine.notice.RunWatch;
-import io.dkron.core.engine.run.GroupStarter;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
-import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.MissedFirings.Reason;
-import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Fires what is due, unless it waits for its nodes ({@link NodeWait}). Every due instant gets exactly one verdict: fired,
+ * Fires what is due, unless {@link RunAdmission} lets it wait. Every due instant gets exactly one verdict: fired,
  * skipped or missed. The verdict is stored together with the {@code next} that follows it (protocol P18).
  */
 public final class Firing {
     private final LeaderContext context;
     private final Jobs jobs;
     private final Writes writes;
-    private final NodeWait nodeWait;
-    private final GroupStarter groups;
+    private final RunAdmission admission;
+    private final PendingRuns pending;
     private final MissedRunReporter misses;
     private final RunWatch watch;
     private boolean stopped;
@@ -36,14 +37,14 @@ public final class Firing {
             LeaderContext context,
             Jobs jobs,
             Writes writes,
-            NodeWait nodeWait,
-            GroupStarter groups,
+            RunAdmission admission,
+            PendingRuns pending,
             MissedRunReporter misses) {
         this.context = context;
         this.jobs = jobs;
         this.writes = writes;
-        this.nodeWait = nodeWait;
-        this.groups = groups;
+        this.admission = admission;
+        this.pending = pending;
         this.misses = misses;
         watch = new RunWatch(jobs, writes);
     }
@@ -79,27 +80,34 @@ public final class Firing {
         }
     }
 
+    /** Whether a due instant of the job waits for its nodes. */
+    public boolean waits(JobEntry entry) {
+        return pending.any(entry.name());
+    }
+
+    /** While the oldest due instant waits, so do the later ones. The misfire policy judges them when the wait ends. */
     private void fire(JobEntry entry, Instant now) {
-        Optional<Instant> wait = entry.blocked() ? Optional.empty() : nodeWait.until(entry, now);
-        if (wait.isEmpty()) {
-            decide(entry, now);
-        } else if (wait.get().isAfter(now)) {
-            nodeWait.hold(entry, wait.get());
+        PendingRun oldest =
+                PendingRun.scheduled(entry.job(), entry.state().next().orElseThrow());
+        Verdict verdict = admission.decide(entry, oldest, now);
+        if (verdict instanceof Verdict.Wait) {
+            admission.submit(entry, oldest, now);
+        } else if (verdict instanceof Verdict.TimedOut timedOut) {
+            giveUp(entry, oldest.dueAt(), timedOut, now);
         } else {
-            giveUp(entry, now);
+            decide(entry, now);
         }
     }
 
     /** No node came in time for the oldest due instant. Those after it may still wait. */
-    private void giveUp(JobEntry entry, Instant now) {
-        Instant next = entry.state().next().orElseThrow();
-        watch.firing(entry, next);
-        if (nodeWait.holds(entry)) {
-            passed(entry, next, entry.nextAfter(next));
-            scheduled(entry, next, now);
+    private void giveUp(JobEntry entry, Instant oldest, Verdict.TimedOut timedOut, Instant now) {
+        watch.firing(entry, oldest);
+        if (waits(entry)) {
+            passed(entry, oldest, entry.nextAfter(oldest));
+            scheduled(entry, oldest, now);
         } else { // no node led while its time ran out, or this node was paused
-            Span over = entry.timetable().between(next.minusNanos(1), nodeWait.over(entry, now));
-            misses.missed(entry, over, reason(next), now);
+            Span over = entry.timetable().between(oldest.minusNanos(1), timedOut.through());
+            misses.missed(entry, over, reason(oldest), now);
             passed(entry, over.last(), entry.nextAfter(over.last()));
         }
     }
@@ -158,7 +166,7 @@ public final class Firing {
     }
 
     private void passed(JobEntry entry, Instant due, Optional<Instant> next) {
-        nodeWait.release(entry);
+        pending.remove(entry.name());
         entry.set(entry.state().with().lastDue(Optional.of(due)).next(next));
         jobs.schedule(entry.name(), next);
         writes.put(entry.job());
@@ -171,18 +179,6 @@ public final class Firing {
     }
 
     private void scheduled(JobEntry entry, Instant due, Instant now) {
-        if (entry.blocked()) {
-            entry.missed(new Span(1, due, due), Reason.FORBID);
-            writes.put(entry.job());
-        } else {
-            groups.start(entry, Trigger.SCHEDULE, cause(entry, due), Optional.of(due), now);
-        }
-    }
-
-    /** The term comes first, since older servers read all that follows a leading {@code due:} as a number. */
-    private static String cause(JobEntry entry, Instant due) {
-        String reset =
-                entry.state().clockReset().map(r -> "term:" + r.term() + ":").orElse("");
-        return reset + "due:" + Nanos.of(due);
+        admission.submit(entry, PendingRun.scheduled(entry.job(), due), now);
     }
 }

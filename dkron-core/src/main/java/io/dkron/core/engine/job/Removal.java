@@ -2,6 +2,7 @@ package io.dkron.core.engine.job;
 
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.RemainingWork;
+import io.dkron.core.engine.admission.PendingRuns;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.notice.Outbox;
@@ -37,6 +38,7 @@ public final class Removal {
     private final Writes writes;
     private final SizeLimits sizes;
     private final Delivery delivery;
+    private final PendingRuns pending;
     private final Outbox outbox;
     private final Retention retention;
     private final Map<JobName, Long> purges;
@@ -50,6 +52,7 @@ public final class Removal {
             Writes writes,
             SizeLimits sizes,
             Delivery delivery,
+            PendingRuns pending,
             Outbox outbox,
             Retention retention,
             Map<JobName, Long> purges) {
@@ -58,6 +61,7 @@ public final class Removal {
         this.writes = writes;
         this.sizes = sizes;
         this.delivery = delivery;
+        this.pending = pending;
         this.outbox = outbox;
         this.retention = retention;
         this.purges = new TreeMap<>(purges);
@@ -129,6 +133,7 @@ public final class Removal {
                 writes.info("retry dropped, the job was deleted job=" + entry.name() + " execution=" + execution.id());
             }
         }
+        pending.remove(entry.name());
         jobs.remove(entry);
         writes.delete(entry.name());
         if (entry.kept().known() && entry.kept().all().size() <= sizes.deletes() && !purges.containsKey(entry.name())) {

@@ -5,7 +5,6 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.firing.ClockRules;
 import io.dkron.core.engine.firing.Firing;
-import io.dkron.core.engine.firing.NodeWait;
 import io.dkron.core.engine.run.LostNodes;
 import io.dkron.core.engine.run.Outputs;
 import io.dkron.core.engine.run.Results;
@@ -37,7 +36,6 @@ public final class Saving {
     private final Writes writes;
     private final SizeLimits sizes;
     private final Firing firing;
-    private final NodeWait nodeWait;
     private final LostNodes lostNodes;
     private final Results results;
     private final Removal removal;
@@ -55,7 +53,6 @@ public final class Saving {
             Writes writes,
             SizeLimits sizes,
             Firing firing,
-            NodeWait nodeWait,
             LostNodes lostNodes,
             Results results,
             Removal removal,
@@ -66,7 +63,6 @@ public final class Saving {
         this.writes = writes;
         this.sizes = sizes;
         this.firing = firing;
-        this.nodeWait = nodeWait;
         this.lostNodes = lostNodes;
         this.results = results;
         this.removal = removal;
@@ -184,7 +180,7 @@ public final class Saving {
      */
     public JobEntry save(JobDefinition definition, Instant now, ChangeLog.Recorder recorder) {
         jobs.find(definition.name())
-                .filter(e -> retimed(e.definition(), definition) || !nodeWait.holds(e))
+                .filter(e -> retimed(e.definition(), definition) || !firing.waits(e))
                 .ifPresent(e -> firing.upTo(e, now));
         Job merged = merged(definition, now);
         Optional<JobEntry> stored = jobs.find(definition.name());

@@ -7,12 +7,13 @@ import io.dkron.core.engine.EngineSettings;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.Timetable;
+import io.dkron.core.engine.admission.PendingRuns;
+import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.CommitQueue;
 import io.dkron.core.engine.commit.RequestMemory;
 import io.dkron.core.engine.firing.ClockRules;
 import io.dkron.core.engine.firing.DependentStarter;
 import io.dkron.core.engine.firing.Firing;
-import io.dkron.core.engine.firing.NodeWait;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.job.DayClosing;
 import io.dkron.core.engine.job.Removal;
@@ -69,7 +70,7 @@ final class Leadership {
     private final Runs runs;
     private final DependentStarter dependents;
     private final Firing firing;
-    private final NodeWait nodeWait;
+    private final RunAdmission admission;
     private final Removal removal;
     private final Saving saving;
     private final Requests requests;
@@ -98,12 +99,13 @@ final class Leadership {
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
         runs = new Runs(context, jobs, members, timers, commits, sizes, retention, notifications, this::succeeded);
-        dependents = new DependentStarter(jobs, commits, runs.groups());
-        nodeWait = new NodeWait(context, jobs, runs.placement());
+        PendingRuns pending = new PendingRuns();
+        admission = new RunAdmission(context, jobs, commits, runs.placement(), pending, runs.groups());
+        dependents = new DependentStarter(jobs, commits, admission);
         firing = new Firing(
-                context, jobs, commits, nodeWait, runs.groups(), new MissedRunReporter(commits, notifications, outbox));
-        removal =
-                new Removal(layout.keys(), jobs, commits, sizes, runs.delivery(), outbox, retention, takeover.purges());
+                context, jobs, commits, admission, pending, new MissedRunReporter(commits, notifications, outbox));
+        removal = new Removal(
+                layout.keys(), jobs, commits, sizes, runs.delivery(), pending, outbox, retention, takeover.purges());
         saving = new Saving(
                 layout.jobs(),
                 uids,
@@ -111,7 +113,6 @@ final class Leadership {
                 commits,
                 sizes,
                 firing,
-                nodeWait,
                 runs.lostNodes(),
                 runs.results(),
                 removal,
@@ -143,7 +144,7 @@ final class Leadership {
                         jobs,
                         commits,
                         sizes,
-                        runs.groups(),
+                        admission,
                         saving,
                         new Restoring(layout.jobs(), jobs, commits, sizes, saving),
                         removal,
@@ -153,7 +154,7 @@ final class Leadership {
                         jobs,
                         commits,
                         sizes,
-                        runs.groups(),
+                        admission,
                         runs.results(),
                         runs.cancellations(),
                         retention,
@@ -232,7 +233,7 @@ final class Leadership {
     /** These members came, went, or have another journal. */
     void membersChanged(Set<String> nodes, Instant now) {
         runs.lostNodes().changed(nodes, now);
-        nodeWait.membersChanged();
+        admission.membersChanged();
         commits.endStep();
     }
 

@@ -5,12 +5,12 @@ import io.dkron.core.access.Role;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.RequestRecord.Told;
+import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.job.Removal;
 import io.dkron.core.engine.job.Restoring;
 import io.dkron.core.engine.job.Saving;
-import io.dkron.core.engine.run.GroupStarter;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.SizeLimits;
@@ -34,7 +34,7 @@ public final class JobRequests {
     private final Jobs jobs;
     private final Writes writes;
     private final SizeLimits sizes;
-    private final GroupStarter groups;
+    private final RunAdmission admission;
     private final Saving saving;
     private final Restoring restoring;
     private final Removal removal;
@@ -47,7 +47,7 @@ public final class JobRequests {
             Jobs jobs,
             Writes writes,
             SizeLimits sizes,
-            GroupStarter groups,
+            RunAdmission admission,
             Saving saving,
             Restoring restoring,
             Removal removal,
@@ -57,7 +57,7 @@ public final class JobRequests {
         this.jobs = jobs;
         this.writes = writes;
         this.sizes = sizes;
-        this.groups = groups;
+        this.admission = admission;
         this.saving = saving;
         this.restoring = restoring;
         this.removal = removal;
@@ -77,17 +77,8 @@ public final class JobRequests {
         JobEntry entry = saving.save(event.definition(), event.now(), changes.of(event));
         OptionalLong group = OptionalLong.empty();
         if (event.run() && !event.definition().disabled()) {
-            group = groups.start(
-                    entry,
-                    Trigger.CREATE,
-                    Replies.cause(event),
-                    Optional.empty(),
-                    RunRequests.callerOf(event),
-                    event.now());
+            group = admission.submit(entry, RunRequests.requested(event, entry, Trigger.CREATE), event.now());
             group.ifPresent(number -> changes.started(event, entry.name(), number));
-            if (group.isEmpty()) {
-                writes.warn("run at creation not started: no member matches its tags job=" + entry.name());
-            }
         }
         replies.done(event, Optional.of(entry.job()), group);
         return new Outcome.Saved(entry.job(), created, group);

@@ -85,11 +85,6 @@ public final class Replies {
         return " " + asked.request().id();
     }
 
-    /** The cause of a run that this request starts. */
-    static String cause(Event.Command asked) {
-        return "request:" + asked.request().id();
-    }
-
     static Kind kind(Event.Command asked) {
         if (asked instanceof Event.Save) {
             return Kind.SAVE;

@@ -4,12 +4,12 @@ import io.dkron.core.access.Origin;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.RequestRecord.Told;
+import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Cancellations;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.notice.Outbox;
 import io.dkron.core.engine.notice.RunWatch;
-import io.dkron.core.engine.run.GroupStarter;
 import io.dkron.core.engine.run.Outputs;
 import io.dkron.core.engine.run.Results;
 import io.dkron.core.engine.run.Retention;
@@ -18,6 +18,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.Change.Subject;
@@ -36,7 +37,7 @@ public final class RunRequests {
     private final Jobs jobs;
     private final Writes writes;
     private final SizeLimits sizes;
-    private final GroupStarter groups;
+    private final RunAdmission admission;
     private final Results results;
     private final Cancellations cancellations;
     private final Retention retention;
@@ -48,7 +49,7 @@ public final class RunRequests {
             Jobs jobs,
             Writes writes,
             SizeLimits sizes,
-            GroupStarter groups,
+            RunAdmission admission,
             Results results,
             Cancellations cancellations,
             Retention retention,
@@ -58,7 +59,7 @@ public final class RunRequests {
         this.jobs = jobs;
         this.writes = writes;
         this.sizes = sizes;
-        this.groups = groups;
+        this.admission = admission;
         this.results = results;
         this.cancellations = cancellations;
         this.retention = retention;
@@ -75,8 +76,7 @@ public final class RunRequests {
         if (entry.get().definition().disabled() && !event.evenDisabled()) {
             return new Outcome.JobDisabled(event.job());
         }
-        OptionalLong group = groups.start(
-                entry.get(), Trigger.MANUAL, Replies.cause(event), Optional.empty(), callerOf(event), event.now());
+        OptionalLong group = admission.submit(entry.get(), requested(event, entry.get(), Trigger.MANUAL), event.now());
         if (group.isEmpty()) {
             return new Outcome.NoTarget(event.job());
         }
@@ -85,8 +85,13 @@ public final class RunRequests {
         return new Outcome.RunStarted(entry.get().job(), group.getAsLong());
     }
 
+    /** The run that this command asks for. */
+    static PendingRun requested(Event.Command command, JobEntry entry, Trigger trigger) {
+        return PendingRun.requested(entry.job(), trigger, command.request().id(), callerOf(command), command.now());
+    }
+
     /** The name to record with an execution; empty for the node's own requests. */
-    static String callerOf(Event.Command asked) {
+    private static String callerOf(Event.Command asked) {
         return asked.request().origin().map(Origin::caller).orElse("");
     }
 

@@ -13,17 +13,16 @@ import io.dkron.core.engine.state.RunNumbers;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Termination.Reason;
-import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.RecentGroup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
-/** Starts groups: selects the nodes, records an execution for each, then orders them (protocol P2). */
+/** Starts admitted runs: gets their nodes, records an execution for each, then orders them (protocol P2). */
 public final class GroupStarter {
     private static final int RECENT = 20;
     private static final int NAMED = 3; // members that a reason names
@@ -59,50 +58,31 @@ public final class GroupStarter {
         this.results = results;
     }
 
-    /** As {@link #start(JobEntry, Trigger, String, Optional, String, Instant)}, for a group that no caller asked for. */
-    public OptionalLong start(
-            JobEntry entry, Trigger trigger, String cause, Optional<Instant> scheduledAt, Instant now) {
-        return start(entry, trigger, cause, scheduledAt, "", now);
-    }
-
     /**
-     * Records a group, and orders its executions once they are stored. If no member matches, a run that a person asked for does
-     * not start; any other group is recorded as one failed execution that gives the reason.
+     * Records a group, and orders its executions once they are stored. If no member matches, the group is recorded as one
+     * failed execution that gives the reason. Only the admission calls this.
      *
-     * @param cause of the run keys
-     * @param scheduledAt the due instant of a firing
-     * @param startedBy the caller who asked for the run
-     * @return the group's number; empty if a person asked for the run, and no member matches
+     * @return the group's number
      */
-    public OptionalLong start(
-            JobEntry entry,
-            Trigger trigger,
-            String cause,
-            Optional<Instant> scheduledAt,
-            String startedBy,
-            Instant now) {
+    public long start(JobEntry entry, PendingRun run, Instant now) {
         List<Member> targets = placement.choose(entry.definition());
-        boolean asked = trigger == Trigger.MANUAL || trigger == Trigger.CREATE;
-        if (targets.isEmpty() && asked) {
-            return OptionalLong.empty();
-        }
         long number = numbers.next(entry, now);
         RunGroup group = entry.open(number);
         RemainingWork.Start manifest = new RemainingWork.Start(
                 entry.name(),
                 entry.state().uid(),
                 number,
-                trigger,
-                cause,
-                scheduledAt,
-                startedBy,
+                run.trigger(),
+                run.cause(),
+                run.scheduledAt(),
+                run.startedBy(),
                 now,
                 targets.stream()
                         .map(t -> new RemainingWork.Start.Target(t.name(), t.journalId()))
                         .toList());
         List<Execution> executions = manifest.executions();
         if (targets.isEmpty()) {
-            none(entry, group, manifest, Reason.NO_TARGET, noTarget(entry, scheduledAt, now));
+            none(entry, group, manifest, Reason.NO_TARGET, noTarget(entry, run.scheduledAt(), now));
         } else if (!sizes.runs(
                 entry.live(), executions.stream().map(Execution::id).toList())) {
             none(
@@ -117,7 +97,7 @@ public final class GroupStarter {
             started(entry, group, now);
             record(entry, manifest, executions, now);
         }
-        return OptionalLong.of(number);
+        return number;
     }
 
     /** Why no member runs it: none ever matched, or those it waited for did not come back. */

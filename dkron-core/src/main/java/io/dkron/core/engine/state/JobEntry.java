@@ -4,7 +4,6 @@ import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Alert;
-import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Footprint;
 import io.dkron.core.job.Job;
@@ -120,13 +119,6 @@ public final class JobEntry {
                     Optional.of(timetables.apply(job.definition(), job.state().anchor()));
         }
         return timetable.get();
-    }
-
-    /** Whether the job forbids concurrent runs, and something of it runs, waits, or is lost and may still run. */
-    public boolean blocked() {
-        return !groups.isEmpty()
-                && (definition().concurrency() == Concurrency.FORBID
-                        || timetable().followsRuns());
     }
 
     /** One of its calendars has changed. */

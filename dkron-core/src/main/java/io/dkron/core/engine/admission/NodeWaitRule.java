@@ -1,58 +1,48 @@
-package io.dkron.core.engine.firing;
+package io.dkron.core.engine.admission;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
-import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
-import io.dkron.core.job.JobName;
 import io.dkron.core.job.Misfire;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
  * Decides whether a due firing waits for its nodes (protocol P18). After an outage the leader is back before the others, and a
  * node that restarts is away for a while. If no member with the job's tags is there, but some are expected back, the firing
- * waits. Nothing is written meanwhile, so the job's {@code next} stays, and the next leader finds it too.
+ * waits.
  *
  * <p>If some members are there, the firing does not wait for one that failed. There is one exception: it fell due before the
  * election, and some members were not heard of since this node started. They get a moment, so that the first member back does
  * not get all the work that was meant for several.
  */
-public final class NodeWait {
+final class NodeWaitRule {
     private final LeaderContext context;
-    private final Jobs jobs;
     private final Placement placement;
-    private final Map<JobName, Instant> waiting = new HashMap<>(); // due instants that wait
 
-    public NodeWait(LeaderContext context, Jobs jobs, Placement placement) {
+    NodeWaitRule(LeaderContext context, Placement placement) {
         this.context = context;
-        this.jobs = jobs;
         this.placement = placement;
     }
 
-    /**
-     * How long the job's oldest due instant waits.
-     *
-     * @return empty if it does not wait; an instant that is not after now if it has waited long enough and still no member is there
-     */
-    Optional<Instant> until(JobEntry entry, Instant now) {
+    /** The verdict on the job's oldest due instant; empty if it need not wait. */
+    Optional<Verdict> judge(JobEntry entry, Instant due, Instant now) {
         List<Member> away = placement.away(entry.definition());
         if (away.isEmpty()) {
             return Optional.empty();
         }
-        Instant next = entry.state().next().orElseThrow();
         if (!placement.canPlace(entry.definition())) {
-            return Optional.of(next.plus(longest(entry, next)));
+            Instant until = due.plus(longest(entry, due));
+            return Optional.of(
+                    until.isAfter(now) ? new Verdict.Wait(until) : new Verdict.TimedOut(over(entry, due, now)));
         }
         boolean unheard = away.stream().anyMatch(m -> m.status() == MemberStatus.NONE);
-        return unheard && context.beforeElection(next) && placement.wantsMoreNodes(entry.definition())
-                ? Optional.of(settled(entry, next)).filter(now::isBefore)
+        return unheard && context.beforeElection(due) && placement.wantsMoreNodes(entry.definition())
+                ? Optional.of(settled(entry, due)).filter(now::isBefore).map(Verdict.Wait::new)
                 : Optional.empty();
     }
 
@@ -81,35 +71,9 @@ public final class NodeWait {
     }
 
     /** The newest instant whose time is over, where that of the oldest is. */
-    Instant over(JobEntry entry, Instant now) {
-        Instant next = entry.state().next().orElseThrow();
-        Instant over = now.minus(longest(entry, next));
-        Instant end = context.beforeElection(next) ? earlier(over, context.electedAt()) : over;
+    private Instant over(JobEntry entry, Instant oldest, Instant now) {
+        Instant over = now.minus(longest(entry, oldest));
+        Instant end = context.beforeElection(oldest) ? earlier(over, context.electedAt()) : over;
         return entry.definition().expiresAt().map(e -> earlier(e, end)).orElse(end);
-    }
-
-    /** Lets the job's oldest due instant wait until then. */
-    void hold(JobEntry entry, Instant until) {
-        waiting.put(entry.name(), entry.state().next().orElseThrow());
-        jobs.schedule(entry.name(), Optional.of(until));
-    }
-
-    /** Whether a due instant of the job waits. */
-    public boolean holds(JobEntry entry) {
-        Instant due = waiting.get(entry.name());
-        return due != null && entry.state().next().equals(Optional.of(due));
-    }
-
-    /** The job's oldest due instant waits no longer. */
-    void release(JobEntry entry) {
-        waiting.remove(entry.name());
-    }
-
-    /** The members changed: looks at all that waits again. */
-    public void membersChanged() {
-        waiting.keySet().removeIf(name -> jobs.find(name).filter(this::holds).isEmpty());
-        waiting.keySet()
-                .forEach(name -> jobs.schedule(
-                        name, jobs.find(name).orElseThrow().state().next()));
     }
 }

@@ -1,0 +1,120 @@
+package io.dkron.core.engine.admission;
+
+import io.dkron.core.engine.Timetable.Span;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.placement.Placement;
+import io.dkron.core.engine.run.GroupStarter;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Concurrency;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.MissedFirings.Reason;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The gate that every run passes: firings, dependents, manual runs and runs at creation. It decides whether a run starts,
+ * waits or is skipped (protocol P18). Retries and substitutes belong to a run that has passed it.
+ */
+public final class RunAdmission {
+    private static final Verdict START = new Verdict.Start();
+
+    private final Jobs jobs;
+    private final Writes writes;
+    private final Placement placement;
+    private final NodeWaitRule nodeWait;
+    private final PendingRuns pending;
+    private final GroupStarter groups;
+
+    public RunAdmission(
+            LeaderContext context,
+            Jobs jobs,
+            Writes writes,
+            Placement placement,
+            PendingRuns pending,
+            GroupStarter groups) {
+        this.jobs = jobs;
+        this.writes = writes;
+        this.placement = placement;
+        this.nodeWait = new NodeWaitRule(context, placement);
+        this.pending = pending;
+        this.groups = groups;
+    }
+
+    /** Judges the run, and changes nothing. */
+    public Verdict decide(JobEntry entry, PendingRun run, Instant now) {
+        if (run.isRequested()) { // manual runs ignore "forbid"
+            return placement.canPlace(entry.definition()) ? START : Verdict.Skip.NO_TARGET;
+        }
+        if (run.trigger() == Trigger.DEPENDENT && !isActive(entry.definition(), now)) {
+            return Verdict.Skip.INACTIVE; // a schedule has no firings in that time
+        }
+        if (wouldOverlap(entry)) {
+            return Verdict.Skip.OVERLAP;
+        }
+        return isNextFiring(entry, run)
+                ? nodeWait.judge(entry, run.dueAt(), now).orElse(START)
+                : START;
+    }
+
+    /**
+     * Judges the run, and records the verdict in the present step. A run that starts at once is never stored as pending.
+     *
+     * @return the number of the run's group; empty if it waits or was skipped
+     */
+    public OptionalLong submit(JobEntry entry, PendingRun run, Instant now) {
+        Verdict verdict = decide(entry, run, now);
+        if (verdict instanceof Verdict.Wait wait) {
+            pending.add(run);
+            jobs.schedule(entry.name(), Optional.of(wait.until()));
+            return OptionalLong.empty();
+        }
+        if (verdict instanceof Verdict.Skip skip) {
+            skip(entry, run, skip);
+            return OptionalLong.empty();
+        }
+        return OptionalLong.of(groups.start(entry, run, now)); // after a timeout, as a failure for want of nodes
+    }
+
+    private void skip(JobEntry entry, PendingRun run, Verdict.Skip reason) {
+        if (reason == Verdict.Skip.OVERLAP) {
+            entry.missed(new Span(1, run.dueAt(), run.dueAt()), Reason.FORBID);
+            writes.put(entry.job());
+        } else if (reason == Verdict.Skip.INACTIVE) {
+            writes.info(
+                    "dependent not started: it is disabled, or outside starts_at and expires_at job=" + entry.name());
+        } else if (run.trigger() == Trigger.CREATE) { // the answer to a save has no place for this
+            writes.warn("run at creation not started: no member matches its tags job=" + entry.name());
+        }
+    }
+
+    /** Has all pending runs judged again. */
+    public void membersChanged() {
+        pending.all().forEach(run -> jobs.schedule(run.job(), Optional.of(run.dueAt())));
+    }
+
+    /**
+     * Only a firing that is still the job's {@code next} may wait. The job's record then owes it a verdict, so even a
+     * leader of a version without pending runs gives it one.
+     */
+    private static boolean isNextFiring(JobEntry entry, PendingRun run) {
+        return run.trigger() == Trigger.SCHEDULE && entry.state().next().equals(run.scheduledAt());
+    }
+
+    /** Whether the job forbids concurrent runs, and something of it runs, waits, or is lost and may still run. */
+    private static boolean wouldOverlap(JobEntry entry) {
+        return !entry.groups().isEmpty()
+                && (entry.definition().concurrency() == Concurrency.FORBID
+                        || entry.timetable().followsRuns());
+    }
+
+    private static boolean isActive(JobDefinition job, Instant now) {
+        return !job.disabled()
+                && job.startsAt().filter(now::isBefore).isEmpty()
+                && job.expiresAt().filter(now::isAfter).isEmpty();
+    }
+}

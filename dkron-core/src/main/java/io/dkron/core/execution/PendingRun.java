@@ -1,0 +1,61 @@
+package io.dkron.core.execution;
+
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.time.Nanos;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A run that should happen, and has no node and no execution yet. Every run begins as one. It is stored only if it has to
+ * wait.
+ *
+ * @param jobUid tells its job from a later one of the same name
+ * @param cause becomes the {@link RunKey#cause} of its executions
+ * @param dueAt the instant of a firing; for other triggers, when the run was asked for
+ * @param startedBy the caller who asked for the run; empty if nobody did
+ */
+public record PendingRun(JobName job, String jobUid, Trigger trigger, String cause, Instant dueAt, String startedBy) {
+    public PendingRun {
+        Objects.requireNonNull(job, "job");
+        Objects.requireNonNull(jobUid, "jobUid");
+        Objects.requireNonNull(trigger, "trigger");
+        Objects.requireNonNull(cause, "cause");
+        Objects.requireNonNull(dueAt, "dueAt");
+        Objects.requireNonNull(startedBy, "startedBy");
+    }
+
+    /** A firing of the job's schedule. */
+    public static PendingRun scheduled(Job job, Instant due) {
+        // The term comes first, since older servers read all that follows a leading "due:" as a number.
+        String reset =
+                job.state().clockReset().map(r -> "term:" + r.term() + ":").orElse("");
+        return new PendingRun(job.name(), job.state().uid(), Trigger.SCHEDULE, reset + "due:" + Nanos.of(due), due, "");
+    }
+
+    /** A run that follows a successful group of the job's parent. */
+    public static PendingRun dependent(Job job, String parentUid, long parentGroup, Instant now) {
+        String cause = "parent:" + parentUid + ":" + parentGroup;
+        return new PendingRun(job.name(), job.state().uid(), Trigger.DEPENDENT, cause, now, "");
+    }
+
+    /**
+     * A run that a client asked for.
+     *
+     * @param trigger {@link Trigger#MANUAL} or {@link Trigger#CREATE}
+     */
+    public static PendingRun requested(Job job, Trigger trigger, String requestId, String caller, Instant now) {
+        return new PendingRun(job.name(), job.state().uid(), trigger, "request:" + requestId, now, caller);
+    }
+
+    /** Whether a client asked for it, and waits for the answer. */
+    public boolean isRequested() {
+        return trigger == Trigger.MANUAL || trigger == Trigger.CREATE;
+    }
+
+    /** The due instant of a firing; empty for other triggers. */
+    public Optional<Instant> scheduledAt() {
+        return trigger == Trigger.SCHEDULE ? Optional.of(dueAt) : Optional.empty();
+    }
+}
