@@ -5,25 +5,29 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.SharedServer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** What a newcomer does first, as the README has it. */
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
 class QuickStartIT {
-    private static final String JOB = """
-            {"name":"job1","schedule":"@every 10s","timezone":"Europe/Berlin","owner":"Platform Team",
-             "owner_email":"platform@example.com","disabled":false,"tags":{"dkron_server":"true:1"},
-             "concurrency":"allow","executor":"shell","executor_config":{"command":"date"}}""";
+    private static final Pattern JOB = Pattern.compile("curl localhost:8080/v1/jobs -d '([^']+)'");
 
     @Test
-    void theFirstJobRunsEveryTenSecondsAndItsOutputIsKept() {
+    void theFirstJobRunsEveryTenSecondsAndItsOutputIsKept() throws IOException {
+        Matcher readme = JOB.matcher(Files.readString(Distribution.root().resolve("README.md")));
+        assertThat(readme.find()).as("a job in the README").isTrue();
         Api api = SharedServer.get().api();
         // curl -d declares a form, and the README's line must work.
-        Api.Answer created = api.post("/v1/jobs", JOB, "Content-Type", "application/x-www-form-urlencoded");
+        Api.Answer created = api.post("/v1/jobs", readme.group(1), "Content-Type", "application/x-www-form-urlencoded");
         assertThat(created.status()).as(created.text()).isEqualTo(201);
         assertThat(created.header("Location")).hasValue("/v1/jobs/job1");
 
