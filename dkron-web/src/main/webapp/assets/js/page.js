@@ -16,6 +16,8 @@ export class Page extends HTMLElement {
     #again = null;
     #lastRead = 0;
     #shown = false;
+    /** @type {HTMLElement} */
+    body;
 
     connectedCallback() {
         this.body = this.querySelector('.page-body');
