@@ -89,6 +89,7 @@
         <version.slf4j>2.0.20</version.slf4j>
         <version.snakeyaml-engine>3.2</version.snakeyaml-engine>
         <version.tomlj>2.2.0</version.tomlj>
+        <version.uplot>1.6.30</version.uplot>
         <version.vinnie>2.0.2</version.vinnie>
 
         <!-- The one version table: tests. -->

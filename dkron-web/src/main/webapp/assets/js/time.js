@@ -101,6 +101,12 @@ export function axisTime(at, step) {
     return short === null ? clock(at) : short.format(at);
 }
 
+/** The label of a tick on an axis that may span days: the date at midnight, else the time. */
+export function tickLabel(at) {
+    const time = new Date(at);
+    return axisTime(at, time.getSeconds() > 0 ? SECOND : time.getHours() + time.getMinutes() > 0 ? MINUTE : DAY);
+}
+
 /** Hours, minutes and seconds. */
 export function clock(at, zone) {
     return format('clock', zone, { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' }).format(at);

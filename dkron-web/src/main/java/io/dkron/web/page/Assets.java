@@ -53,6 +53,8 @@ public class Assets {
             String name = wordsModule(language);
             files.put(name, Asset.of(name, module.getBytes(StandardCharsets.UTF_8)));
         }
+        ChartLibrary.files()
+                .forEach((name, text) -> files.put(name, Asset.of(name, text.getBytes(StandardCharsets.UTF_8))));
         hash = hashOf(files);
         for (Route.Page page : Route.Page.values()) {
             scripts.put(page, withImports(files, "js/app.js", "js/" + page.text() + ".js"));
@@ -112,9 +114,9 @@ public class Assets {
 
     /** The common style sheet, and those that are named like a script of the page. */
     public List<String> styles(Route.Page page) {
-        Stream<String> own =
-                scripts.get(page).stream().map(script -> script.replaceFirst("^js/(.*)\\.js$", "css/$1.css"));
-        return Stream.concat(Stream.of("app.css"), own.filter(name -> name.endsWith(".css") && files.containsKey(name)))
+        Stream<String> own = scripts.get(page).stream()
+                .map(script -> script.replaceFirst("^js/", "css/").replaceFirst("js$", "css"));
+        return Stream.concat(Stream.of("app.css"), own.filter(files::containsKey))
                 .toList();
     }
 

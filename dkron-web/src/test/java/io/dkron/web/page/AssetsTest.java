@@ -46,6 +46,14 @@ class AssetsTest {
     }
 
     @Test
+    void theChartLibraryIsServedAsAModule() {
+        assertThat(ChartLibrary.files().get("lib/uplot.js"))
+                .contains("var uPlot=")
+                .endsWith("export default uPlot;\n");
+        assertThat(ChartLibrary.files().get("lib/uplot.css")).contains(".u-over");
+    }
+
+    @Test
     void aFileOfUnknownKindIsRefusedAtStart() {
         assertThatThrownBy(() -> Asset.of("x.exe", new byte[0])).hasMessageContaining("x.exe");
     }
