@@ -179,6 +179,10 @@ final class GroupOperations implements RaftOperations {
         if (group.raftId().filter(id::equals).isPresent()) {
             return new Answer(Change.DONE, "");
         }
+        Optional<String> objection = member.objection(id);
+        if (objection.isPresent()) {
+            return new Answer(Change.REFUSED, objection.get());
+        }
         Optional<Progress> target =
                 member.progress().stream().filter(p -> p.id().equals(id)).findFirst();
         if (target.isEmpty() || target.get().behind() > Maintenance.MAX_BEHIND) {
@@ -265,6 +269,7 @@ final class GroupOperations implements RaftOperations {
         List<String> voters = member.members();
         return member.progress().stream()
                 .filter(other -> voters.contains(other.id()) && other.behind() <= Maintenance.MAX_BEHIND)
+                .filter(other -> member.objection(other.id()).isEmpty())
                 .min(Comparator.comparingLong(Progress::behind).thenComparingLong(Progress::silentMillis))
                 .map(Progress::id);
     }

@@ -88,7 +88,8 @@ final class Maintenance {
             }
             if (joiner.match() > 0 // it answered, so its progress is known
                     && joiner.behind() <= MAX_BEHIND
-                    && joiner.silentMillis() <= MAX_SILENCE_MILLIS) {
+                    && joiner.silentMillis() <= MAX_SILENCE_MILLIS
+                    && member.objection(joiner.id()).isEmpty()) {
                 add(member, joiner.id());
                 return true;
             }

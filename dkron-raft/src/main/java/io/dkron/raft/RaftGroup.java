@@ -43,6 +43,7 @@ public final class RaftGroup implements AutoCloseable {
      * @param encryption creates the protocols that encrypt the channel, above its transport; an empty list for none
      * @param listeners told of every batch that is applied here
      * @param leadership told who leads
+     * @param rule which servers may lead
      * @param workers runs short tasks, and two long loops
      * @param later runs delayed tasks
      * @param fatal ends the process for the given reason, if only a restart can help
@@ -56,6 +57,7 @@ public final class RaftGroup implements AutoCloseable {
             Supplier<List<Protocol>> encryption,
             List<BatchListener> listeners,
             Leadership leadership,
+            LeaderRule rule,
             Executor workers,
             ScheduledExecutorService later,
             Consumer<String> fatal) {
@@ -67,6 +69,7 @@ public final class RaftGroup implements AutoCloseable {
             Objects.requireNonNull(knownCluster, "knownCluster");
             Objects.requireNonNull(encryption, "encryption");
             Objects.requireNonNull(leadership, "leadership");
+            Objects.requireNonNull(rule, "rule");
             Objects.requireNonNull(workers, "workers");
             Objects.requireNonNull(later, "later");
             Objects.requireNonNull(fatal, "fatal");

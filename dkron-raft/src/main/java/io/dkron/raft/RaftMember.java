@@ -1,6 +1,8 @@
 package io.dkron.raft;
 
 import io.dkron.agent.gossip.ObjectFilter;
+import io.dkron.core.store.Batch;
+import io.dkron.raft.consensus.Payload;
 import io.dkron.raft.consensus.Progress;
 import io.dkron.raft.jgroups.EntryApplier;
 import io.dkron.raft.jgroups.GroupGate;
@@ -32,6 +34,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jgroups.Address;
 import org.jgroups.Event;
 import org.jgroups.JChannel;
@@ -69,6 +72,7 @@ final class RaftMember implements AutoCloseable {
      * @param hosts current addresses of the other servers
      * @param encryption protocols directly above the transport; empty for none
      * @param removed whether the server of a Raft id was removed for good
+     * @param rule which servers may lead
      */
     record Parts(
             RaftSettings settings,
@@ -80,6 +84,7 @@ final class RaftMember implements AutoCloseable {
             Supplier<Collection<InetSocketAddress>> hosts,
             List<Protocol> encryption,
             Predicate<String> removed,
+            LeaderRule rule,
             Heartbeat.Listener heartbeats) {
         Parts {
             Objects.requireNonNull(settings, "settings");
@@ -178,11 +183,25 @@ final class RaftMember implements AutoCloseable {
         raft.listener(parts.machine());
         raft.log(parts.log());
         raft.silence(settings.silence())
+                .eligibility(this::mayLead)
                 .raftId(parts.raftId())
                 .members(parts.members())
                 .logUseFsync(settings.fsync());
         stack.add(raft);
         return stack;
+    }
+
+    private boolean mayLead(String raftId, Stream<Payload.Command> unapplied) {
+        Stream<Batch> batches = unapplied
+                .map(Payload.Command::bytes)
+                .filter(bytes -> bytes.length > 0)
+                .map(bytes -> BatchCodec.read(bytes, 0, bytes.length));
+        return parts.rule().objection(raftId, batches).isEmpty();
+    }
+
+    /** Why that server must not lead; empty if it may. */
+    Optional<String> objection(String raftId) {
+        return parts.rule().objection(raftId);
     }
 
     private ServerStatus status() {

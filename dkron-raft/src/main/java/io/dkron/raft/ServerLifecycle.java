@@ -245,6 +245,7 @@ final class ServerLifecycle {
                     new Addresses(file, parts.peers())::all,
                     parts.encryption().get(),
                     id -> file.membership().removed().contains(id),
+                    parts.rule(),
                     callbacks));
         } catch (Exception e) {
             log.get().close();

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 
 /**
  * The state of this server in its group: its files and its copy of the store, its connection to the group, and what
@@ -244,7 +245,15 @@ final class ServerState implements ReplicatedStore.Group {
                                     + (now.get().gaveUp()
                                             ? "; this one stepped down, since no majority answered it for "
                                                     + parts.settings().silence().toSeconds() + " s"
-                                            : ""));
+                                            : "")
+                                    + objections(now.get()));
         });
+    }
+
+    private static String objections(RaftMember member) {
+        return member.present().stream()
+                .flatMap(id -> member.objection(id).stream())
+                .map(objection -> "; " + objection)
+                .collect(Collectors.joining());
     }
 }

@@ -5,7 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.dkron.agent.rpc.proto.GroupFoundRequest;
 import io.dkron.core.testing.Claims;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -274,5 +278,25 @@ class MembershipTest extends SeveralServers {
         await().atMost(20, TimeUnit.SECONDS)
                 .until(() -> c.group().trouble().orElse("").contains("different clusters"));
         assertThat(a.group().operations().status().servers()).hasSize(1);
+    }
+
+    @Test
+    void p26AServerThatMustNotLeadGetsNoTransfer() {
+        Set<String> tooOld = ConcurrentHashMap.newKeySet();
+        for (String name : List.of("a", "b", "c")) {
+            TestServer server = server(name).joining().expecting(3);
+            server.rule = (id, unapplied) ->
+                    Optional.of(Maintenance.node(id)).filter(tooOld::contains).map(old -> old + " is too old");
+            server.start();
+        }
+        TestServer first = leader();
+        voters(first, 3);
+        List<TestServer> others = servers.stream().filter(s -> s != first).toList();
+        tooOld.add(others.get(0).name);
+
+        assertThat(first.group().operations().promote(others.get(0).name).toCompletableFuture().join())
+                .isEqualTo(new RaftOperations.Answer(RaftOperations.Change.REFUSED, others.get(0).name + " is too old"));
+        assertThat(first.group().handOver(Duration.ofSeconds(20))).isTrue();
+        await().atMost(30, TimeUnit.SECONDS).until(others.get(1)::leads);
     }
 }

@@ -40,6 +40,7 @@ final class TestServer implements AutoCloseable {
     boolean joins;
     int expect;
     boolean fsync = true;
+    LeaderRule rule = LeaderRule.NONE;
     UnaryOperator<LocalStore> disk = store -> store;
     Supplier<List<Protocol>> wire = List::of;
     Optional<EmbeddedStore> local = Optional.empty();
@@ -111,6 +112,7 @@ final class TestServer implements AutoCloseable {
                 () -> wire.get(),
                 List.of(listener),
                 new Recording(),
+                rule,
                 workers,
                 later,
                 reason -> told.add("fatal " + reason)));

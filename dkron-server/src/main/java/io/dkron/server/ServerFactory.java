@@ -114,6 +114,7 @@ public final class ServerFactory implements AutoCloseable {
         StoreRequest request = request(data.directory());
         GossipedCluster.Contact contact = new GossipedCluster.Contact(
                 GossipConfig.from(settings).remembering(data.directory().resolve(NodeData.MEMBERS)), clients, fatal);
+        String leaderKey = Layout.json(settings.string(Setting.KEYSPACE)).keys().leader();
         if (Clusters.embedded(settings)) {
             Clusters.oldFile(settings, data)
                     .ifPresent(file -> LOG.log(
@@ -126,13 +127,14 @@ public final class ServerFactory implements AutoCloseable {
                     Clusters.raft(settings, data),
                     contact,
                     () -> local(request),
+                    leaderKey,
                     store -> Clusters.knownBy(store, settings),
                     workers,
                     later));
         }
         return new SharedCluster(new SharedCluster.Parts(
                 new PooledStore(container.stores(), request),
-                Layout.json(settings.string(Setting.KEYSPACE)).keys().leader(),
+                leaderKey,
                 Nonces.open(
                         data.directory().resolve("leads"),
                         () -> UUID.randomUUID().toString()),

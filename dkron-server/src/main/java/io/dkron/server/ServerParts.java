@@ -6,7 +6,7 @@ import io.dkron.agent.node.NodeData;
 import io.dkron.agent.rpc.RpcSecurity;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.config.Settings;
-import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.store.Layout;
 import io.dkron.server.cluster.ClusterPart;
 import io.dkron.server.leader.EngineLoop;
@@ -81,7 +81,7 @@ public record ServerParts(
         SortedMap<String, String> attributes = new TreeMap<>(RpcSecurity.attributes(settings));
         attributes.put(
                 Peer.EXECUTORS, agent.executors().keySet().stream().sorted().collect(Collectors.joining(",")));
-        attributes.put(Peer.FEATURES, Feature.announcement());
+        attributes.put(Peer.FEATURES, FeatureSet.SUPPORTED.text());
         return new Peer(member, identity.starts(), Optional.empty(), attributes);
     }
 }

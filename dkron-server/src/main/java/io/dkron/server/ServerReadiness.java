@@ -1,6 +1,7 @@
 package io.dkron.server;
 
 import io.dkron.agent.gossip.Peer;
+import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.job.Job;
@@ -90,6 +91,7 @@ final class ServerReadiness implements Readiness {
         }
         reasons.addAll(stuck.get());
         reasons.addAll(reasonsToRefuseChanges());
+        model.leader().flatMap(LeaderRecord::needsUpgrade).ifPresent(reasons::add);
         List<Instant> overdue = writer.eligible() ? overdue() : List.of();
         overdue.stream()
                 .min(Instant::compareTo)

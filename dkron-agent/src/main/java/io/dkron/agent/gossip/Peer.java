@@ -2,7 +2,7 @@ package io.dkron.agent.gossip;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
-import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureSet;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +30,7 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     public static final String HTTP_ADDRESS = "http-address";
     /** Attribute: names of the executors that the node has, joined by commas. */
     public static final String EXECUTORS = "executors";
-    /** Attribute of a server: its {@link Feature#announcement}. Older versions lack it. */
+    /** Attribute of a server: its features as {@link FeatureSet#text}. Older versions lack it. */
     public static final String FEATURES = "features";
 
     /** Attribute of a node whose RPC port speaks TLS; older versions lack it, and also nodes without key or certificate. */
@@ -60,6 +60,11 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
 
     public Optional<String> attribute(String name) {
         return Optional.ofNullable(attributes.get(name));
+    }
+
+    /** The features that a server announces. */
+    public FeatureSet features() {
+        return attribute(FEATURES).map(FeatureSet::parse).orElse(FeatureSet.NONE);
     }
 
     /** Whether the node is still a member, though it may be away: it did not leave for good. */

@@ -38,16 +38,6 @@ public enum Feature {
         return compareTo(WEEKDAY_BEFORE_LAST_DAY) <= 0;
     }
 
-    /** What a server of this version announces: the names of all features, joined by commas. */
-    public static String announcement() {
-        return Arrays.stream(values()).map(Feature::text).collect(Collectors.joining(","));
-    }
-
-    /** Whether a server that made this announcement has the feature. */
-    public boolean isIn(String announcement) {
-        return Arrays.asList(announcement.split(",")).contains(text());
-    }
-
     /** Its name in gossip, in the store and in the API. */
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -24,6 +24,7 @@ import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.ExecutionService;
+import io.dkron.server.service.FeatureStatus;
 import io.dkron.server.service.HistoryService;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.ShownExecutions;
@@ -84,6 +85,28 @@ public class ClusterResource {
         return Call.of(http)
                 .answer(leads ? 200 : 404, Json.write(leads ? "I am a leader" : "I am a follower"))
                 .build();
+    }
+
+    @GET
+    @Needs(Role.READ)
+    @Path("features")
+    public Response features(@Context HttpServletRequest http) {
+        List<FeatureStatus> features = cluster.features();
+        return Call.of(http).ok(Rendered.json(json -> features(json, features))).build();
+    }
+
+    private static void features(JsonOut json, List<FeatureStatus> features) {
+        json.startArray();
+        for (FeatureStatus feature : features) {
+            json.startObject()
+                    .text("name", feature.name())
+                    .text("description", feature.description())
+                    .bool("in_use", feature.inUse())
+                    .name("missing_on")
+                    .value(feature.missingOn())
+                    .endObject();
+        }
+        json.endArray();
     }
 
     @GET

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Elects as the Raft paper does (protocol P7, P10):
@@ -28,6 +29,9 @@ import java.util.random.RandomGenerator;
  *   <li>A member that is not in its own member list starts neither polls nor elections, unless its removal is not
  *       committed yet. It still answers, since the asking member knows whether the answer counts. A member that was
  *       just added may not know it yet.
+ *   <li>A member that is not {@linkplain Eligibility eligible} does not stand. Older versions do not know this rule,
+ *       so the others enforce it too: they refuse its polls and its requests for votes, never ask it to stand, and do
+ *       not count it as a leader if it won all the same. Its votes count as usual (protocol P26).
  * </ol>
  *
  * <p>The reachable members are known, so that a failed leader is noticed at once. A leader that is reachable but silent
@@ -50,6 +54,7 @@ final class Election {
     private final State state;
     private final Leadership leadership;
     private final RandomGenerator random;
+    private Eligibility eligibility = Eligibility.ALL;
     private boolean polls;
     private Activity activity = Activity.IDLE;
     private Tally tally;
@@ -82,6 +87,11 @@ final class Election {
     /** Sets whether this member polls by itself. It always starts an election when it is asked to. */
     void polls(boolean whether) {
         polls = whether;
+    }
+
+    /** Sets which members may lead. */
+    void eligibility(Eligibility rule) {
+        eligibility = rule;
     }
 
     /** Checks soon whether a leader must be elected. */
@@ -128,7 +138,7 @@ final class Election {
      */
     boolean receive(Node from, Campaign said) {
         switch (said.kind()) {
-            case POLL -> tell(from, Kind.POLL_ANSWER, said.round(), !decided());
+            case POLL -> tell(from, Kind.POLL_ANSWER, said.round(), !decided() && isEligible(from));
             case POLL_ANSWER, VOTE -> tally.add(from, said);
             case STAND -> {
                 askedToStand = Optional.of(said.yes());
@@ -146,7 +156,9 @@ final class Election {
 
     /** Asks that node to start an election although this member leads. It wins only if its log is complete. */
     void transfer(Node to) {
-        tell(to, Kind.STAND, 0, true);
+        if (isEligible(to)) {
+            tell(to, Kind.STAND, 0, true);
+        }
     }
 
     /** Tells these nodes that this member leads. */
@@ -241,7 +253,7 @@ final class Election {
 
     private boolean vote(Node from, Campaign asked) {
         boolean given = asked.term() == state.term && state.vote.equals(Optional.of(from));
-        boolean open = asked.yes() || !decided();
+        boolean open = (asked.yes() || !decided()) && isEligible(from);
         if (!given && open && asked.term() >= state.term) {
             boolean free = asked.term() > state.term || state.vote.isEmpty();
             boolean grants = free && !message(Kind.VOTE, 0, true).isFurtherThan(asked.lastTerm(), asked.lastIndex());
@@ -272,12 +284,23 @@ final class Election {
     }
 
     private boolean wanted() {
-        return mayLead() && !decided() && leadership.majorityReachable();
+        return !decided() && leadership.majorityReachable() && mayLead();
     }
 
     /** Whether there is a leader, or a candidate that may have won with this member's vote. */
     private boolean decided() {
-        return leadership.isSeen() || (votedAt.isPresent() && state.now - votedAt.get() < patienceNanos);
+        return hasEligibleLeader() || (votedAt.isPresent() && state.now - votedAt.get() < patienceNanos);
+    }
+
+    /** Asked at every tick, so it does not read the log: a leader's entries are soon applied. */
+    private boolean hasEligibleLeader() {
+        return leadership.isSeen()
+                && (state.leads() || eligibility.mayLead(state.leader.orElseThrow().raftId(), Stream.empty()));
+    }
+
+    /** Uncommitted entries count: the last leader may have committed them, and the next one will if it has them. */
+    private boolean isEligible(Node node) {
+        return eligibility.mayLead(node.raftId(), state.uncommitted());
     }
 
     /**
@@ -285,7 +308,8 @@ final class Election {
      * only one that has the entry, and then the others elect no member with a shorter log (Raft, chapter 4.2.2).
      */
     private boolean mayLead() {
-        return state.voters.newest().contains(state.self.raftId()) || state.voters.isCommitted(state.self.raftId());
+        String self = state.self.raftId();
+        return (state.voters.newest().contains(self) || state.voters.isCommitted(self)) && isEligible(state.self);
     }
 
     private boolean hasMajority() {
@@ -300,11 +324,12 @@ final class Election {
                 .toList();
     }
 
+    /** The eligible member with the longest log. A majority of eligible members has all committed entries. */
     private Node best() {
         Node best = state.self;
         Campaign furthest = tally.answers().get(best);
         for (Map.Entry<Node, Campaign> answer : tally.answers().entrySet()) {
-            if (answer.getValue().isFurtherThan(furthest.lastTerm(), furthest.lastIndex())) {
+            if (answer.getValue().isFurtherThan(furthest.lastTerm(), furthest.lastIndex()) && isEligible(answer.getKey())) {
                 best = answer.getKey();
                 furthest = answer.getValue();
             }

@@ -46,11 +46,12 @@ public final class RaftMachine {
         settings(settings);
     }
 
-    /** Changes the timeouts. */
+    /** Changes the settings. */
     public void settings(Settings settings) {
         leadership.silence(settings.silence());
         election.patience(settings.patience());
         election.polls(settings.polls());
+        election.eligibility(settings.eligibility());
     }
 
     /**

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** What a member knows in any role, and what the current step has decided so far. */
 final class State {
@@ -53,6 +55,15 @@ final class State {
     /** The last entry that is known to be committed. */
     long committed() {
         return committed;
+    }
+
+    /** The commands that are not known to be committed, newest first. Each is read from the log on demand. */
+    Stream<Payload.Command> uncommitted() {
+        long oldest = Math.max(committed + 1, log.first());
+        return LongStream.iterate(log.last(), index -> index >= oldest, index -> index - 1)
+                .mapToObj(index -> log.read(index, 1, 1).get(0).payload())
+                .filter(Payload.Command.class::isInstance)
+                .map(Payload.Command.class::cast);
     }
 
     /** Whether a snapshot must be fetched before anything can be applied. */

@@ -1,6 +1,7 @@
 package io.dkron.raft.jgroups;
 
 import io.dkron.raft.consensus.AppliedHash;
+import io.dkron.raft.consensus.Eligibility;
 import io.dkron.raft.consensus.Event;
 import io.dkron.raft.consensus.Node;
 import io.dkron.raft.consensus.Progress;
@@ -72,6 +73,12 @@ public class SafeRaft extends StoringRaft {
      */
     public SafeRaft silence(Duration limit) {
         settings(known -> known.withSilence(limit));
+        return this;
+    }
+
+    /** Sets which members may lead; all by default. */
+    public SafeRaft eligibility(Eligibility rule) {
+        settings(known -> known.withEligibility(rule));
         return this;
     }
 

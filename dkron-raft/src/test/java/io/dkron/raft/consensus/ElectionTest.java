@@ -1,5 +1,6 @@
 package io.dkron.raft.consensus;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.raft.consensus.Message.Campaign;
@@ -11,6 +12,8 @@ import org.junit.jupiter.api.Test;
 
 /** What {@code SafeElectionTest} shows of members in their frame, decided in simulated time. */
 class ElectionTest {
+    private static final Eligibility NOT_A = (id, unapplied) -> !id.equals("a");
+
     private Scenario group = new Scenario("a", "b", "c");
 
     @Test
@@ -252,5 +255,93 @@ class ElectionTest {
         assertThat(group.campaign("a", false)).as("a gave its vote to c").isFalse();
         assertThat(group.campaign("b", false)).as("so did b").isFalse();
         assertThat(c.leads()).isTrue();
+    }
+
+    @Test
+    void p26AnOldServerGetsNeitherAYesInItsPollNorAVote() {
+        group.obey(NOT_A, "b", "c");
+        group.start("a", "b", "c");
+
+        assertThat(group.round("a")).as("somebody stood").isFalse();
+        assertThat(group.campaign("a", false)).isFalse();
+        assertThat(group.campaign("a", true)).as("as after a transfer").isFalse();
+        assertThat(group.get("b").term()).as("its requests raise no term").isZero();
+    }
+
+    @Test
+    void p26AnUpgradedMajorityElectsAlthoughTheOldCoordinatorHasTheLongestLog() {
+        group.had("a", 1, "x", "y", "never committed");
+        group.had("b", 1, "x");
+        group.had("c", 1, "x", "y");
+        group.obey(NOT_A, "b", "c");
+        group.start("a", "b", "c");
+        group.group.all().forEach(member -> member.handle(new Event.LeaderNamed(member.now(), Optional.empty(), 1)));
+
+        assertThat(group.round("b")).isTrue();
+
+        assertThat(group.get("c").isReady()).isTrue();
+        assertThat(group.becomes(() -> group.get("a").applied.equals(List.of("x", "y"))))
+                .isTrue();
+    }
+
+    @Test
+    void p26TheVoteOfAnOldServerCounts() {
+        group.obey(NOT_A, "b");
+        group.start("a", "b");
+        assertThat(group.round("b")).isTrue();
+        assertThat(group.get("b").isReady()).isTrue();
+    }
+
+    @Test
+    void p26AFirstUseCountsBeforeItIsKnownToBeCommitted() {
+        for (String id : List.of("a", "b", "c")) {
+            group.had(id, 1, "x", "first use", "y");
+        }
+        group.obey(
+                (id, unapplied) -> !id.equals("a")
+                        || unapplied.noneMatch(command -> new String(command.bytes(), UTF_8).equals("first use")),
+                "b",
+                "c");
+        group.start("a", "b", "c");
+
+        assertThat(group.get("b").applied).isEmpty();
+        assertThat(group.campaign("a", false)).isFalse();
+    }
+
+    @Test
+    void p26AServerThatKnowsItIsTooOldDoesNotStand() {
+        group.obey(NOT_A, "a");
+        group.start("a", "b", "c");
+
+        assertThat(group.round("a")).isFalse();
+        assertThat(group.campaign("a", true)).isFalse();
+        assertThat(group.get("a").term()).isZero();
+    }
+
+    @Test
+    void p26LeadershipIsNotTransferredToAnOldServer() {
+        group.obey(NOT_A, "b", "c");
+        group.start("a", "b", "c");
+        assertThat(group.campaign("b", false)).isTrue();
+        SimulatedMember b = group.get("b");
+
+        b.handle(new Event.Transfer(b.now(), group.get("a").node));
+        group.pass();
+
+        assertThat(b.isReady()).isTrue();
+        assertThat(group.get("a").term()).isEqualTo(b.term());
+    }
+
+    @Test
+    void p26AnOldServerThatWonBeforeTheOthersKnewIsReplaced() {
+        group.start("a", "b", "c");
+        assertThat(group.campaign("a", false)).isTrue();
+        assertThat(group.round("b")).isFalse();
+
+        group.obey(NOT_A, "b", "c");
+
+        assertThat(group.round("b")).isTrue();
+        assertThat(group.becomes(() -> group.get("a").leader().equals(Optional.of("b"))))
+                .isTrue();
     }
 }

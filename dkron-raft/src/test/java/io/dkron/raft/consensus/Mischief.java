@@ -24,6 +24,7 @@ final class Mischief {
     private double loss;
     private Optional<String> slow = Optional.empty();
     private int commands;
+    private Optional<String> old = Optional.empty();
 
     Mischief(long seed, boolean forgets) {
         this.forgets = forgets;
@@ -35,10 +36,17 @@ final class Mischief {
                 slow.filter(member.id::equals).isPresent() ? random.nextLong(100, 1500) : random.nextLong(0, 4));
     }
 
+    /** That server is too old to lead and does not know it. The others stay a majority. */
+    Mischief withOld(String id) {
+        old = Optional.of(id);
+        return this;
+    }
+
     /** @throws AssertionError when a rule is broken, or the group does not find together */
     void run() {
+        Settings upgraded = Settings.DEFAULT.withEligibility((id, unapplied) -> !isOld(id));
         for (String id : SERVERS) {
-            group.add(id, Settings.DEFAULT).start();
+            group.add(id, isOld(id) ? Settings.DEFAULT : upgraded).start();
         }
         group.look();
         for (int i = 0; i < TURNS; i++) {
@@ -49,6 +57,15 @@ final class Mischief {
             group.pass(Duration.ofNanos(random.nextLong(TURN.toNanos())));
         }
         rest();
+        if (old.map(group::get).stream()
+                .flatMap(member -> member.told.stream())
+                .anyMatch(news -> news.startsWith(Effect.News.ELECTED.name()))) {
+            throw new AssertionError("p26: the old server was elected");
+        }
+    }
+
+    private boolean isOld(String id) {
+        return old.filter(id::equals).isPresent();
     }
 
     private void work() {
@@ -109,7 +126,7 @@ final class Mischief {
             if (leader.id.equals(id)) {
                 String heir = SERVERS.get(random.nextInt(SERVERS.size()));
                 leader.handle(new Event.Transfer(leader.now(), group.get(heir).node));
-            } else if (adds || leader.members().size() > 2) {
+            } else if (adds || leader.members().size() > (old.isPresent() ? 3 : 2)) {
                 leader.propose(new Payload.MemberChange(adds, id), "change " + ++commands);
             }
         });

@@ -26,9 +26,17 @@ class RaftSimulationTest {
         int count = one.isPresent() ? 1 : asked > 0 ? asked : courses();
         long acknowledged = LongStream.range(first, first + count)
                 .parallel()
-                .map(RaftSimulationTest::acknowledged)
+                .map(seed -> acknowledged(seed, new Mischief(seed, false)))
                 .sum();
         System.out.printf("raft simulation: %d seeds from %d: %d commands acknowledged%n", count, first, acknowledged);
+        assertThat(acknowledged).isPositive();
+    }
+
+    @Test
+    void p26AnOldCoordinatorNeverLeadsAndTheOthersFindALeader() {
+        long acknowledged = LongStream.rangeClosed(1, Math.max(QUICK, Integer.getInteger("dkron.simulation.seeds", 0)))
+                .map(seed -> acknowledged(seed, new Mischief(seed, false).withOld("a")))
+                .sum();
         assertThat(acknowledged).isPositive();
     }
 
@@ -49,8 +57,7 @@ class RaftSimulationTest {
         assertThat(noticed).as("500 seeds went well").isPresent();
     }
 
-    private static long acknowledged(long seed) {
-        Mischief mischief = new Mischief(seed, false);
+    private static long acknowledged(long seed, Mischief mischief) {
         try {
             mischief.run();
         } catch (RuntimeException | AssertionError e) {

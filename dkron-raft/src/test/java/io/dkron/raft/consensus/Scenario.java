@@ -61,6 +61,15 @@ final class Scenario {
                 .orElseGet(() -> group.add(id, Settings.DEFAULT.withPolls(false).withPatience(Duration.ZERO)));
     }
 
+    /** Gives these members a rule for leaders. The others keep none, like servers of an older version. */
+    void obey(Eligibility rule, String... ids) {
+        for (String id : ids) {
+            SimulatedMember member = server(id);
+            member.settings = member.settings.withEligibility(rule);
+            member.machine.ifPresent(machine -> machine.settings(member.settings));
+        }
+    }
+
     /** Starts these servers; they see each other, in this order, and nobody else. */
     void start(String... ids) {
         for (String id : ids) {

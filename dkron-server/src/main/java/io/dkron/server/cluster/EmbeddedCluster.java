@@ -26,6 +26,7 @@ public final class EmbeddedCluster extends GossipedCluster {
      * @param raft the settings of Raft
      * @param contact gossip and connections
      * @param store opens the store on this node's disk
+     * @param leaderKey the key of the leader record
      * @param knownCluster reads the cluster id from a store that an earlier version wrote
      * @param workers threads for short work
      */
@@ -33,6 +34,7 @@ public final class EmbeddedCluster extends GossipedCluster {
             RaftSettings raft,
             Contact contact,
             Supplier<LocalStore> store,
+            String leaderKey,
             Function<Store, Optional<String>> knownCluster,
             Executor workers,
             ScheduledExecutorService later) {
@@ -40,6 +42,7 @@ public final class EmbeddedCluster extends GossipedCluster {
             Objects.requireNonNull(raft, "raft");
             Objects.requireNonNull(contact, "contact");
             Objects.requireNonNull(store, "store");
+            Objects.requireNonNull(leaderKey, "leaderKey");
             Objects.requireNonNull(knownCluster, "knownCluster");
             Objects.requireNonNull(workers, "workers");
             Objects.requireNonNull(later, "later");
@@ -53,6 +56,8 @@ public final class EmbeddedCluster extends GossipedCluster {
         super(parts.contact());
         election = new RaftElection(this::group);
         Encryption encryption = parts.contact().gossip().encryption();
+        FeatureRule rule = new FeatureRule(
+                parts.leaderKey(), election::store, raftId -> group().peer(raftId), System::nanoTime);
         group = new RaftGroup(new RaftGroup.Parts(
                 parts.raft(),
                 peers(),
@@ -60,8 +65,9 @@ public final class EmbeddedCluster extends GossipedCluster {
                 parts.store(),
                 parts.knownCluster(),
                 () -> encryption.enabled() ? List.of(encryption.protocol("raft")) : List.of(),
-                List.of(this),
+                List.of(rule, this),
                 election,
+                rule,
                 parts.workers(),
                 parts.later(),
                 parts.contact().fatal()));

@@ -2,9 +2,13 @@ package io.dkron.server.cluster;
 
 import io.dkron.agent.gossip.Peer;
 import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureSet;
 import io.dkron.raft.RaftOperations;
+import io.dkron.server.service.FeatureStatus;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the servers that lack a feature. Pure. */
@@ -15,15 +19,33 @@ final class FeatureSupport {
      * The servers that have not announced the feature, sorted. One that is down counts with its last announcement,
      * since it may come back and lead.
      *
+     * @param feature its name
      * @param raft the Raft group; a member that gossip does not know is listed by its Raft id
      */
-    static List<String> serversWithout(Feature feature, Collection<Peer> peers, List<RaftOperations.Server> raft) {
+    static List<String> serversWithout(String feature, Collection<Peer> peers, List<RaftOperations.Server> raft) {
         Stream<String> known = peers.stream()
                 .filter(peer -> peer.member().server() && peer.expectedBack())
-                .filter(peer -> !feature.isIn(peer.attribute(Peer.FEATURES).orElse("")))
+                .filter(peer -> !peer.features().names().contains(feature))
                 .map(peer -> peer.member().name());
         Stream<String> unknown =
                 raft.stream().filter(server -> server.node().isEmpty()).map(RaftOperations.Server::id);
         return Stream.concat(known, unknown).sorted().toList();
+    }
+
+    /** All features that this server has, another one announces, or the cluster uses, ordered by name. */
+    static List<FeatureStatus> list(FeatureSet used, Collection<Peer> peers, List<RaftOperations.Server> raft) {
+        Map<String, String> descriptions =
+                Stream.of(Feature.values()).collect(Collectors.toMap(Feature::text, Feature::description));
+        FeatureSet all = peers.stream()
+                .filter(peer -> peer.member().server() && peer.expectedBack())
+                .map(Peer::features)
+                .reduce(FeatureSet.SUPPORTED.plus(used), FeatureSet::plus);
+        return all.names().stream()
+                .map(name -> new FeatureStatus(
+                        name,
+                        descriptions.getOrDefault(name, ""),
+                        used.names().contains(name),
+                        serversWithout(name, peers, raft)))
+                .toList();
     }
 }

@@ -1,13 +1,16 @@
 package io.dkron.server.cluster;
 
 import io.dkron.agent.gossip.Peer;
+import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureSet;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.leader.OwnAgent;
 import io.dkron.server.leader.StoreWriter;
 import io.dkron.server.service.ClusterService;
+import io.dkron.server.service.FeatureStatus;
 import io.dkron.server.service.Installed;
 import io.dkron.server.service.ReadModel;
 import java.time.Duration;
@@ -120,9 +123,17 @@ public final class Membership implements ClusterService.View {
     @Override
     public List<String> serversWithout(Feature feature) {
         return FeatureSupport.serversWithout(
-                feature,
-                cluster.peers().all(),
-                raft().map(group -> group.status().servers()).orElse(List.of()));
+                feature.text(), cluster.peers().all(), raftServers());
+    }
+
+    @Override
+    public List<FeatureStatus> features() {
+        FeatureSet used = model.leader().map(LeaderRecord::features).orElse(FeatureSet.NONE);
+        return FeatureSupport.list(used, cluster.peers().all(), raftServers());
+    }
+
+    private List<RaftOperations.Server> raftServers() {
+        return raft().map(group -> group.status().servers()).orElse(List.of());
     }
 
     @Override

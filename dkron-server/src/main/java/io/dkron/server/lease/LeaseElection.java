@@ -5,6 +5,7 @@ import io.dkron.agent.gossip.Peers;
 import io.dkron.agent.log.RateLimitedLog;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
+import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
@@ -159,7 +160,9 @@ public final class LeaseElection implements Election {
 
     @Override
     public boolean handOver(Duration atMost) {
+        FeatureSet used = featuresInUse();
         boolean another = parts.peers().all().stream()
+                .filter(peer -> peer.features().containsAll(used))
                 .map(Peer::member)
                 .anyMatch(m -> m.server()
                         && m.alive()
@@ -175,6 +178,10 @@ public final class LeaseElection implements Election {
             parts.peers().update(self -> attribute(self, Peer.YIELDS, Long.toString(term)));
         }
         return true;
+    }
+
+    private synchronized FeatureSet featuresInUse() {
+        return watch.record().map(LeaderRecord::features).orElse(FeatureSet.NONE);
     }
 
     @Override

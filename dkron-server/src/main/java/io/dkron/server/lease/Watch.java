@@ -97,6 +97,9 @@ final class Watch {
             return Optional.of("no server has led yet");
         }
         LeaderRecord lead = record.get();
+        if (lead.needsUpgrade().isPresent()) {
+            return Optional.empty(); // protocol P26
+        }
         if (own()) {
             return Optional.of("this server led last");
         }

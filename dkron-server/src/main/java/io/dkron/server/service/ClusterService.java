@@ -42,6 +42,9 @@ public final class ClusterService {
         /** See {@link ClusterService#serversWithout}. */
         List<String> serversWithout(Feature feature);
 
+        /** See {@link ClusterService#features}. */
+        List<FeatureStatus> features();
+
         /**
          * How far the clocks of other servers are ahead of this node's, by node name; negative if they are behind. Only
          * those that were measured recently.
@@ -120,6 +123,11 @@ public final class ClusterService {
     /** The names of the servers that lack the feature, sorted; includes servers that are down and may come back. */
     public List<String> serversWithout(Feature feature) {
         return view.serversWithout(feature);
+    }
+
+    /** All features that a server has or that the cluster uses, ordered by name. */
+    public List<FeatureStatus> features() {
+        return view.features();
     }
 
     /** How far the clocks of other servers are ahead of this node's, by node name; only those measured recently. */

@@ -180,7 +180,7 @@ public final class ReadModel implements BatchListener {
             return; // a replacement has read this batch already, or will read it
         }
         StoreChange change = StoreChange.of(parts.layout, batch);
-        leader = change.leader().or(() -> leader);
+        change.leader().ifPresent(record -> leader(Optional.of(record)));
         boolean counts = change.leader().filter(parts.counts).isPresent();
         List<LiveEvent.Draft> events = new ArrayList<>();
         Instant at = leader.map(LeaderRecord::beat).orElse(Instant.EPOCH);
@@ -279,7 +279,7 @@ public final class ReadModel implements BatchListener {
             throw new TooMuchException(count[0], bytes[0]);
         }
         boolean refuses = parts.copy.get(parts.layout.keys().paused()).isPresent();
-        leader = parts.copy.get(parts.layout.keys().leader()).map(entry -> LeaderRecords.JSON.read(entry.value()));
+        leader(parts.copy.get(parts.layout.keys().leader()).map(entry -> LeaderRecords.JSON.read(entry.value())));
         List<Execution> before = unended.all().toList();
         unended.clear();
         executions.forEach(unended::add);
@@ -292,6 +292,14 @@ public final class ReadModel implements BatchListener {
         parts.waits.awaited().forEach(this::lookAgain);
         parts.live.replaced(term(), leader.map(LeaderRecord::sequence).orElse(0L));
         parts.applied.advanced(index);
+    }
+
+    private void leader(Optional<LeaderRecord> newest) {
+        Optional<String> before = leader.flatMap(LeaderRecord::needsUpgrade);
+        leader = newest;
+        newest.flatMap(LeaderRecord::needsUpgrade)
+                .filter(why -> !before.equals(Optional.of(why)))
+                .ifPresent(why -> LOG.log(Level.ERROR, "server needs an upgrade reason=\"{0}\"", why));
     }
 
     private static Optional<Execution> find(ExecutionRepository runs, JobName job, ExecutionId id) {

@@ -6,7 +6,9 @@ import io.dkron.agent.gossip.Peer;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureSet;
 import io.dkron.raft.RaftOperations;
+import io.dkron.server.service.FeatureStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class FeatureSupportTest {
-    private static final Map<String, String> CURRENT = Map.of(Peer.FEATURES, Feature.announcement());
+    private static final Map<String, String> CURRENT = Map.of(Peer.FEATURES, FeatureSet.SUPPORTED.text());
 
     private static Peer peer(String name, boolean server, MemberStatus status, Map<String, String> attributes) {
         Member member = new Member(name + "-id", name, "127.0.0.1", 8946, 6868, server, new TreeMap<>(), status, "j");
@@ -22,7 +24,7 @@ class FeatureSupportTest {
     }
 
     private static List<String> without(Peer... peers) {
-        return FeatureSupport.serversWithout(Feature.NODE_LIMITS, List.of(peers), List.of());
+        return FeatureSupport.serversWithout(Feature.NODE_LIMITS.text(), List.of(peers), List.of());
     }
 
     @Test
@@ -31,7 +33,7 @@ class FeatureSupportTest {
                 List.of(peer("s1", true, MemberStatus.ALIVE, CURRENT), peer("s2", true, MemberStatus.FAILED, CURRENT));
 
         assertThat(Feature.values())
-                .allSatisfy(feature -> assertThat(FeatureSupport.serversWithout(feature, peers, List.of()))
+                .allSatisfy(feature -> assertThat(FeatureSupport.serversWithout(feature.text(), peers, List.of()))
                         .isEmpty());
     }
 
@@ -59,7 +61,22 @@ class FeatureSupportTest {
                 new RaftOperations.Server("s2-b2", "", "", "failed", true));
 
         assertThat(FeatureSupport.serversWithout(
-                        Feature.NODE_LIMITS, List.of(peer("s1", true, MemberStatus.ALIVE, CURRENT)), raft))
+                        Feature.NODE_LIMITS.text(), List.of(peer("s1", true, MemberStatus.ALIVE, CURRENT)), raft))
                 .containsExactly("s2-b2");
+    }
+
+    @Test
+    void theListIncludesFeaturesOfLaterVersions() {
+        List<Peer> peers = List.of(
+                peer("old", true, MemberStatus.ALIVE, Map.of()),
+                peer("this", true, MemberStatus.ALIVE, CURRENT),
+                peer("later", true, MemberStatus.ALIVE, Map.of(Peer.FEATURES, "node-limits,time-travel")));
+
+        assertThat(FeatureSupport.list(FeatureSet.parse("node-limits,forgotten"), peers, List.of()))
+                .hasSize(Feature.values().length + 2)
+                .contains(
+                        new FeatureStatus("node-limits", "limits to nodes", true, List.of("old")),
+                        new FeatureStatus("time-travel", "", false, List.of("old", "this")),
+                        new FeatureStatus("forgotten", "", true, List.of("later", "old", "this")));
     }
 }

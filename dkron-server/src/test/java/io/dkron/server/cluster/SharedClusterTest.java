@@ -13,6 +13,7 @@ import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.ScheduleTimetables;
+import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.store.Batch;
@@ -32,11 +33,13 @@ import io.dkron.server.ServerParts;
 import io.dkron.server.leader.Engines;
 import io.dkron.server.lease.LeaseElection;
 import io.dkron.server.lease.Nonces;
+import io.dkron.server.service.FeatureStatus;
 import io.dkron.server.service.JobService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -168,6 +171,21 @@ class SharedClusterTest {
                 });
         assertThat(lead().term()).isLessThanOrEqualTo(before.term() + 2);
         awaitLeader(nodes).save("kept");
+    }
+
+    @Test
+    void P26aServerThatLacksAFeatureInUseSaysSoAndLeavesTheRecordAlone() {
+        LeaderRecord later = new LeaderRecord(
+                "cluster", 3, "later", LeaderRecord.NOBODY, 7, Instant.EPOCH, FeatureSet.parse("time-travel"));
+        store.commit(new Batch().put(LAYOUT.keys().leader(), LeaderRecords.JSON.write(later)));
+
+        Node a = node("a");
+
+        await().atMost(30, TimeUnit.SECONDS)
+                .untilAsserted(() -> assertThat(a.server.cluster().readiness().reasons())
+                        .anyMatch(reason -> reason.contains("features that this server lacks: time-travel")));
+        assertThat(a.server.cluster().features()).contains(new FeatureStatus("time-travel", "", true, List.of("a")));
+        assertThat(lead()).isEqualTo(later);
     }
 
     private LeaderRecord lead() {

@@ -3,6 +3,7 @@ package io.dkron.server.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.feature.FeatureSet;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -159,5 +160,15 @@ class WatchTest {
     void aLeadThatNobodyHoldsIsOverAtOnce() {
         watch.saw(Optional.of(LEAD.succeeded("other", LeaderRecord.NOBODY, LEAD.beat())), 0);
         assertThat(watch.over(1)).isPresent();
+    }
+
+    @Test
+    void P26aServerThatLacksAFeatureInUseNeverTakesOver() {
+        gone.add("other");
+        watch.saw(Optional.of(LEAD.using(FeatureSet.parse("time-travel"))), 0);
+        assertThat(watch.over(60 * SECOND)).isEmpty();
+
+        watch.saw(Optional.of(LEAD.using(FeatureSet.SUPPORTED)), 0);
+        assertThat(watch.over(0)).isPresent();
     }
 }

@@ -66,6 +66,11 @@ class ClusterServiceTest {
         }
 
         @Override
+        public List<FeatureStatus> features() {
+            return List.of();
+        }
+
+        @Override
         public List<String> serversWithout(Feature feature) {
             return List.of();
         }
