@@ -294,8 +294,13 @@ class MembershipTest extends SeveralServers {
         List<TestServer> others = servers.stream().filter(s -> s != first).toList();
         tooOld.add(others.get(0).name);
 
-        assertThat(first.group().operations().promote(others.get(0).name).toCompletableFuture().join())
-                .isEqualTo(new RaftOperations.Answer(RaftOperations.Change.REFUSED, others.get(0).name + " is too old"));
+        assertThat(first.group()
+                        .operations()
+                        .promote(others.get(0).name)
+                        .toCompletableFuture()
+                        .join())
+                .isEqualTo(
+                        new RaftOperations.Answer(RaftOperations.Change.REFUSED, others.get(0).name + " is too old"));
         assertThat(first.group().handOver(Duration.ofSeconds(20))).isTrue();
         await().atMost(30, TimeUnit.SECONDS).until(others.get(1)::leads);
     }

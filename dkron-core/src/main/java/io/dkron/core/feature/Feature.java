@@ -1,8 +1,6 @@
 package io.dkron.core.feature;
 
-import java.util.Arrays;
 import java.util.Locale;
-import java.util.stream.Collectors;
 
 /**
  * A capability that may only be used once every server has it, because an older server would ignore or misread it.

@@ -63,8 +63,7 @@ class FeatureUseTest {
         Request dryRun = bench.request();
         bench.step(new Event.Save(bench.now, dryRun, withFeature().build(), List.of(), Condition.NONE, false, true));
         assertThat(bench.answer(dryRun)).isInstanceOf(Outcome.Checked.class);
-        assertThat(bench.save(withFeature().parent(new JobName("missing"))))
-                .isInstanceOf(Outcome.ParentNotFound.class);
+        assertThat(bench.save(withFeature().parent(new JobName("missing")))).isInstanceOf(Outcome.ParentNotFound.class);
         assertThat(bench.save(Bench.manual("plain"))).isInstanceOf(Outcome.Saved.class);
         bench.restart(Reason.DOWN);
 

@@ -295,7 +295,8 @@ final class Election {
     /** Asked at every tick, so it does not read the log: a leader's entries are soon applied. */
     private boolean hasEligibleLeader() {
         return leadership.isSeen()
-                && (state.leads() || eligibility.mayLead(state.leader.orElseThrow().raftId(), Stream.empty()));
+                && (state.leads()
+                        || eligibility.mayLead(state.leader.orElseThrow().raftId(), Stream.empty()));
     }
 
     /** Uncommitted entries count: the last leader may have committed them, and the next one will if it has them. */
@@ -329,7 +330,8 @@ final class Election {
         Node best = state.self;
         Campaign furthest = tally.answers().get(best);
         for (Map.Entry<Node, Campaign> answer : tally.answers().entrySet()) {
-            if (answer.getValue().isFurtherThan(furthest.lastTerm(), furthest.lastIndex()) && isEligible(answer.getKey())) {
+            if (answer.getValue().isFurtherThan(furthest.lastTerm(), furthest.lastIndex())
+                    && isEligible(answer.getKey())) {
                 best = answer.getKey();
                 furthest = answer.getValue();
             }

@@ -13,7 +13,8 @@ import java.time.Duration;
  */
 public record Settings(Duration silence, Duration patience, boolean polls, Eligibility eligibility) {
     /** Five seconds and 400 ms, for a member that starts elections. */
-    public static final Settings DEFAULT = new Settings(Duration.ofSeconds(5), Duration.ofMillis(400), true, Eligibility.ALL);
+    public static final Settings DEFAULT =
+            new Settings(Duration.ofSeconds(5), Duration.ofMillis(400), true, Eligibility.ALL);
 
     /** The same with that silence. */
     public Settings withSilence(Duration limit) {

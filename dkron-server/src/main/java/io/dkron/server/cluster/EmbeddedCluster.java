@@ -56,8 +56,8 @@ public final class EmbeddedCluster extends GossipedCluster {
         super(parts.contact());
         election = new RaftElection(this::group);
         Encryption encryption = parts.contact().gossip().encryption();
-        FeatureRule rule = new FeatureRule(
-                parts.leaderKey(), election::store, raftId -> group().peer(raftId), System::nanoTime);
+        FeatureRule rule =
+                new FeatureRule(parts.leaderKey(), election::store, raftId -> group().peer(raftId), System::nanoTime);
         group = new RaftGroup(new RaftGroup.Parts(
                 parts.raft(),
                 peers(),

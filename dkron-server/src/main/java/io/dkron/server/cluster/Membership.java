@@ -122,8 +122,7 @@ public final class Membership implements ClusterService.View {
 
     @Override
     public List<String> serversWithout(Feature feature) {
-        return FeatureSupport.serversWithout(
-                feature.text(), cluster.peers().all(), raftServers());
+        return FeatureSupport.serversWithout(feature.text(), cluster.peers().all(), raftServers());
     }
 
     @Override
