@@ -18,27 +18,17 @@ public final class Footprint {
     private static final int JOB = 1_000;
     private static final int USUAL_TEXTS = 800; // included in JOB
     private static final int TEXT = 56; // a string and its array, without the characters
-    private static final int ENTRY = 40; // an entry of a map, without key and value
-    private static final int MAP = 80;
+    static final int ENTRY = 40; // an entry of a map, without key and value
+    static final int MAP = 80;
     private static final char LATIN_1 = 0xFF; // with any character above it, a string needs two bytes per character
 
     private Footprint() {}
 
     /** The estimate for a job with this definition, in bytes. */
     public static long of(JobDefinition job) {
-        long texts = text(job.name().value())
-                + text(job.displayName())
-                + text(job.timezone())
-                + text(job.schedule())
-                + text(job.owner())
-                + text(job.ownerEmail())
-                + text(job.executor())
-                + text(job.timeout())
-                + text(job.lostAfter());
-        texts += map(job.tags()) + map(job.metadata()) + map(job.executorConfig());
-        for (Map.Entry<String, ? extends Map<String, String>> processor :
-                job.processors().entrySet()) {
-            texts += ENTRY + MAP + text(processor.getKey()) + map(processor.getValue());
+        long texts = 0;
+        for (JobField<?> field : JobFields.all()) {
+            texts += field.footprint(job);
         }
         return JOB + 2 * Math.max(0, texts - USUAL_TEXTS);
     }
@@ -50,7 +40,7 @@ public final class Footprint {
         return "give every server more memory, for example DKRON_JAVA_OPTS=-Xmx" + Math.max(2, steps) * HEAP_STEP + "m";
     }
 
-    private static long map(Map<String, String> map) {
+    static long map(Map<String, String> map) {
         long bytes = 0;
         for (Map.Entry<String, String> entry : map.entrySet()) {
             bytes += ENTRY + text(entry.getKey()) + text(entry.getValue());
@@ -58,7 +48,7 @@ public final class Footprint {
         return bytes;
     }
 
-    private static long text(String text) {
+    static long text(String text) {
         if (text.isEmpty()) {
             return 0;
         }

@@ -1,309 +1,339 @@
 package io.dkron.core.job;
 
+import io.dkron.core.feature.Feature;
 import io.dkron.core.schedule.DayRules;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
- * A job as its user defined it. Immutable. Comes from validated input ({@link JobJson}) or from the store.
+ * A job as its user defined it: a value for each field of {@link JobFields}. Immutable. Comes from validated input
+ * ({@link JobJson}) or from the store.
  *
- * @param displayName shown instead of the name; may be empty
- * @param timezone an IANA name; empty for the server's zone
- * @param schedule as the user wrote it; empty only with a parent
- * @param tags {@code key} to {@code value} or {@code value:count}; empty for all members
- * @param parent the job whose success starts this one
- * @param processors name to configuration, in the order of the JSON object
- * @param executor name of the executor; if empty, all runs fail with this reason
- * @param ephemeral deleted after its first success
- * @param startsAt no firings before this time
- * @param expiresAt no firings after this time
- * @param timeout maximum duration of an attempt, as a Go duration; empty for none
- * @param lostAfter how long a lost execution blocks a job that forbids concurrent runs, as a Go duration; empty for as
- *     long as its node may come back (protocol P12)
+ * <p>{@link #get} and {@link Builder#set} work for every field. The named methods are shorthands; a new field needs none.
  */
-public record JobDefinition(
-        JobName name,
-        String displayName,
-        String timezone,
-        String schedule,
-        String owner,
-        String ownerEmail,
-        boolean disabled,
-        SortedMap<String, String> tags,
-        SortedMap<String, String> metadata,
-        RetryPolicy retry,
-        Optional<JobName> parent,
-        Map<String, SortedMap<String, String>> processors,
-        Concurrency concurrency,
-        String executor,
-        SortedMap<String, String> executorConfig,
-        boolean ephemeral,
-        Optional<Instant> startsAt,
-        Optional<Instant> expiresAt,
-        String timeout,
-        MisfirePolicy misfire,
-        NotifyOn notifyOn,
-        Optional<KeepLogs> keepLogs,
-        String lostAfter,
-        DayRules days,
-        Expectations expect) {
-    public JobDefinition {
-        displayName = Interner.text(displayName);
-        timezone = Interner.text(timezone);
-        schedule = Interner.text(schedule);
-        owner = Interner.text(owner);
-        ownerEmail = Interner.text(ownerEmail);
-        tags = Interner.texts(tags);
-        metadata = Interner.texts(metadata);
-        retry = Interner.value(retry);
-        processors = processors.isEmpty() ? Map.of() : ordered(processors);
-        executor = Interner.text(executor);
-        executorConfig = Interner.texts(executorConfig);
-        timeout = Interner.text(timeout);
-        misfire = Interner.value(misfire);
-        lostAfter = Interner.text(lostAfter);
-        days = Interner.value(days);
-        expect = Interner.value(expect);
-    }
+public final class JobDefinition {
+    private final JobName name;
 
-    private static Map<String, SortedMap<String, String>> ordered(Map<String, SortedMap<String, String>> processors) {
-        Map<String, SortedMap<String, String>> ordered = new LinkedHashMap<>();
-        processors.forEach((name, config) -> ordered.put(Interner.text(name), Interner.texts(config)));
-        return Collections.unmodifiableMap(ordered);
+    // By the index of the field; null for a default. It ends with the last field that is set, so a job does not grow
+    // with fields that it does not use, and equal definitions have equal arrays.
+    private final Object[] values;
+
+    private JobDefinition(JobName name, Object[] values) {
+        this.name = name;
+        this.values = values;
     }
 
     /** A builder for a job with this name; all other fields have their defaults. */
     public static Builder named(String name) {
-        return new Builder(new JobName(name));
+        return new Builder(new Object[0]).name(new JobName(name));
     }
 
     /** A builder that starts from this definition. */
     public Builder with() {
-        return new Builder(this);
+        return new Builder(values).name(name);
+    }
+
+    @SuppressWarnings("unchecked") // Builder.set stores only values of the field's type
+    public <T> T get(JobField<T> field) {
+        return isSet(field) ? (T) values[field.index()] : field.defaultValue();
+    }
+
+    /** Whether the field has another value than its default. */
+    public boolean isSet(JobField<?> field) {
+        return field.index() < values.length && values[field.index()] != null;
+    }
+
+    /** What all servers must support for the fields that this job sets. */
+    public Set<Feature> features() {
+        Set<Feature> features = EnumSet.noneOf(Feature.class);
+        for (JobField<?> field : JobFields.all()) {
+            if (isSet(field)) {
+                field.feature().ifPresent(features::add);
+            }
+        }
+        return features;
+    }
+
+    public JobName name() {
+        return name;
+    }
+
+    public String displayName() {
+        return get(JobFields.DISPLAY_NAME);
+    }
+
+    public String timezone() {
+        return get(JobFields.TIMEZONE);
+    }
+
+    public String schedule() {
+        return get(JobFields.SCHEDULE);
+    }
+
+    public String owner() {
+        return get(JobFields.OWNER);
+    }
+
+    public String ownerEmail() {
+        return get(JobFields.OWNER_EMAIL);
+    }
+
+    public boolean disabled() {
+        return get(JobFields.DISABLED);
+    }
+
+    public SortedMap<String, String> tags() {
+        return get(JobFields.TAGS);
+    }
+
+    public SortedMap<String, String> metadata() {
+        return get(JobFields.METADATA);
+    }
+
+    public Optional<JobName> parent() {
+        return get(JobFields.PARENT_JOB);
+    }
+
+    public Map<String, SortedMap<String, String>> processors() {
+        return get(JobFields.PROCESSORS);
+    }
+
+    public Concurrency concurrency() {
+        return get(JobFields.CONCURRENCY);
+    }
+
+    public String executor() {
+        return get(JobFields.EXECUTOR);
+    }
+
+    public SortedMap<String, String> executorConfig() {
+        return get(JobFields.EXECUTOR_CONFIG);
+    }
+
+    public boolean ephemeral() {
+        return get(JobFields.EPHEMERAL);
+    }
+
+    public Optional<Instant> startsAt() {
+        return get(JobFields.STARTS_AT);
+    }
+
+    public Optional<Instant> expiresAt() {
+        return get(JobFields.EXPIRES_AT);
+    }
+
+    public String timeout() {
+        return get(JobFields.TIMEOUT);
+    }
+
+    public NotifyOn notifyOn() {
+        return get(JobFields.NOTIFY_ON);
+    }
+
+    public Optional<KeepLogs> keepLogs() {
+        return get(JobFields.KEEP_LOGS);
+    }
+
+    public String lostAfter() {
+        return get(JobFields.LOST_AFTER);
+    }
+
+    public Expectations expect() {
+        return get(JobFields.EXPECT);
+    }
+
+    public RetryPolicy retry() {
+        return new RetryPolicy(
+                get(JobFields.RETRIES),
+                get(JobFields.RETRY_DELAY),
+                get(JobFields.RETRY_MAX_DELAY),
+                get(JobFields.RETRY_BACKOFF),
+                get(JobFields.RETRY_JITTER));
+    }
+
+    public MisfirePolicy misfire() {
+        return new MisfirePolicy(get(JobFields.MISFIRE), get(JobFields.MISFIRE_LIMIT), get(JobFields.MISFIRE_GRACE));
+    }
+
+    public DayRules days() {
+        boolean any = isSet(JobFields.EXCLUDE)
+                || isSet(JobFields.ONLY)
+                || isSet(JobFields.ON_EXCLUDED)
+                || isSet(JobFields.EVERY_WEEKS);
+        return any
+                ? new DayRules(
+                        get(JobFields.EXCLUDE),
+                        get(JobFields.ONLY),
+                        get(JobFields.ON_EXCLUDED),
+                        get(JobFields.EVERY_WEEKS))
+                : DayRules.NONE;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof JobDefinition that && Arrays.equals(values, that.values);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(values);
+    }
+
+    @Override
+    public String toString() {
+        return JobFields.all().stream()
+                .filter(this::isSet)
+                .map(field -> field + "=" + get(field))
+                .collect(Collectors.joining(", ", "JobDefinition[", "]"));
     }
 
     /** Builds definitions without checks, which are left to {@link JobJson}. Not thread-safe. */
     public static final class Builder {
+        private final Object[] values;
         private JobName name;
-        private String displayName = "";
-        private String timezone = "";
-        private String schedule = "";
-        private String owner = "";
-        private String ownerEmail = "";
-        private boolean disabled;
-        private SortedMap<String, String> tags = new TreeMap<>();
-        private SortedMap<String, String> metadata = new TreeMap<>();
-        private RetryPolicy retry = RetryPolicy.NONE;
-        private Optional<JobName> parent = Optional.empty();
-        private Map<String, SortedMap<String, String>> processors = new LinkedHashMap<>();
-        private Concurrency concurrency = Concurrency.ALLOW;
-        private String executor = "";
-        private SortedMap<String, String> executorConfig = new TreeMap<>();
-        private boolean ephemeral;
-        private Optional<Instant> startsAt = Optional.empty();
-        private Optional<Instant> expiresAt = Optional.empty();
-        private String timeout = "";
-        private MisfirePolicy misfire = MisfirePolicy.DEFAULT;
-        private NotifyOn notifyOn = NotifyOn.ALWAYS;
-        private Optional<KeepLogs> keepLogs = Optional.empty();
-        private String lostAfter = "";
-        private DayRules days = DayRules.NONE;
-        private Expectations expect = Expectations.NONE;
 
-        private Builder(JobName name) {
-            this.name = name;
+        private Builder(Object[] start) {
+            values = Arrays.copyOf(start, JobFields.all().size());
         }
 
-        private Builder(JobDefinition d) {
-            name = d.name;
-            displayName = d.displayName;
-            timezone = d.timezone;
-            schedule = d.schedule;
-            owner = d.owner;
-            ownerEmail = d.ownerEmail;
-            disabled = d.disabled;
-            tags = d.tags;
-            metadata = d.metadata;
-            retry = d.retry;
-            parent = d.parent;
-            processors = d.processors;
-            concurrency = d.concurrency;
-            executor = d.executor;
-            executorConfig = d.executorConfig;
-            ephemeral = d.ephemeral;
-            startsAt = d.startsAt;
-            expiresAt = d.expiresAt;
-            timeout = d.timeout;
-            misfire = d.misfire;
-            notifyOn = d.notifyOn;
-            keepLogs = d.keepLogs;
-            lostAfter = d.lostAfter;
-            days = d.days;
-            expect = d.expect;
+        public <T> Builder set(JobField<T> field, T value) {
+            if (field.equals(JobFields.NAME)) {
+                return name(new JobName((String) value));
+            }
+            boolean isDefault = Objects.requireNonNull(value, field.jsonName()).equals(field.defaultValue());
+            values[field.index()] = isDefault ? null : field.intern(value);
+            return this;
         }
 
         public Builder name(JobName value) {
             name = value;
+            values[JobFields.NAME.index()] = value.value();
             return this;
         }
 
         public Builder displayName(String value) {
-            displayName = value;
-            return this;
+            return set(JobFields.DISPLAY_NAME, value);
         }
 
         public Builder timezone(String value) {
-            timezone = value;
-            return this;
+            return set(JobFields.TIMEZONE, value);
         }
 
         public Builder schedule(String value) {
-            schedule = value;
-            return this;
+            return set(JobFields.SCHEDULE, value);
         }
 
         public Builder owner(String value) {
-            owner = value;
-            return this;
+            return set(JobFields.OWNER, value);
         }
 
         public Builder ownerEmail(String value) {
-            ownerEmail = value;
-            return this;
+            return set(JobFields.OWNER_EMAIL, value);
         }
 
         public Builder disabled(boolean value) {
-            disabled = value;
-            return this;
+            return set(JobFields.DISABLED, value);
         }
 
         public Builder tags(Map<String, String> value) {
-            tags = new TreeMap<>(value);
-            return this;
+            return set(JobFields.TAGS, new TreeMap<>(value));
         }
 
         public Builder metadata(Map<String, String> value) {
-            metadata = new TreeMap<>(value);
-            return this;
-        }
-
-        public Builder retry(RetryPolicy value) {
-            retry = value;
-            return this;
+            return set(JobFields.METADATA, new TreeMap<>(value));
         }
 
         public Builder parent(JobName value) {
-            parent = Optional.of(value);
-            return this;
+            return set(JobFields.PARENT_JOB, Optional.of(value));
         }
 
         public Builder noParent() {
-            parent = Optional.empty();
-            return this;
+            return set(JobFields.PARENT_JOB, Optional.empty());
         }
 
         public Builder processors(Map<String, SortedMap<String, String>> value) {
-            processors = new LinkedHashMap<>(value);
-            return this;
+            return set(JobFields.PROCESSORS, value);
         }
 
         public Builder concurrency(Concurrency value) {
-            concurrency = value;
-            return this;
+            return set(JobFields.CONCURRENCY, value);
         }
 
         public Builder executor(String value) {
-            executor = value;
-            return this;
+            return set(JobFields.EXECUTOR, value);
         }
 
         public Builder executorConfig(Map<String, String> value) {
-            executorConfig = new TreeMap<>(value);
-            return this;
+            return set(JobFields.EXECUTOR_CONFIG, new TreeMap<>(value));
         }
 
         public Builder ephemeral(boolean value) {
-            ephemeral = value;
-            return this;
+            return set(JobFields.EPHEMERAL, value);
         }
 
         public Builder startsAt(Optional<Instant> value) {
-            startsAt = value;
-            return this;
+            return set(JobFields.STARTS_AT, value);
         }
 
         public Builder expiresAt(Optional<Instant> value) {
-            expiresAt = value;
-            return this;
+            return set(JobFields.EXPIRES_AT, value);
         }
 
         public Builder timeout(String value) {
-            timeout = value;
-            return this;
-        }
-
-        public Builder misfire(MisfirePolicy value) {
-            misfire = value;
-            return this;
+            return set(JobFields.TIMEOUT, value);
         }
 
         public Builder notifyOn(NotifyOn value) {
-            notifyOn = value;
-            return this;
+            return set(JobFields.NOTIFY_ON, value);
         }
 
         public Builder keepLogs(Optional<KeepLogs> value) {
-            keepLogs = value;
-            return this;
+            return set(JobFields.KEEP_LOGS, value);
         }
 
         public Builder lostAfter(String value) {
-            lostAfter = value;
-            return this;
-        }
-
-        public Builder days(DayRules value) {
-            days = value;
-            return this;
+            return set(JobFields.LOST_AFTER, value);
         }
 
         public Builder expect(Expectations value) {
-            expect = value;
-            return this;
+            return set(JobFields.EXPECT, value);
+        }
+
+        public Builder retry(RetryPolicy value) {
+            return set(JobFields.RETRIES, value.retries())
+                    .set(JobFields.RETRY_DELAY, value.delay())
+                    .set(JobFields.RETRY_MAX_DELAY, value.maxDelay())
+                    .set(JobFields.RETRY_BACKOFF, value.backoff())
+                    .set(JobFields.RETRY_JITTER, value.jitter());
+        }
+
+        public Builder misfire(MisfirePolicy value) {
+            return set(JobFields.MISFIRE, value.mode())
+                    .set(JobFields.MISFIRE_LIMIT, value.limit())
+                    .set(JobFields.MISFIRE_GRACE, value.grace());
+        }
+
+        public Builder days(DayRules value) {
+            return set(JobFields.EXCLUDE, value.exclude())
+                    .set(JobFields.ONLY, value.only())
+                    .set(JobFields.ON_EXCLUDED, value.onExcluded())
+                    .set(JobFields.EVERY_WEEKS, value.everyWeeks());
         }
 
         public JobDefinition build() {
-            return new JobDefinition(
-                    name,
-                    displayName,
-                    timezone,
-                    schedule,
-                    owner,
-                    ownerEmail,
-                    disabled,
-                    tags,
-                    metadata,
-                    retry,
-                    parent,
-                    processors,
-                    concurrency,
-                    executor,
-                    executorConfig,
-                    ephemeral,
-                    startsAt,
-                    expiresAt,
-                    timeout,
-                    misfire,
-                    notifyOn,
-                    keepLogs,
-                    lostAfter,
-                    days,
-                    expect);
+            int length = values.length;
+            while (values[length - 1] == null) { // ends at the name
+                length--;
+            }
+            return new JobDefinition(name, Arrays.copyOf(values, length));
         }
     }
 }

@@ -1,176 +1,360 @@
 package io.dkron.core.job;
 
-import io.dkron.core.json.Json;
-import io.dkron.core.json.JsonFields;
-import io.dkron.core.problem.Problems;
-import io.dkron.core.schedule.DayRules;
-import java.util.Collection;
-import java.util.LinkedHashMap;
+import static io.dkron.core.job.CollectionTypes.executorConfig;
+import static io.dkron.core.job.CollectionTypes.nameList;
+import static io.dkron.core.job.CollectionTypes.processors;
+import static io.dkron.core.job.CollectionTypes.textMap;
+import static io.dkron.core.job.JobField.Presence.ALWAYS;
+import static io.dkron.core.job.JobField.Presence.IN_V4;
+import static io.dkron.core.job.ScalarTypes.choice;
+import static io.dkron.core.job.ScalarTypes.duration;
+import static io.dkron.core.job.ScalarTypes.flag;
+import static io.dkron.core.job.ScalarTypes.integer;
+import static io.dkron.core.job.ScalarTypes.jobName;
+import static io.dkron.core.job.ScalarTypes.number;
+import static io.dkron.core.job.ScalarTypes.positiveDuration;
+import static io.dkron.core.job.ScalarTypes.text;
+import static io.dkron.core.job.ScalarTypes.time;
+
+import io.dkron.core.job.ScalarTypes.ChoiceType;
+import io.dkron.core.schedule.DayRules.OnExcluded;
+import io.dkron.core.schedule.JobZone;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 
-/** The fields of a job in JSON, and how to read its definition; for both the API and the store. */
-final class JobFields {
-    /** Computed by the server; ignored if a client sends them. */
-    static final Set<String> COMPUTED = Set.of(
-            "id",
-            "success_count",
-            "error_count",
-            "last_success",
-            "last_error",
-            "dependent_jobs",
-            "status",
-            "next",
-            "missed_count",
-            "skipped_count",
-            "recent");
+/**
+ * The table of the fields that users set in a job. Reading, checking, writing, sorting, the memory estimate, the OpenAPI
+ * schema, the editor's metadata and the reference in {@code docs/jobs.md} follow from it.
+ *
+ * <p>The order of the rows is the order in JSON, so a new field is added at the end. {@link ComputedField} has the
+ * fields that the server sets.
+ */
+public final class JobFields {
+    private static final List<JobField<?>> TABLE = new ArrayList<>();
+    private static final int MAX_CALENDARS = 10;
 
-    static final List<String> DEFINED = List.of(
-            "name",
-            "displayname",
-            "timezone",
-            "schedule",
-            "owner",
-            "owner_email",
-            "disabled",
-            "tags",
-            "metadata",
-            "retries",
-            "parent_job",
-            "processors",
-            "concurrency",
-            "executor",
-            "executor_config",
-            "ephemeral",
-            "starts_at",
-            "expires_at",
-            "timeout",
-            "misfire",
-            "misfire_limit",
-            "misfire_grace",
-            "retry_delay",
-            "retry_max_delay",
-            "retry_backoff",
-            "retry_jitter",
-            "notify_on",
-            "keep_logs",
-            "lost_after",
-            "exclude",
-            "only",
-            "on_excluded",
-            "every_weeks",
-            "expect");
+    public static final JobField<String> NAME = field("name", text(), FieldGroup.GENERAL, "Name")
+            .help("Lowercase letters, digits, _ and -; at most 1,024 bytes. It cannot be changed later.")
+            .example("backup")
+            .written(ALWAYS)
+            .add();
 
-    private static final Set<String> KEEP_LOGS = Set.of("size", "age");
+    public static final JobField<String> DISPLAY_NAME = field("displayname", text(), FieldGroup.GENERAL, "Display name")
+            .help("Shown in place of the name.")
+            .example("Nightly backup")
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<String> TIMEZONE = field(
+                    "timezone", text("timezone"), FieldGroup.SCHEDULE, "Time zone")
+            .help("The IANA time zone of the schedule. Empty: the server's zone.")
+            .example("Europe/Berlin")
+            .check((zone, problems) -> problems.addAll(JobZone.parse(zone).problems()))
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<String> SCHEDULE = field("schedule", text("schedule"), FieldGroup.SCHEDULE, "Schedule")
+            .help("Second, minute, hour, day of month, month and day of week; or @every 10m, @daily, @at with a"
+                    + " time, @manually. Required unless the job has a parent.")
+            .example("0 30 2 * * *")
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<String> OWNER = field("owner", text(), FieldGroup.GENERAL, "Owner")
+            .help("A person or a team.")
+            .example("Platform team")
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<String> OWNER_EMAIL = field(
+                    "owner_email", text("emails"), FieldGroup.NOTIFICATIONS, "Mail to")
+            .help("One address, or several separated by commas.")
+            .example("platform@example.com")
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<Boolean> DISABLED = field("disabled", flag(), FieldGroup.GENERAL, "Disabled")
+            .help("The job does not run, not even after its parent or manually, until it is enabled.")
+            .example("true")
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<SortedMap<String, String>> TAGS = field(
+                    "tags", textMap("tags"), FieldGroup.TARGETS, "Tags")
+            .help("The job runs on the nodes that have all these tags; without tags, on every node. A count, as in"
+                    + " web:2, limits how many run it.")
+            .example("{\"role\":\"db:1\"}")
+            .check(JobRules::checkTags)
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<SortedMap<String, String>> METADATA = field(
+                    "metadata", textMap(""), FieldGroup.GENERAL, "Metadata")
+            .help("Your own keys and values. Lists filter by them, and grants, secrets and notification routes can"
+                    + " refer to them.")
+            .example("{\"team\":\"platform\"}")
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<Integer> RETRIES = field(
+                    "retries", integer(0, Integer.MAX_VALUE), FieldGroup.RETRIES, "Retries")
+            .help("Further attempts after a failure.")
+            .example("2")
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<Optional<JobName>> PARENT_JOB = field(
+                    "parent_job", jobName(), FieldGroup.DEPENDENCIES, "Runs after")
+            .help("The job starts after each success of this parent, and needs no schedule.")
+            .example("export")
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<Map<String, SortedMap<String, String>>> PROCESSORS = field(
+                    "processors", processors(), FieldGroup.OUTPUT, "Processors")
+            .help("They handle the output in this order before it is stored.")
+            .example("{\"files\":{\"log_dir\":\"/var/log/backup\"}}")
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<Concurrency> CONCURRENCY = field(
+                    "concurrency", concurrency(), FieldGroup.CONCURRENCY, "If still running")
+            .help("Whether a scheduled run starts while an earlier run has not ended.")
+            .example("forbid")
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<String> EXECUTOR = field("executor", text("executor"), FieldGroup.EXECUTOR, "Executor")
+            .help("How the job runs: shell, http, grpc, a message broker or a plug-in's executor. Without one, every"
+                    + " run fails.")
+            .example("shell")
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<SortedMap<String, String>> EXECUTOR_CONFIG = field(
+                    "executor_config", executorConfig(), FieldGroup.EXECUTOR, "Settings")
+            .help("The settings of the executor, such as the command.")
+            .example("{\"command\":\"/opt/backup.sh\"}")
+            .written(ALWAYS)
+            .add();
+
+    public static final JobField<Boolean> EPHEMERAL = field("ephemeral", flag(), FieldGroup.SCHEDULE, "Ephemeral")
+            .help("The job is deleted after its first success, unless jobs depend on it.")
+            .example("true")
+            .advanced()
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<Optional<Instant>> STARTS_AT = field(
+                    "starts_at", time(), FieldGroup.SCHEDULE, "Not before")
+            .help("No run is scheduled before this time.")
+            .example("2040-06-01T00:00:00Z")
+            .advanced()
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<Optional<Instant>> EXPIRES_AT = field(
+                    "expires_at", time(), FieldGroup.SCHEDULE, "Not after")
+            .help("No run is scheduled after this time.")
+            .example("2040-09-01T00:00:00Z")
+            .advanced()
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<String> TIMEOUT = field("timeout", positiveDuration(), FieldGroup.RETRIES, "Timeout")
+            .help("The longest time that one attempt may take. Empty: no limit.")
+            .example("2h")
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<Misfire> MISFIRE = field(
+                    "misfire",
+                    choice(Misfire.values(), Misfire::text, "Run none", "Run the newest", "Run all"),
+                    FieldGroup.CONCURRENCY,
+                    "Missed runs")
+            .help("Which missed runs still start, if they are within the grace period.")
+            .example("all")
+            .defaultValue(MisfirePolicy.DEFAULT.mode())
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<Integer> MISFIRE_LIMIT = field(
+                    "misfire_limit", integer(0, Integer.MAX_VALUE), FieldGroup.CONCURRENCY, "Limit of missed runs")
+            .help("The maximum number of missed runs that start if all are to run.")
+            .example("10")
+            .defaultValue(MisfirePolicy.DEFAULT.limit())
+            .advanced()
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<String> MISFIRE_GRACE = field(
+                    "misfire_grace", duration(), FieldGroup.CONCURRENCY, "Grace period")
+            .help("How late a missed run may still start. Empty: the server's setting misfire-grace.")
+            .example("30m")
+            .advanced()
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<String> RETRY_DELAY = field(
+                    "retry_delay", duration(), FieldGroup.RETRIES, "First delay")
+            .help("The delay before the first retry. Empty: it depends on how long the attempt took.")
+            .example("1m")
+            .advanced()
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<String> RETRY_MAX_DELAY = field(
+                    "retry_max_delay", duration(), FieldGroup.RETRIES, "Maximum delay")
+            .help("No delay between attempts is longer than this.")
+            .example("10m")
+            .defaultValue(RetryPolicy.NONE.maxDelay())
+            .advanced()
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<Double> RETRY_BACKOFF = field(
+                    "retry_backoff", number(1, 1_000_000), FieldGroup.RETRIES, "Backoff factor")
+            .help("Each delay is this many times the one before.")
+            .example("1.5")
+            .defaultValue(RetryPolicy.NONE.backoff())
+            .advanced()
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<Double> RETRY_JITTER = field(
+                    "retry_jitter", number(0, 1), FieldGroup.RETRIES, "Jitter")
+            .help("The share of a delay that is added or subtracted at random.")
+            .example("0.5")
+            .defaultValue(RetryPolicy.NONE.jitter())
+            .advanced()
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<NotifyOn> NOTIFY_ON = field(
+                    "notify_on",
+                    choice(
+                            NotifyOn.values(),
+                            NotifyOn::text,
+                            "Every result",
+                            "Every failure",
+                            "A change between success and failure"),
+                    FieldGroup.NOTIFICATIONS,
+                    "Notify of")
+            .help("Which results are sent by mail and webhook.")
+            .example("failure")
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<Optional<KeepLogs>> KEEP_LOGS = field(
+                    "keep_logs", new KeepLogsType(), FieldGroup.OUTPUT, "Keep full outputs")
+            .help("The nodes that ran the job keep its full outputs, within these limits.")
+            .example("{\"size\":\"200MB\",\"age\":\"168h\"}")
+            .written(IN_V4)
+            .add();
+
+    public static final JobField<String> LOST_AFTER = field(
+                    "lost_after", duration(), FieldGroup.CONCURRENCY, "Give up lost runs after")
+            .help("How long a run on an unreachable node blocks the next one, if runs may not overlap. Empty: as"
+                    + " long as the node may come back.")
+            .example("1h")
+            .advanced()
+            .add();
+
+    public static final JobField<List<String>> EXCLUDE = field(
+                    "exclude", nameList("calendar", MAX_CALENDARS), FieldGroup.CALENDARS, "Exclude days of")
+            .help("No run is scheduled on the days of these calendars.")
+            .example("[\"holidays\"]")
+            .add();
+
+    public static final JobField<List<String>> ONLY = field(
+                    "only", nameList("calendar", MAX_CALENDARS), FieldGroup.CALENDARS, "Only on days of")
+            .help("Runs are scheduled only on days that one of these calendars lists.")
+            .example("[\"trading-days\"]")
+            .add();
+
+    public static final JobField<OnExcluded> ON_EXCLUDED = field(
+                    "on_excluded", onExcluded(), FieldGroup.CALENDARS, "On excluded days")
+            .help("Whether a run on an excluded day is skipped or moved. A moved run keeps its time of day.")
+            .example("after")
+            .add();
+
+    public static final JobField<Integer> EVERY_WEEKS = field(
+                    "every_weeks", integer(1, 104), FieldGroup.CALENDARS, "Every N weeks")
+            .help("The schedule applies only in every Nth week, counted from the week of starts_at.")
+            .example("2")
+            .add();
+
+    public static final JobField<Expectations> EXPECT = field(
+                    "expect", new ExpectationsType(), FieldGroup.ALERTS, "Expectations")
+            .help("An alert opens if a run does not meet one of these.")
+            .example("{\"longest\":\"1h\",\"start_within\":\"5m\"}")
+            .add();
+
+    // New fields go above this line.
+    private static final List<JobField<?>> ALL = List.copyOf(TABLE);
+    private static final List<String> NAMES =
+            ALL.stream().map(JobField::jsonName).toList();
 
     private JobFields() {}
 
-    /** Renames fields that differ only in case to the names listed here. If both exist, the exact name wins. */
-    static Map<String, Object> named(Map<String, Object> object) {
-        Map<String, Object> named = named(object, DEFINED);
-        if (named.get("keep_logs") instanceof Map<?, ?> keep) {
-            named.put("keep_logs", named(Json.object(keep), KEEP_LOGS));
+    /** All fields, in their order in JSON. */
+    public static List<JobField<?>> all() {
+        return ALL;
+    }
+
+    /** The names of {@link #all}. */
+    public static List<String> names() {
+        return NAMES;
+    }
+
+    /** The field with exactly this name in JSON. */
+    public static Optional<JobField<?>> named(String name) {
+        int index = NAMES.indexOf(name);
+        return index < 0 ? Optional.empty() : Optional.of(ALL.get(index));
+    }
+
+    /** Sets all fields that {@code in} contains, except for the name. */
+    static void read(FieldType.Input in, JobDefinition.Builder job) {
+        for (JobField<?> field : ALL) {
+            if (field != NAME) {
+                field.read(in, job);
+            }
         }
-        return named;
     }
 
-    private static Map<String, Object> named(Map<String, Object> object, Collection<String> known) {
-        Map<String, Object> named = new LinkedHashMap<>();
-        object.forEach((name, value) -> {
-            String lower = name.toLowerCase(Locale.ROOT);
-            boolean other = !name.equals(lower) && known.contains(lower) && !object.containsKey(lower);
-            named.put(other ? lower : name, value);
-        });
-        return named;
+    private static <T> JobField.Builder<T> field(String name, FieldType<T> type, FieldGroup group, String label) {
+        return new JobField.Builder<>(TABLE, name, type, group, label);
     }
 
-    /**
-     * Sets all fields except for the name.
-     *
-     * @param problems receives invalid values of enumerations, with {@code prefix} before the name of the field
-     */
-    static void read(JsonFields in, JobDefinition.Builder job, Problems problems, String prefix) {
-        job.displayName(in.text("displayname", ""))
-                .timezone(in.text("timezone", ""))
-                .schedule(in.text("schedule", ""))
-                .owner(in.text("owner", ""))
-                .ownerEmail(in.text("owner_email", ""))
-                .disabled(in.bool("disabled", false))
-                .tags(in.texts("tags"))
-                .metadata(in.texts("metadata"));
-        int retries = (int) in.integer("retries", 0, Integer.MAX_VALUE, 0);
-        String parent = in.text("parent_job", "");
-        if (!parent.isEmpty()) {
-            job.parent(new JobName(parent));
-        }
-        job.processors(in.textMaps("processors"));
-        String concurrency = in.text("concurrency", Concurrency.ALLOW.text());
-        job.concurrency(EnumLookup.find(Concurrency.values(), Concurrency::text, concurrency)
-                .orElseGet(() -> {
-                    problems.add(
-                            prefix + "concurrency", "invalid concurrency policy value, use \"allow\" or \"forbid\"");
-                    return Concurrency.ALLOW;
-                }));
-        String executor = in.text("executor", "");
-        job.executor(executor)
-                .executorConfig(executor.equals("shell") ? shellConfig(in) : in.texts("executor_config"))
-                .ephemeral(in.bool("ephemeral", false))
-                .startsAt(in.time("starts_at"))
-                .expiresAt(in.time("expires_at"))
-                .timeout(in.text("timeout", ""))
-                .misfire(misfire(in, problems, prefix));
-        RetryPolicy none = RetryPolicy.NONE;
-        job.retry(new RetryPolicy(
-                retries,
-                in.text("retry_delay", none.delay()),
-                in.text("retry_max_delay", none.maxDelay()),
-                in.number("retry_backoff", none.backoff()),
-                in.number("retry_jitter", none.jitter())));
-        String notify = in.text("notify_on", NotifyOn.ALWAYS.text());
-        job.notifyOn(EnumLookup.find(NotifyOn.values(), NotifyOn::text, notify).orElseGet(() -> {
-            problems.add(prefix + "notify_on", "must be always, failure or change");
-            return NotifyOn.ALWAYS;
-        }));
-        job.keepLogs(keepLogs(in, problems, prefix))
-                .lostAfter(in.text("lost_after", ""))
-                .days(DayRules.read(in));
-        in.object("expect").ifPresent(expect -> job.expect(Expectations.read(expect, prefix + "expect.", problems)));
+    /** Has the error message of Dkron 4. */
+    private static FieldType<Concurrency> concurrency() {
+        return new ChoiceType<>(
+                Concurrency.values(), Concurrency::text, "Start anyway", "Skip the run", "Start anyway") {
+            @Override
+            void unknown(Input in, String name, String word) {
+                in.invalid().add(in.prefix() + name, "invalid concurrency policy value, use \"allow\" or \"forbid\"");
+            }
+        };
     }
 
-    private static SortedMap<String, String> shellConfig(JsonFields in) {
-        return in.texts(
-                "executor_config",
-                (key, value) -> key.equals("env") || key.equals(SecretUse.VARIABLES)
-                        ? ShellEnv.stored(value, why -> in.wrong("executor_config." + key, why))
-                        : value);
-    }
-
-    private static MisfirePolicy misfire(JsonFields in, Problems problems, String prefix) {
-        MisfirePolicy usual = MisfirePolicy.DEFAULT;
-        Optional<Misfire> mode = EnumLookup.find(
-                Misfire.values(), Misfire::text, in.text("misfire", usual.mode().text()));
-        if (mode.isEmpty()) {
-            problems.add(prefix + "misfire", "must be skip, once or all");
-        }
-        return new MisfirePolicy(
-                mode.orElse(usual.mode()),
-                (int) in.integer("misfire_limit", 0, Integer.MAX_VALUE, usual.limit()),
-                in.text("misfire_grace", usual.grace()));
-    }
-
-    private static Optional<KeepLogs> keepLogs(JsonFields in, Problems problems, String prefix) {
-        return in.object("keep_logs").map(map -> {
-            String inner = prefix + "keep_logs.";
-            Problems wrong = new Problems();
-            JsonFields fields = new JsonFields(map, KEEP_LOGS, inner, wrong);
-            KeepLogs keep = new KeepLogs(fields.text("size", ""), fields.text("age", ""));
-            fields.unknown().forEach(name -> wrong.add(name, "is unknown; keep_logs has size and age"));
-            problems.addAll(wrong.list());
-            return keep;
-        });
+    /** Unlike other choices, it may be blank, and an unknown word makes the request malformed. */
+    private static FieldType<OnExcluded> onExcluded() {
+        return new ChoiceType<>(
+                OnExcluded.values(),
+                OnExcluded::text,
+                "Skip the run",
+                "Run on the previous working day",
+                "Run on the next working day") {
+            @Override
+            void unknown(Input in, String name, String word) {
+                if (!word.isBlank()) {
+                    in.fields().wrong(name, expected());
+                }
+            }
+        };
     }
 }

@@ -13,12 +13,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Converts jobs from and to JSON, for the API and for the store. Stateless, safe from any thread.
@@ -29,16 +32,24 @@ public final class JobJson {
     /** The check of a backup stops after so many errors. */
     public static final int MOST_FAULTS = 1_000;
 
+    private static final Set<String> COMPUTED =
+            Stream.of(ComputedField.values()).map(ComputedField::jsonName).collect(Collectors.toUnmodifiableSet());
+
     private JobJson() {}
 
     /** Names of the fields that a client can set, in the order of the API's documentation. */
     public static List<String> definedFields() {
-        return JobFields.DEFINED;
+        return JobFields.names();
     }
 
     /** Names of the fields that the server computes; ignored if a client sends them. */
     public static Set<String> computedFields() {
-        return JobFields.COMPUTED;
+        return COMPUTED;
+    }
+
+    /** All fields of a job, in the order in which dialect v4 returns them. */
+    public static List<JobProperty> properties() {
+        return JobWriter.V4;
     }
 
     /**
@@ -105,8 +116,7 @@ public final class JobJson {
      */
     public static Parsed merge(Job current, byte[] patch, Reading reading) {
         byte[] before = write(current, List.of(), Profile.V4);
-        Map<String, Object> merged =
-                merged(Json.readObject(before), JobFields.named(Json.object(Json.readSent(patch))));
+        Map<String, Object> merged = merged(Json.readObject(before), withExactNames(Json.object(Json.readSent(patch))));
         return new JobReader(merged, "", reading.named(current.name().value()))
                 .read(JobRules.unclear(current.definition()));
     }
@@ -173,7 +183,8 @@ public final class JobJson {
         if (profile == Profile.STORE) {
             JobRecord.write(json, job);
         } else {
-            new JobWriter(json, profile).write(job, dependents);
+            JobWriter.writeFields(json.startObject(), job, dependents, profile);
+            json.endObject();
         }
     }
 
@@ -190,6 +201,28 @@ public final class JobJson {
      */
     public static Job read(byte[] stored) {
         return JobRecord.read(stored);
+    }
+
+    /** Renames fields and their fixed keys that differ only in case. If both spellings exist, the exact one wins. */
+    private static Map<String, Object> withExactNames(Map<String, Object> patch) {
+        Map<String, Object> renamed = withExactNames(patch, JobFields.names());
+        for (JobField<?> field : JobFields.all()) {
+            if (renamed.get(field.jsonName()) instanceof Map<?, ?> inner) {
+                renamed.put(
+                        field.jsonName(),
+                        withExactNames(Json.object(inner), field.schema().keyNames()));
+            }
+        }
+        return renamed;
+    }
+
+    private static Map<String, Object> withExactNames(Map<String, Object> object, List<String> known) {
+        Map<String, Object> renamed = new LinkedHashMap<>();
+        object.forEach((name, value) -> {
+            String lower = name.toLowerCase(Locale.ROOT);
+            renamed.put(known.contains(lower) && !object.containsKey(lower) ? lower : name, value);
+        });
+        return renamed;
     }
 
     private static Map<String, Object> merged(Map<String, Object> target, Map<String, Object> patch) {

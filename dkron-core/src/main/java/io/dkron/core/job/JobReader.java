@@ -48,7 +48,7 @@ final class JobReader {
         // have.
         JobDefinition.Builder builder =
                 JobDefinition.named(name.map(JobName::value).orElse("\0"));
-        JobFields.read(in, builder, broken, prefix);
+        JobFields.read(new FieldType.Input(in, broken, prefix), builder);
         JobDefinition job = asMeant(builder.build());
         Optional<JobJson.Counters> counters = reading.restore() ? Optional.of(counters()) : Optional.empty();
         JobRules.check(job, reading.dialect()).forEach(this::add);
@@ -146,8 +146,8 @@ final class JobReader {
     private static final List<String> ORDER = List.copyOf(KNOWN);
 
     private static Set<String> known() {
-        Set<String> names = new LinkedHashSet<>(JobFields.DEFINED);
-        names.addAll(JobFields.COMPUTED);
+        Set<String> names = new LinkedHashSet<>(JobFields.names());
+        names.addAll(JobJson.computedFields());
         return Collections.unmodifiableSet(names);
     }
 }

@@ -3,6 +3,7 @@ package io.dkron.core.job;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.json.Profile;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
 import java.nio.charset.StandardCharsets;
@@ -25,54 +26,31 @@ import java.util.TreeMap;
  * each other's data. Newer fields follow, unless they have their default value.
  */
 final class JobRecord {
+    /** The stored fields that the API does not show. */
+    static final List<String> STATE_FIELDS = List.of(
+            "uid",
+            "revision",
+            "anchor",
+            "last_due",
+            "reset_term",
+            "reset_due",
+            "last_group",
+            "last_number",
+            "live",
+            "missed",
+            "tally",
+            "watch");
+
     private static final Set<String> KNOWN = known();
 
     private JobRecord() {}
 
     static void write(JsonOut json, Job job) {
-        JobDefinition d = job.definition();
         JobState s = job.state();
-        json.startObject()
-                .text("name", d.name().value())
-                .text("timezone", d.timezone())
-                .text("schedule", d.schedule())
-                .text("owner", d.owner())
-                .text("owner_email", d.ownerEmail())
-                .number("success_count", s.successCount())
-                .number("error_count", s.errorCount())
-                .timeOrZero("last_success", s.lastSuccess())
-                .timeOrZero("last_error", s.lastError())
-                .bool("disabled", d.disabled())
-                .mapOrNull("tags", d.tags())
-                .number("retries", d.retry().retries())
-                .text("parent_job", d.parent().map(JobName::value).orElse(""));
-        json.name("processors").startObject();
-        d.processors().forEach((name, config) -> json.name(name).map(config));
-        json.endObject()
-                .text("concurrency", d.concurrency().text())
-                .text("executor", d.executor())
-                .mapOrNull("executor_config", d.executorConfig())
-                .text("status", s.status().text())
-                .timeOrZero("next", s.next());
-        later(json, d);
+        JobWriter.writeFields(json.startObject(), job, List.of(), Profile.STORE);
         state(json, s);
         s.unknown().forEach((name, value) -> json.name(name).raw(value));
         json.endObject();
-    }
-
-    private static void later(JsonOut json, JobDefinition d) {
-        if (!d.displayName().isEmpty()) {
-            json.text("displayname", d.displayName());
-        }
-        if (!d.metadata().isEmpty()) {
-            json.mapOrNull("metadata", d.metadata());
-        }
-        if (d.ephemeral()) {
-            json.bool("ephemeral", true);
-        }
-        d.startsAt().ifPresent(t -> json.time("starts_at", t));
-        d.expiresAt().ifPresent(t -> json.time("expires_at", t));
-        JobWriter.ownFields(json, d, true);
     }
 
     private static void state(JsonOut json, JobState s) {
@@ -122,7 +100,7 @@ final class JobRecord {
             throw MalformedInputException.whole("the name is missing");
         }
         JobDefinition.Builder definition = JobDefinition.named(name);
-        JobFields.read(in, definition, problems, "");
+        JobFields.read(new FieldType.Input(in, problems, ""), definition);
         Job job = new Job(withoutReportingNode(definition.build()), state(in, name, unknown(in, fields)));
         if (!problems.isEmpty()) {
             throw new MalformedInputException(problems.list());
@@ -248,21 +226,9 @@ final class JobRecord {
     }
 
     private static Set<String> known() {
-        Set<String> names = new LinkedHashSet<>(JobFields.DEFINED);
-        names.addAll(JobFields.COMPUTED);
-        names.addAll(List.of(
-                "uid",
-                "revision",
-                "anchor",
-                "last_due",
-                "reset_term",
-                "reset_due",
-                "last_group",
-                "last_number",
-                "live",
-                "missed",
-                "tally",
-                "watch"));
+        Set<String> names = new LinkedHashSet<>(JobFields.names());
+        names.addAll(JobJson.computedFields());
+        names.addAll(STATE_FIELDS);
         return Collections.unmodifiableSet(names);
     }
 }

@@ -5,14 +5,12 @@ import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.schedule.Cron;
 import io.dkron.core.schedule.DayRules;
-import io.dkron.core.schedule.JobZone;
 import io.dkron.core.schedule.ScheduleDoubts;
 import io.dkron.core.schedule.ScheduleParser;
 import io.dkron.core.schedule.ScheduleParser.FiveFields;
 import io.dkron.core.text.GoBool;
 import io.dkron.core.time.GoDuration;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,14 +29,11 @@ public final class JobRules {
 
     private JobRules() {}
 
-    /** All problems, in the order of the fields. Does not check the name; see {@link #nameFault}. */
+    /** The problems of single fields, then those of their combination. Does not check the name; see {@link #nameFault}. */
     public static List<Problem> check(JobDefinition job, Profile dialect) {
         Problems problems = new Problems();
-        problems.addAll(JobZone.parse(job.timezone()).problems());
+        JobFields.all().forEach(field -> field.check(job, problems));
         scheduleFault(job, dialect).ifPresent(fault -> problems.addAll(List.of(fault)));
-        job.tags()
-                .forEach((key, value) -> problems.unless(
-                        countIsValid(value), "tags." + key, "count must be an integer of at least 1, as in value:2"));
         problems.unless(
                 job.parent().filter(job.name()::equals).isEmpty(),
                 "parent_job",
@@ -51,7 +46,6 @@ public final class JobRules {
                 || job.expiresAt().isEmpty()
                 || !job.startsAt().get().isAfter(job.expiresAt().get());
         problems.unless(ordered, "expires_at", "must not be before starts_at");
-        added(job, problems);
         days(job, dialect, problems);
         return problems.list();
     }
@@ -169,6 +163,11 @@ public final class JobRules {
         return Character.getType(c) == Character.LOWERCASE_LETTER || c >= '0' && c <= '9' || c == '_' || c == '-';
     }
 
+    static void checkTags(Map<String, String> tags, Problems problems) {
+        tags.forEach((key, value) -> problems.unless(
+                countIsValid(value), "tags." + key, "count must be an integer of at least 1, as in value:2"));
+    }
+
     /** Whether a tag's value has a count of at least 1, or none. With more than one colon there is no count. */
     public static boolean countIsValid(String value) {
         int colon = value.indexOf(':');
@@ -191,24 +190,6 @@ public final class JobRules {
         }
     }
 
-    private static void added(JobDefinition job, Problems problems) {
-        duration(job.timeout(), "timeout", Duration.ofNanos(1), problems);
-        duration(job.lostAfter(), "lost_after", Duration.ZERO, problems);
-        duration(job.misfire().grace(), "misfire_grace", Duration.ZERO, problems);
-        duration(job.retry().delay(), "retry_delay", Duration.ZERO, problems);
-        duration(job.retry().maxDelay(), "retry_max_delay", Duration.ZERO, problems);
-        double backoff = job.retry().backoff();
-        problems.unless(backoff >= 1 && backoff <= 1_000_000, "retry_backoff", "must be a number from 1 to 1000000");
-        double jitter = job.retry().jitter();
-        problems.unless(jitter >= 0 && jitter <= 1, "retry_jitter", "must be a number from 0 to 1");
-        job.keepLogs().ifPresent(keep -> {
-            if (!keep.size().isEmpty()) {
-                ByteSize.parse(keep.size(), why -> problems.add("keep_logs.size", "must be a size such as 500MB"));
-            }
-            duration(keep.age(), "keep_logs.age", Duration.ofNanos(1), problems);
-        });
-    }
-
     private static void days(JobDefinition job, Profile dialect, Problems problems) {
         DayRules days = job.days();
         problems.unless(
@@ -225,15 +206,6 @@ public final class JobRules {
                                 .match(DayRules::canMove, wrong -> true),
                 "on_excluded",
                 "must be skip, unless the schedule names times of day, 48 at most");
-    }
-
-    private static void duration(String text, String field, Duration least, Problems problems) {
-        if (text.isEmpty()) {
-            return;
-        }
-        GoDuration.parse(text, why -> problems.add(field, why))
-                .filter(d -> d.compareTo(least) < 0)
-                .ifPresent(d -> problems.add(field, least.isZero() ? "must not be negative" : "must be above zero"));
     }
 
     /** How the dialect treats a schedule of five fields. */

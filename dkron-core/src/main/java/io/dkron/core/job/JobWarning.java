@@ -53,7 +53,7 @@ public record JobWarning(Problem problem, String warning) {
     /** A field that jobs do not have. */
     static JobWarning field(String prefix, String name) {
         Optional<String> meant = Optional.ofNullable(ELSEWHERE.get(name.toLowerCase(Locale.ROOT)))
-                .or(() -> NearestName.of(name, JobFields.DEFINED));
+                .or(() -> NearestName.of(name, JobFields.names()));
         return unknown(prefix + name, "is not a field of a job", meant);
     }
 

@@ -1,132 +1,99 @@
 package io.dkron.core.job;
 
+import static io.dkron.core.job.ComputedField.DEPENDENT_JOBS;
+import static io.dkron.core.job.ComputedField.ERROR_COUNT;
+import static io.dkron.core.job.ComputedField.ID;
+import static io.dkron.core.job.ComputedField.LAST_ERROR;
+import static io.dkron.core.job.ComputedField.LAST_SUCCESS;
+import static io.dkron.core.job.ComputedField.MISSED_COUNT;
+import static io.dkron.core.job.ComputedField.NEXT;
+import static io.dkron.core.job.ComputedField.RECENT;
+import static io.dkron.core.job.ComputedField.SKIPPED_COUNT;
+import static io.dkron.core.job.ComputedField.STATUS;
+import static io.dkron.core.job.ComputedField.SUCCESS_COUNT;
+
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.stream.Stream;
 
-/** Writes a job as the API returns it. The order of the fields and the use of null are Dkron's. */
+/** Writes the fields of a job in the order of a profile. The order and the use of null are Dkron's. Stateless. */
 final class JobWriter {
-    private final JsonOut json;
-    private final boolean v1;
+    /** All fields, in the order of dialect v4. */
+    static final List<JobProperty> V4 = v4();
 
-    JobWriter(JsonOut json, Profile dialect) {
-        this.json = json;
-        this.v1 = dialect == Profile.V1;
+    private static final List<JobProperty> V1 = V4.stream()
+            .filter(field -> !List.of(ID, MISSED_COUNT, SKIPPED_COUNT, RECENT).contains(field))
+            .toList();
+
+    // A stored job begins with the fields of Dkron 1.x, so that both versions can read each other's data.
+    private static final List<JobProperty> STORE = Stream.concat(
+                    V1.stream().filter(field -> field != DEPENDENT_JOBS && isOfDkron1(field)),
+                    V1.stream().filter(field -> !isOfDkron1(field)))
+            .toList();
+
+    private JobWriter() {}
+
+    private static List<JobProperty> v4() {
+        List<JobProperty> fields = new ArrayList<>(JobFields.all());
+        fields.add(0, ID);
+        fields.addAll(
+                fields.indexOf(JobFields.DISABLED), List.of(SUCCESS_COUNT, ERROR_COUNT, LAST_SUCCESS, LAST_ERROR));
+        fields.add(fields.indexOf(JobFields.PARENT_JOB), DEPENDENT_JOBS);
+        fields.addAll(fields.indexOf(JobFields.EPHEMERAL), List.of(STATUS, NEXT));
+        fields.addAll(List.of(MISSED_COUNT, SKIPPED_COUNT, RECENT));
+        return List.copyOf(fields);
     }
 
-    void write(Job job, List<JobName> dependents) {
-        JobDefinition d = job.definition();
-        JobState s = job.state();
-        json.startObject();
-        if (!v1) {
-            json.text("id", d.name().value());
-        }
-        json.text("name", d.name().value());
-        textUnlessV1Default("displayname", d.displayName(), "");
-        json.text("timezone", d.timezone())
-                .text("schedule", d.schedule())
-                .text("owner", d.owner())
-                .text("owner_email", d.ownerEmail())
-                .number("success_count", s.successCount())
-                .number("error_count", s.errorCount());
-        last(s);
-        json.bool("disabled", d.disabled()).mapOrNull("tags", d.tags());
-        if (!v1 || !d.metadata().isEmpty()) {
-            json.mapOrNull("metadata", d.metadata());
-        }
-        json.number("retries", d.retry().retries())
-                .textsOrNull("dependent_jobs", dependents)
-                .text("parent_job", d.parent().map(JobName::value).orElse(""));
-        processors(d.processors());
-        json.text("concurrency", d.concurrency().text())
-                .text("executor", d.executor())
-                .mapOrNull("executor_config", ShellEnv.shown(d.executorConfig()))
-                .text("status", s.status().text())
-                .timeOrZero("next", s.next());
-        added(d);
-        if (!v1) {
-            computed(s);
-        }
-        json.endObject();
+    private static boolean isOfDkron1(JobProperty inV1) {
+        return !(inV1 instanceof JobField<?> field) || field.presence() == JobField.Presence.ALWAYS;
     }
 
-    private void last(JobState s) {
-        if (v1) {
-            json.timeOrZero("last_success", s.lastSuccess()).timeOrZero("last_error", s.lastError());
-        } else {
-            json.timeOrNull("last_success", s.lastSuccess()).timeOrNull("last_error", s.lastError());
+    /** Writes the fields into an object that the caller starts and ends. */
+    static void writeFields(JsonOut json, Job job, List<JobName> dependents, Profile profile) {
+        List<JobProperty> fields = switch (profile) {
+            case V4 -> V4;
+            case V1 -> V1;
+            case STORE -> STORE;
+        };
+        for (int i = 0; i < fields.size(); i++) {
+            JobProperty property = fields.get(i);
+            if (property instanceof JobField<?> field) {
+                field.write(json, job.definition(), profile);
+            } else {
+                computed(json, (ComputedField) property, job, dependents, profile);
+            }
         }
     }
 
-    /** Keeps the order of the processors, which matters: a client that reads and saves a job must not change it. */
-    private void processors(Map<String, SortedMap<String, String>> processors) {
-        if (v1 && processors.isEmpty()) {
-            json.nothing("processors");
-            return;
-        }
-        json.name("processors").startObject();
-        processors.forEach((name, config) -> json.name(name).map(config));
-        json.endObject();
+    private static JsonOut computed(
+            JsonOut json, ComputedField field, Job job, List<JobName> dependents, Profile profile) {
+        String name = field.jsonName();
+        JobState state = job.state();
+        return switch (field) {
+            case ID -> json.text(name, job.name().value());
+            case SUCCESS_COUNT -> json.number(name, state.successCount());
+            case ERROR_COUNT -> json.number(name, state.errorCount());
+            case LAST_SUCCESS -> last(json, name, state.lastSuccess(), profile);
+            case LAST_ERROR -> last(json, name, state.lastError(), profile);
+            case DEPENDENT_JOBS -> json.textsOrNull(name, dependents);
+            case STATUS -> json.text(name, state.status().text());
+            case NEXT -> json.timeOrZero(name, state.next());
+            case MISSED_COUNT -> json.number(name, state.missedCount());
+            case SKIPPED_COUNT -> json.number(name, state.skippedCount());
+            case RECENT -> recent(json.name(name), state);
+        };
     }
 
-    /** Fields newer than Dkron 1.x, including our own. */
-    private void added(JobDefinition d) {
-        if (!v1 || d.ephemeral()) {
-            json.bool("ephemeral", d.ephemeral());
-        }
-        if (!v1 || d.startsAt().isPresent()) {
-            json.timeOrNull("starts_at", d.startsAt());
-        }
-        if (!v1 || d.expiresAt().isPresent()) {
-            json.timeOrNull("expires_at", d.expiresAt());
-        }
-        ownFields(json, d, v1);
+    private static JsonOut last(JsonOut json, String name, Optional<Instant> time, Profile profile) {
+        return profile == Profile.V4 ? json.timeOrNull(name, time) : json.timeOrZero(name, time);
     }
 
-    /** Our own fields, from {@code timeout} on. From {@code lost_after} on they are always omitted if not set. */
-    static void ownFields(JsonOut json, JobDefinition d, boolean leaveOutDefaults) {
-        MisfirePolicy misfire = d.misfire();
-        MisfirePolicy usual = MisfirePolicy.DEFAULT;
-        RetryPolicy retry = d.retry();
-        RetryPolicy none = RetryPolicy.NONE;
-        boolean all = !leaveOutDefaults;
-        textUnless(json, "timeout", d.timeout(), all ? null : "");
-        textUnless(
-                json,
-                "misfire",
-                misfire.mode().text(),
-                all ? null : usual.mode().text());
-        if (all || misfire.limit() != usual.limit()) {
-            json.number("misfire_limit", misfire.limit());
-        }
-        textUnless(json, "misfire_grace", misfire.grace(), all ? null : usual.grace());
-        textUnless(json, "retry_delay", retry.delay(), all ? null : none.delay());
-        textUnless(json, "retry_max_delay", retry.maxDelay(), all ? null : none.maxDelay());
-        if (all || retry.backoff() != none.backoff()) {
-            json.number("retry_backoff", retry.backoff());
-        }
-        if (all || retry.jitter() != none.jitter()) {
-            json.number("retry_jitter", retry.jitter());
-        }
-        textUnless(json, "notify_on", d.notifyOn().text(), all ? null : NotifyOn.ALWAYS.text());
-        Optional<KeepLogs> keep = d.keepLogs();
-        if (keep.isPresent()) {
-            json.name("keep_logs").startObject();
-            json.text("size", keep.get().size()).text("age", keep.get().age()).endObject();
-        } else if (all) {
-            json.nothing("keep_logs");
-        }
-        textUnless(json, "lost_after", d.lostAfter(), "");
-        d.days().write(json);
-        d.expect().write(json);
-    }
-
-    private void computed(JobState s) {
-        json.number("missed_count", s.missedCount()).number("skipped_count", s.skippedCount());
-        json.name("recent").startArray();
+    private static JsonOut recent(JsonOut json, JobState s) {
+        json.startArray();
         for (int i = 0; i < s.recent().size(); i++) {
             RecentGroup group = s.recent().get(i);
             json.startObject()
@@ -141,16 +108,6 @@ final class JobWriter {
             }
             json.endObject();
         }
-        json.endArray();
-    }
-
-    private void textUnlessV1Default(String name, String value, String usual) {
-        textUnless(json, name, value, v1 ? usual : null);
-    }
-
-    private static void textUnless(JsonOut json, String name, String value, String leftOut) {
-        if (!value.equals(leftOut)) {
-            json.text(name, value);
-        }
+        return json.endArray();
     }
 }

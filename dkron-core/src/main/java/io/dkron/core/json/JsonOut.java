@@ -122,19 +122,30 @@ public final class JsonOut implements AutoCloseable {
     }
 
     /** A number without a needless fraction: {@code 2}, {@code 0.2}. */
-    public JsonOut number(String name, double value) {
+    public JsonOut decimal(double value) {
         boolean whole = value == Math.rint(value) && Math.abs(value) < 1e15;
-        return whole
-                ? number(name, (long) value)
-                : name(name).raw(BigDecimal.valueOf(value).toPlainString());
+        return whole ? number((long) value) : raw(BigDecimal.valueOf(value).toPlainString());
+    }
+
+    /** See {@link #decimal}. */
+    public JsonOut number(String name, double value) {
+        return name(name).decimal(value);
+    }
+
+    public JsonOut bool(boolean value) {
+        return step(JsonGenerator::writeBoolean, value);
     }
 
     public JsonOut bool(String name, boolean value) {
-        return name(name).step(JsonGenerator::writeBoolean, value);
+        return name(name).bool(value);
+    }
+
+    public JsonOut nothing() {
+        return step(JsonGenerator::writeNull);
     }
 
     public JsonOut nothing(String name) {
-        return name(name).step(JsonGenerator::writeNull);
+        return name(name).nothing();
     }
 
     public JsonOut time(String name, Instant value) {

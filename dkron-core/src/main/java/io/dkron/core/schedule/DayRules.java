@@ -1,10 +1,7 @@
 package io.dkron.core.schedule;
 
-import io.dkron.core.json.JsonFields;
-import io.dkron.core.json.JsonOut;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -16,8 +13,6 @@ import java.util.stream.Stream;
  */
 public record DayRules(List<String> exclude, List<String> only, OnExcluded onExcluded, int everyWeeks) {
     public static final DayRules NONE = new DayRules(List.of(), List.of(), OnExcluded.SKIP, 1);
-    private static final int MOST_CALENDARS = 10;
-    private static final int MOST_WEEKS = 104;
     private static final int MOST_MOVED = 48; // each is looked at by itself
 
     /** What becomes of a firing that is excluded. */
@@ -41,49 +36,6 @@ public record DayRules(List<String> exclude, List<String> only, OnExcluded onExc
         return exclude.isEmpty()
                 ? only
                 : Stream.concat(exclude.stream(), only.stream()).distinct().toList();
-    }
-
-    /** From the fields of a job. */
-    public static DayRules read(JsonFields in) {
-        String word = in.text("on_excluded", "").strip();
-        Optional<OnExcluded> move = word.isEmpty()
-                ? Optional.of(OnExcluded.SKIP)
-                : Stream.of(OnExcluded.values())
-                        .filter(each -> each.name().equalsIgnoreCase(word))
-                        .findFirst();
-        if (move.isEmpty()) {
-            in.wrong("on_excluded", "must be skip, before or after");
-        }
-        DayRules read = new DayRules(names(in, "exclude"), names(in, "only"), move.orElse(OnExcluded.SKIP), (int)
-                in.integer("every_weeks", 1, MOST_WEEKS, 1));
-        return read.equals(NONE) ? NONE : read;
-    }
-
-    private static List<String> names(JsonFields in, String field) {
-        List<?> given = in.raw(field).orElse("") instanceof String text ? List.of(text.split(",")) : in.list(field);
-        if (given.size() > MOST_CALENDARS) {
-            in.wrong(field, "must name at most " + MOST_CALENDARS + " calendars");
-        }
-        return given.stream()
-                .map(name -> name.toString().strip())
-                .filter(name -> !name.isEmpty())
-                .toList();
-    }
-
-    /** Writes the fields that are set. */
-    public void write(JsonOut json) {
-        if (!exclude.isEmpty()) {
-            json.textsOrNull("exclude", exclude);
-        }
-        if (!only.isEmpty()) {
-            json.textsOrNull("only", only);
-        }
-        if (onExcluded != OnExcluded.SKIP) {
-            json.text("on_excluded", onExcluded.text());
-        }
-        if (everyWeeks > 1) {
-            json.number("every_weeks", everyWeeks);
-        }
     }
 
     /** Whether firings of that schedule can move to other days. */

@@ -16,7 +16,7 @@ class InternerTest {
         JobDefinition other = job("other").build();
         assertThat(one.executorConfig()).isSameAs(other.executorConfig()).isEqualTo(Map.of("command", "true"));
         assertThat(one.schedule()).isSameAs(other.schedule());
-        assertThat(one.retry()).isSameAs(other.retry());
+        assertThat(one.retry().delay()).isSameAs(other.retry().delay());
         assertThat(one.tags()).isSameAs(other.metadata()).isEmpty();
     }
 
@@ -42,6 +42,6 @@ class InternerTest {
                 .schedule(String.valueOf("0 0 3 * * *".toCharArray()))
                 .executor("shell")
                 .executorConfig(Map.of("command", String.valueOf("true".toCharArray())))
-                .retry(new RetryPolicy(3, "", "60s", 2, 0.2));
+                .retry(new RetryPolicy(3, String.valueOf("5s".toCharArray()), "60s", 2, 0.2));
     }
 }
