@@ -118,11 +118,7 @@ public final class RemainingWorkJson {
                 in.wrong("targets", "contains an invalid pair of node and journal: " + each);
             }
         }
-        String word = in.text("trigger", "");
-        Trigger trigger = Trigger.SCHEDULE;
-        for (Trigger each : Trigger.values()) {
-            trigger = each.text().equals(word) ? each : trigger;
-        }
+        Trigger trigger = Trigger.named(in.text("trigger", "")).orElse(Trigger.SCHEDULE);
         Instant at = in.time("at").orElse(Instant.EPOCH);
         return new RemainingWork.Start(
                 job,

@@ -12,6 +12,8 @@ import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.PendingRunJson;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.job.ExecutionId;
@@ -107,6 +109,14 @@ public final class StoredKinds {
                     LEADER_STATE,
                     Codec.of(last -> TEXT.write(last.toString()), value -> Long.valueOf(TEXT.read(value))))
             .ifDamaged("the executions of this deleted job stay in the store"));
+
+    /** A job has one at most, since only its next firing waits. */
+    public static final StoredKind<PendingRun> PENDING_RUNS = register(StoredKind.of(
+                    "pending-run",
+                    "_dkron/pending/",
+                    LEADER_STATE,
+                    Codec.of(PendingRunJson::write, PendingRunJson::read))
+            .readAtTakeover());
 
     public static final StoredKind<Notice> OUTBOX = register(StoredKind.of(
             "notification", "_dkron/outbox/", LEADER_STATE, Codec.of(NoticeJson::write, NoticeJson::read)));

@@ -1,5 +1,7 @@
 package io.dkron.core.execution;
 
+import java.util.Optional;
+
 /** Why an execution exists. */
 public enum Trigger {
     SCHEDULE("schedule"),
@@ -17,5 +19,15 @@ public enum Trigger {
     /** The form in JSON. */
     public String text() {
         return text;
+    }
+
+    /** The trigger with this form in JSON; empty if there is none. */
+    public static Optional<Trigger> named(String text) {
+        for (Trigger each : values()) {
+            if (each.text.equals(text)) {
+                return Optional.of(each);
+            }
+        }
+        return Optional.empty();
     }
 }

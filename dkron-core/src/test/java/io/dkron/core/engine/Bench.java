@@ -106,6 +106,10 @@ public final class Bench {
                 "id-" + name, name, "127.0.0.1", 1, 2, true, new TreeMap<>(Map.of("n", name)), status, journal);
     }
 
+    int load(String node) {
+        return engine.load(node);
+    }
+
     void step(Event event) {
         for (Effect effect : engine.step(event)) {
             effects.add(effect);

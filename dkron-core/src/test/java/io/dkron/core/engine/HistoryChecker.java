@@ -55,6 +55,7 @@ final class HistoryChecker {
     }
 
     final List<String> violations = new ArrayList<>();
+    final PendingRunChecker pendingRuns;
     boolean failFast;
     long fired;
     long missed;
@@ -119,6 +120,7 @@ final class HistoryChecker {
         this.layout = layout;
         this.timetables = timetables;
         this.store = store;
+        pendingRuns = new PendingRunChecker(layout.keys(), this::violation);
     }
 
     Map<String, Job> jobs() {
@@ -265,6 +267,7 @@ final class HistoryChecker {
                 checkPatience(execution);
             }
         }
+        pendingRuns.applied(batch, jobs, put, foreign > 0);
         checkNotices(put, oldExecutions, prunedAtOnce);
         newAlerts.forEach((key, notice) -> checkAlert(key, notice, oldJobs));
         for (String name : changedJobs) {

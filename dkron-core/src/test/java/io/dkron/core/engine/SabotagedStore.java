@@ -15,6 +15,7 @@ import io.dkron.core.store.Page;
 import io.dkron.core.store.Store;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /** Does what a store or an engine without one of the rules would do. */
 final class SabotagedStore implements Store {
@@ -33,17 +34,26 @@ final class SabotagedStore implements Store {
         return switch (rule) {
             case FENCE -> inner.commit(unfenced(batch));
             case RESULT_ONCE -> inner.commit(counted(batch));
-            case TODO -> inner.commit(without(layout.keys().todo(), batch));
-            case OUTBOX -> inner.commit(without(layout.keys().notices(), batch));
+            case TODO ->
+                inner.commit(
+                        without(batch, (key, value) -> key.equals(layout.keys().todo())));
+            case OUTBOX ->
+                inner.commit(without(
+                        batch, (key, value) -> key.startsWith(layout.keys().notices())));
+            case PENDING ->
+                inner.commit(without(
+                        batch,
+                        (key, value) ->
+                                value.isEmpty() && key.startsWith(StoredKinds.PENDING_RUNS.prefix(layout.keys()))));
             default -> inner.commit(batch);
         };
     }
 
-    private static Batch without(String prefix, Batch batch) {
+    private static Batch without(Batch batch, BiPredicate<String, Optional<byte[]>> dropped) {
         Batch changed = new Batch();
         batch.expected().forEach(changed::expect);
         batch.writes().forEach((key, value) -> {
-            if (!key.startsWith(prefix)) {
+            if (!dropped.test(key, value)) {
                 value.ifPresentOrElse(v -> changed.put(key, v), () -> changed.delete(key));
             }
         });

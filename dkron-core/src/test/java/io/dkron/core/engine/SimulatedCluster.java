@@ -47,6 +47,8 @@ final class SimulatedCluster {
         TODO,
         /** What is to be told is not stored with what it tells of. */
         OUTBOX,
+        /** The record of a pending run stays when the run starts. */
+        PENDING,
         /** A member that is away is taken for one that left for good. */
         MEMORY,
         /** A member that takes nothing new is taken for one that is away. */
@@ -160,6 +162,7 @@ final class SimulatedCluster {
                         || sabotage == Sabotage.RESULT_ONCE
                         || sabotage == Sabotage.TODO
                         || sabotage == Sabotage.OUTBOX
+                        || sabotage == Sabotage.PENDING
                 ? new SabotagedStore(seen, layout, sabotage)
                 : seen;
     }

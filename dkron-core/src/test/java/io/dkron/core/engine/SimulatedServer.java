@@ -83,6 +83,10 @@ final class SimulatedServer {
         leads = false;
     }
 
+    int load(String node) {
+        return engine.orElseThrow().load(node);
+    }
+
     Instant wall() {
         return simulation.now().plus(wallOffset);
     }

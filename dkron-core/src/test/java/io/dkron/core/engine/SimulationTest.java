@@ -55,14 +55,14 @@ class SimulationTest {
         long[] sums = LongStream.range(first, first + count)
                 .parallel()
                 .mapToObj(seed -> whatHappened(seed, violations))
-                .reduce(new long[13], SimulationTest::sum);
+                .reduce(new long[14], SimulationTest::sum);
         System.out.printf(
                 "simulation: %d seeds from %d: %d fired, %d missed or skipped, %d executions ended, %d dependent, "
                         + "%d processes, %d lost, %d given to another node, %d elections, "
                         + "%d batches with a part of a step, %d foreign writes, %d messages, "
-                        + "%d firings that ran late, %d times that went back%n",
+                        + "%d firings that ran late, %d times that went back, %d pending runs%n",
                 count, first, sums[0], sums[1], sums[2], sums[3], sums[4], sums[5], sums[6], sums[7], sums[8], sums[9],
-                sums[10], sums[11], sums[12]);
+                sums[10], sums[11], sums[12], sums[13]);
         assertThat(violations).isEmpty();
         assertThat(sums[0]).isPositive();
     }
@@ -94,7 +94,8 @@ class SimulationTest {
             seen.foreign,
             seen.told,
             seen.waited,
-            seen.stepsBack
+            seen.stepsBack,
+            seen.pendingRuns.stored
         };
     }
 
@@ -110,13 +111,14 @@ class SimulationTest {
      */
     @ParameterizedTest
     @CsvSource({
-        "FENCE, 8, P4 a batch of",
-        "BINDING, 92, P11 runs though another took its place",
-        "JOURNAL_NAMES, 125, P2 started twice",
-        "RESULT_ONCE, 2, counters are not the results",
-        "TODO, 3, P5 a target is lost",
-        "OUTBOX, 2, P24 nobody will be told",
-        "MEMORY, 10, P18 given up though its nodes may come back"
+        "FENCE, 2, P4 a batch of",
+        "BINDING, 14, P11 runs though another took its place",
+        "JOURNAL_NAMES, 46, P2 started twice",
+        "RESULT_ONCE, 1, counters are not the results",
+        "TODO, 1, P5 a target is lost",
+        "OUTBOX, 1, P24 nobody will be told",
+        "PENDING, 2, P18 started",
+        "MEMORY, 2, P18 given up though its nodes may come back"
     })
     void aRuleThatIsNotKeptIsNoticed(Sabotage rule, long first, String expected) {
         OptionalLong noticed = LongStream.range(first, first + MOST_TRIED)
@@ -252,6 +254,10 @@ class SimulationTest {
                 (n, d) -> d.map(j -> j.with().disabled(true).build()));
         client.check();
         history.checkDelivered();
+        history.pendingRuns.checkNoneLeft();
+        cluster.agents.stream()
+                .filter(agent -> cluster.raftLeader.load(agent.node.name) != 0)
+                .forEach(agent -> history.violation("load is left on " + agent.node.name));
         history.jobs().values().forEach(job -> {
             if (job.state().status() == JobStatus.RUNNING || !job.state().live().isEmpty()) {
                 history.violation("still running: " + job.state());

@@ -1,22 +1,44 @@
 package io.dkron.core.engine.admission;
 
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.JobName;
-import java.util.ArrayList;
+import io.dkron.core.time.Nanos;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
-/** The runs that wait. */
+/** The runs that wait. Each has a record of its own, which is written and deleted in the step that changes this set. */
 public final class PendingRuns {
-    private final Map<JobName, List<PendingRun>> byJob = new HashMap<>();
+    private final Writes writes;
+    private final Map<JobName, Map<String, PendingRun>> byJob = new HashMap<>(); // then by the name of the record
 
-    /** Adds the run, unless it waits already. */
+    public PendingRuns(Writes writes) {
+        this.writes = writes;
+    }
+
+    /** Stores the run, unless it waits already. */
     void add(PendingRun run) {
-        List<PendingRun> runs = byJob.computeIfAbsent(run.job(), job -> new ArrayList<>(1));
-        if (!runs.contains(run)) {
-            runs.add(run);
+        String name = run.jobUid() + "-" + Nanos.of(run.dueAt());
+        if (!run.equals(of(run.job()).put(name, run))) {
+            writes.put(StoredKinds.PENDING_RUNS, name, run);
         }
+    }
+
+    /** Takes over a run that an earlier leader stored under this name. */
+    void adopt(String name, PendingRun run) {
+        of(run.job()).put(name, run);
+    }
+
+    /** Deletes a record of an earlier leader. */
+    void discard(String name) {
+        writes.delete(StoredKinds.PENDING_RUNS, name);
+    }
+
+    private Map<String, PendingRun> of(JobName job) {
+        return byJob.computeIfAbsent(job, name -> new TreeMap<>());
     }
 
     /** Whether a run of the job waits. */
@@ -24,12 +46,15 @@ public final class PendingRuns {
         return byJob.containsKey(job);
     }
 
-    /** Removes the job's runs. */
+    /** Deletes the job's runs. Call it in the step that gives them their verdict, or deletes the job. */
     public void remove(JobName job) {
-        byJob.remove(job);
+        Map<String, PendingRun> removed = byJob.remove(job);
+        if (removed != null) {
+            removed.keySet().forEach(this::discard);
+        }
     }
 
     List<PendingRun> all() {
-        return byJob.values().stream().flatMap(List::stream).toList();
+        return byJob.values().stream().flatMap(runs -> runs.values().stream()).toList();
     }
 }

@@ -13,6 +13,7 @@ import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.MissedFirings.Reason;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -90,6 +91,28 @@ public final class RunAdmission {
         } else if (run.trigger() == Trigger.CREATE) { // the answer to a save has no place for this
             writes.warn("run at creation not started: no member matches its tags job=" + entry.name());
         }
+    }
+
+    /**
+     * Takes over the runs of an earlier leader that still have to wait, and deletes the other records. Those firings get
+     * their verdict by the job's {@code next}, or have it already.
+     *
+     * @param stored by the names of their records
+     */
+    public void resume(Map<String, PendingRun> stored, Instant now) {
+        stored.forEach((name, run) -> {
+            boolean waits = !run.dueAt().isAfter(now)
+                    && jobs.find(run.job())
+                            .filter(entry -> entry.state().uid().equals(run.jobUid()))
+                            .filter(entry -> decide(entry, run, now) instanceof Verdict.Wait)
+                            .isPresent();
+            if (waits) {
+                pending.adopt(name, run);
+            } else {
+                pending.discard(name);
+                writes.endStep();
+            }
+        });
     }
 
     /** Has all pending runs judged again. */

@@ -98,6 +98,11 @@ public final class LeaderEngine implements Engine {
         return effects;
     }
 
+    /** How many executions run on the node, or may still run there; 0 unless this engine leads. */
+    public int load(String node) {
+        return leadership.map(now -> now.load(node)).orElse(0);
+    }
+
     /** All timers in memory are by the old time. A takeover builds them anew from the store (protocol P17). */
     private void setBack(List<Effect> effects) {
         String reason = "the clock was set back";

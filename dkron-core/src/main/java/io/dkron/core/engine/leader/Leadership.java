@@ -5,6 +5,7 @@ import io.dkron.core.cluster.Progress;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.EngineSettings;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.admission.PendingRuns;
@@ -99,7 +100,7 @@ final class Leadership {
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
         runs = new Runs(context, jobs, members, timers, commits, sizes, retention, notifications, this::succeeded);
-        PendingRuns pending = new PendingRuns();
+        PendingRuns pending = new PendingRuns(commits);
         admission = new RunAdmission(context, jobs, commits, runs.placement(), pending, runs.groups());
         dependents = new DependentStarter(jobs, commits, admission);
         firing = new Firing(
@@ -187,6 +188,7 @@ final class Leadership {
     /** Goes on with what an earlier leader left unfinished. */
     void recover(Takeover takeover, ClockRules clock) {
         new Recovery(takeover, uids, jobs, commits, runs, dependents, saving, removal, outbox).run(clock);
+        admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
         commits.found(UnrecordedFeatures.in(takeover));
         commits.endStep();
     }
@@ -297,6 +299,10 @@ final class Leadership {
     /** The newest commit that this leader knows. */
     Progress progress() {
         return commits.progress();
+    }
+
+    int load(String node) {
+        return runs.placement().load(node);
     }
 
     /** How many notifications wait. */
