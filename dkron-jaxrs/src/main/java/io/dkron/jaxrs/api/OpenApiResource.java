@@ -21,7 +21,7 @@ import java.util.Map;
 
 /**
  * The OpenAPI document. It is a file, since generating it from annotations would slow down each start. A test compares
- * it with the resources.
+ * it with the resources. The schema of a job comes from {@link JobSchema}.
  */
 @Path("/")
 @ApplicationScoped
@@ -46,16 +46,18 @@ public class OpenApiResource {
 
     /** Without {@code servers}, tools call the root of the host. */
     private static Map<String, Object> description(Call call) {
-        Map<String, Object> description = new LinkedHashMap<>(Json.readObject(document()));
+        Map<String, Object> description = new LinkedHashMap<>(document());
         if (!call.prefix().equals(PathPrefix.NONE)) {
             description.put("servers", List.of(Map.of("url", call.prefix().path())));
         }
         return description;
     }
 
-    static byte[] document() {
+    static Map<String, Object> document() {
         try (InputStream in = OpenApiResource.class.getResourceAsStream(FILE)) {
-            return in.readAllBytes();
+            Map<String, Object> document = Json.readObject(in.readAllBytes());
+            Json.object(Json.object(document.get("components")).get("schemas")).put("Job", JobSchema.build());
+            return document;
         } catch (IOException e) {
             throw new UncheckedIOException(FILE, e);
         }

@@ -16,15 +16,12 @@ import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.job.ExecutionId;
-import io.dkron.core.job.Expectations;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
-import io.dkron.core.job.JobState;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
-import io.dkron.core.schedule.DayRules;
 import io.dkron.jaxrs.access.AccessResource;
 import io.dkron.jaxrs.access.Everybody;
 import io.dkron.jaxrs.access.Needs;
@@ -53,7 +50,7 @@ import org.junit.jupiter.api.Test;
 
 /** The description says exactly what is served. */
 class OpenApiTest {
-    private static final Map<String, Object> DOCUMENT = Json.readObject(OpenApiResource.document());
+    private static final Map<String, Object> DOCUMENT = OpenApiResource.document();
 
     @Test
     void pathsAndMethodsAreThoseOfTheResources() throws Exception {
@@ -70,13 +67,9 @@ class OpenApiTest {
 
     @Test
     void fieldsAreThoseOfTheCodecInItsOrder() {
-        Job job = new Job(
-                JobDefinition.named("a")
-                        .lostAfter("1h")
-                        .days(new DayRules(List.of("a"), List.of("b"), DayRules.OnExcluded.AFTER, 2))
-                        .expect(new Expectations("5m", "", "", 0))
-                        .build(),
-                JobState.created("u", Instant.EPOCH));
+        Map<String, Object> examples = new TreeMap<>();
+        JobFields.all().forEach(field -> examples.put(field.jsonName(), field.exampleJson()));
+        Job job = JobJson.read(Json.write(examples));
         assertThat(fields("Job")).isEqualTo(keys(JobJson.write(job, List.of(), Profile.V4)));
         Execution cut = new Execution(
                         new ExecutionId(1, "n"),
