@@ -1,14 +1,11 @@
 package io.dkron.core.job;
 
-import io.dkron.core.feature.Feature;
 import io.dkron.core.schedule.DayRules;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -49,17 +46,6 @@ public final class JobDefinition {
     /** Whether the field has another value than its default. */
     public boolean isSet(JobField<?> field) {
         return field.index() < values.length && values[field.index()] != null;
-    }
-
-    /** What all servers must support for the fields that this job sets. */
-    public Set<Feature> features() {
-        Set<Feature> features = EnumSet.noneOf(Feature.class);
-        for (JobField<?> field : JobFields.all()) {
-            if (isSet(field)) {
-                field.feature().ifPresent(features::add);
-            }
-        }
-        return features;
     }
 
     public JobName name() {

@@ -14,6 +14,11 @@ public final class JobFeatures {
 
     public static Set<Feature> of(JobDefinition job) {
         Set<Feature> used = EnumSet.noneOf(Feature.class);
+        for (JobField<?> field : JobFields.all()) {
+            if (job.isSet(field)) {
+                field.feature().ifPresent(used::add);
+            }
+        }
         String schedule = job.schedule();
         if (schedule.indexOf('-') >= 0
                 && WEEKDAY_BEFORE_LAST_DAY.matcher(schedule).find()) {

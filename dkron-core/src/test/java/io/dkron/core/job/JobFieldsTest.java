@@ -82,11 +82,11 @@ class JobFieldsTest {
         List<JobField<?>> all = JobFields.all();
         for (JobField<?> field : all.subList(all.indexOf(JobFields.EXPECT) + 1, all.size())) {
             assertThat(field.feature()).as("needs(...) of %s", field).isPresent();
-            assertThat(withExampleOf(field).definition().features())
+            assertThat(JobFeatures.of(withExampleOf(field).definition()))
                     .contains(field.feature().orElseThrow());
             assertThat(field.isOmittedByDefault()).as("%s is omitted", field).isTrue();
         }
-        assertThat(withExampleOf(JobFields.EXPECT).definition().features()).isEmpty();
+        assertThat(JobFeatures.of(withExampleOf(JobFields.EXPECT).definition())).isEmpty();
         assertThat(all.indexOf(JobFields.EXPECT)).as("new rows go at the end").isEqualTo(33);
     }
 
