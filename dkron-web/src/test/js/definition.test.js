@@ -5,6 +5,9 @@ import {
     chosen, definitionOf, differences, environmentRows, environmentText, headerRows, headerText, joinTag, mapFrom, masked, merged, numberOf, partTag,
     placeOf, readText, rowFaults, sameJob, textOf, utcField, utcTime, warningsIn, withoutSecrets,
 } from '../../main/webapp/assets/js/definition.js';
+import { useSampleJobFields } from './support.js';
+
+useSampleJobFields();
 
 const JOB = {
     id: 'a', name: 'a', displayname: '', timezone: '', schedule: '@hourly', owner: '', owner_email: '', success_count: 3, disabled: false,

@@ -1,7 +1,7 @@
 // The numbers and places behind the drawings, and what is exported of a job.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadWords } from './support.js';
+import { loadWords, useSampleJobFields } from './support.js';
 import { followers, layOut, neighbour } from '../../main/webapp/assets/js/chain-model.js';
 import { textOf } from '../../main/webapp/assets/js/definition.js';
 import { delayOf, delays } from '../../main/webapp/assets/js/delay-chart.js';
@@ -12,6 +12,7 @@ import { bucketed, clusters, goSpan, inRange, linear, niceSpan, pitch, quantile,
 import { part } from '../../main/webapp/assets/js/words.js';
 
 loadWords();
+useSampleJobFields();
 
 test('quantiles are values that were seen', () => {
     assert.equal(quantile([], 0.5), null);

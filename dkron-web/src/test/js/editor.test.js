@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { ASSETS, loadWords } from './support.js';
-import { DEFAULTS } from '../../main/webapp/assets/js/definition.js';
+import { ASSETS, loadWords, useSampleJobFields } from './support.js';
 import { Draft } from '../../main/webapp/assets/js/editor-draft.js';
 import { Check } from '../../main/webapp/assets/js/editor-check.js';
 
 const words = loadWords();
+const { fields } = useSampleJobFields();
 
 test('the draft is written by path, and never changed in place', () => {
     const draft = new Draft({ name: 'a', status: 'success', executor_config: { command: 'x' } });
@@ -31,7 +31,7 @@ test('the draft is written by path, and never changed in place', () => {
 test('every field has a place in the form, with label and help', () => {
     const form = readFileSync(new URL('editor-form.js', ASSETS), 'utf8');
     const expectations = ['start_within', 'done_by', 'longest', 'unusual'].map((name) => `expect.${name}`);
-    for (const field of [...Object.keys(DEFAULTS).filter((name) => !['executor_config', 'keep_logs', 'expect'].includes(name)), ...expectations]) {
+    for (const field of [...fields.map(({ name }) => name).filter((name) => !['executor_config', 'keep_logs', 'expect'].includes(name)), ...expectations]) {
         assert.ok(`editor.f.${field}` in words && `editor.h.${field}` in words, field);
         assert.ok(field === 'processors' || form.includes(`'${field}'`), field);
     }
@@ -41,8 +41,8 @@ test('every field has a place in the form, with label and help', () => {
     for (const preset of /PRESETS = \[(.*?)\]/s.exec(form)[1].matchAll(/'([^']+)'/g)) {
         assert.ok(`editor.preset.${preset[1].replaceAll(' ', '_')}` in words, preset[1]);
     }
-    for (const [, field, values] of form.matchAll(/#choice\('(\w+)', \[([^\]]+)\]/g)) {
-        values.split(',').forEach((value) => assert.ok(`editor.o.${field}.${value.trim().replaceAll("'", '')}` in words, value));
+    for (const { name, choices = [] } of fields) {
+        choices.forEach(({ value }) => assert.ok(`editor.o.${name}.${value}` in words, value));
     }
 });
 

@@ -1,5 +1,6 @@
 // What the tests share.
 import { readFileSync } from 'node:fs';
+import { setJobFields } from '../../main/webapp/assets/js/job-fields.js';
 import { setWords } from '../../main/webapp/assets/js/words.js';
 
 export const ASSETS = new URL('../../main/webapp/assets/js/', import.meta.url);
@@ -13,4 +14,11 @@ export function loadWords() {
     }));
     setWords(words, 'en');
     return words;
+}
+
+/** Sets a sample response of GET /v1/job-fields. It need not follow the server's table. */
+export function useSampleJobFields() {
+    const table = JSON.parse(readFileSync(new URL('job-fields.json', import.meta.url), 'utf8'));
+    setJobFields(table);
+    return table;
 }

@@ -1,16 +1,7 @@
 // Job definitions as in the API: defaults, differences, and the fields that contain lists as text.
 
-/** Every field of a definition with its default, in the order of the API's table. */
-export const DEFAULTS = {
-    name: '', displayname: '', schedule: '', timezone: '', owner: '', owner_email: '', disabled: false, tags: null, metadata: null,
-    retries: 0, retry_delay: '', retry_max_delay: '60s', retry_backoff: 2, retry_jitter: 0.2, parent_job: '', concurrency: 'allow',
-    misfire: 'once', misfire_limit: 100, misfire_grace: '', executor: '', executor_config: null, timeout: '', lost_after: '',
-    processors: null, ephemeral: false, starts_at: null, expires_at: null, keep_logs: null, notify_on: 'always',
-    exclude: null, only: null, on_excluded: 'skip', every_weeks: 1, expect: null,
-};
+import { jobField, jobFields } from './job-fields.js';
 
-const COMPUTED = ['id', 'success_count', 'error_count', 'last_success', 'last_error', 'dependent_jobs', 'status', 'next',
-    'missed_count', 'skipped_count', 'recent'];
 const ALWAYS = ['name', 'schedule', 'executor'];
 
 /** Whether the value is a JSON object. */
@@ -23,16 +14,20 @@ export function mapOf(value) {
     return isMap(value) ? value : {};
 }
 
+function fieldNames() {
+    return jobFields().fields.map(({ name }) => name);
+}
+
 function unset(field, value) {
-    const initial = DEFAULTS[field];
+    const initial = jobField(field)?.default;
     return value === null || value === undefined || value === initial
         || (initial === null && (value === '' || (isMap(value) && Object.keys(value).length === 0)));
 }
 
 /** The definition of a job: without computed fields and fields at their default, in the order of the API. */
 export function definitionOf(job) {
-    const known = Object.keys(DEFAULTS).filter((field) => ALWAYS.includes(field) ? job[field] !== undefined && job[field] !== null : !unset(field, job[field]));
-    const foreign = Object.keys(job).filter((field) => !(field in DEFAULTS) && !COMPUTED.includes(field));
+    const known = fieldNames().filter((field) => ALWAYS.includes(field) ? job[field] !== undefined && job[field] !== null : !unset(field, job[field]));
+    const foreign = Object.keys(job).filter((field) => !jobField(field) && !jobFields().computed.includes(field));
     return Object.fromEntries([...known, ...foreign].map((field) => [field, job[field]]));
 }
 
@@ -62,7 +57,7 @@ export function sameJob(a, b) {
 export function changedFields(a, b) {
     const mine = definitionOf(a);
     const other = definitionOf(b);
-    const fields = new Set([...Object.keys(DEFAULTS), ...Object.keys(mine), ...Object.keys(other)]);
+    const fields = new Set([...fieldNames(), ...Object.keys(mine), ...Object.keys(other)]);
     return [...fields].filter((field) => !same(field, mine[field], other[field]));
 }
 

@@ -6,6 +6,7 @@ import { joinTag, mapFrom, mapOf, partTag, placeOf, rowFaults } from './definiti
 import { bdi, el, setChildren, setText, timeNode } from './dom.js';
 import { ConfigForm, ProcessorsForm } from './editor-config.js';
 import { choiceField, field, namesField, rowsField, switchField, textField, timeField } from './editor-fields.js';
+import { jobField } from './job-fields.js';
 import { dateWords, instant, knownZone, stamp, viewerZone } from './time.js';
 import { number, say, sayCount } from './words.js';
 
@@ -119,11 +120,14 @@ export class Form {
     }
 
     #text(name, options = {}) {
-        return this.#add(textField(this.#draft, [...name.split('.')], { ...this.#about(name), ...options })).node;
+        const known = jobField(name);
+        const typed = known ? { number: known.type !== 'string', initial: known.default } : {};
+        return this.#add(textField(this.#draft, [...name.split('.')], { ...this.#about(name), ...typed, ...options })).node;
     }
 
-    #choice(name, values, initial) {
-        const options = values.map((value) => [value, say(`editor.o.${name}.${value}`)]);
+    #choice(name) {
+        const { choices, default: initial } = jobField(name);
+        const options = choices.map(({ value }) => [value, say(`editor.o.${name}.${value}`)]);
         return this.#add(choiceField(this.#draft, [name], { ...this.#about(name), options, initial })).node;
     }
 
@@ -174,8 +178,8 @@ export class Form {
     #days() {
         const known = el('datalist', { id: 'calendars-known' });
         const names = ['exclude', 'only'].map((name) => this.#add(namesField(this.#draft, [name], { ...this.#about(name), list: known.id })).node);
-        const section = this.#section('days', this.#fieldsOf(...names, this.#choice('on_excluded', ['skip', 'before', 'after'], 'skip'),
-            this.#text('every_weeks', { number: true, initial: 1 })), known);
+        const section = this.#section('days', this.#fieldsOf(...names, this.#choice('on_excluded'),
+            this.#text('every_weeks')), known);
         section.addEventListener('focusin', () => get('/v1/calendars').then(
             (all) => known.append(...all.map(({ name }) => el('option', { value: name }))),
             (failure) => console.warn(failure.message)), { once: true }); // names can also be typed; the server checks them
@@ -288,10 +292,10 @@ export class Form {
 
     #trouble() {
         return this.#section('trouble',
-            this.#fieldsOf(this.#text('retries', { number: true, initial: 0 }), this.#text('timeout', { placeholder: '30m' }), this.#choice('concurrency', ['allow', 'forbid'], 'allow'), this.#choice('misfire', ['once', 'skip', 'all'], 'once')),
+            this.#fieldsOf(this.#text('retries'), this.#text('timeout', { placeholder: '30m' }), this.#choice('concurrency'), this.#choice('misfire')),
             el('details', { class: 'later' }, el('summary', {}, say('editor.trouble.later')), this.#fieldsOf(
-                this.#text('retry_delay', { placeholder: '1m' }), this.#text('retry_max_delay', { initial: '60s' }), this.#text('retry_backoff', { number: true, initial: 2 }),
-                this.#text('retry_jitter', { number: true, initial: 0.2 }), this.#text('misfire_grace', { placeholder: '1h' }), this.#text('misfire_limit', { number: true, initial: 100 }), this.#text('lost_after', { placeholder: '10m' }))));
+                this.#text('retry_delay', { placeholder: '1m' }), this.#text('retry_max_delay'), this.#text('retry_backoff'),
+                this.#text('retry_jitter'), this.#text('misfire_grace', { placeholder: '1h' }), this.#text('misfire_limit'), this.#text('lost_after', { placeholder: '10m' }))));
     }
 
     #dependents() {
@@ -320,7 +324,7 @@ export class Form {
     }
 
     #notifications() {
-        return this.#section('notifications', this.#fieldsOf(this.#text('owner_email', { placeholder: 'team@example.com' }), this.#choice('notify_on', ['always', 'failure', 'change'], 'always')));
+        return this.#section('notifications', this.#fieldsOf(this.#text('owner_email', { placeholder: 'team@example.com' }), this.#choice('notify_on')));
     }
 
     #metadata() {

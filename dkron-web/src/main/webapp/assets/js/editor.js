@@ -13,6 +13,7 @@ import { Form } from './editor-form.js';
 import { exportJob } from './export.js';
 import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
+import { loadJobFields } from './job-fields.js';
 import { announce, note } from './news.js';
 import { Page } from './page.js';
 import { navigate, prefixed } from './prefix.js';
@@ -68,6 +69,7 @@ class Editor extends Page {
         const [found, executors, processors] = await Promise.all([
             source === null ? null : request(jobApi(source), { signal }),
             this.draft ? [] : installed('/v1/executors', signal), this.draft ? [] : installed('/v1/processors', signal),
+            loadJobFields(signal),
         ]);
         return { job: found?.data ?? null, etag: found?.response.headers.get('ETag') ?? null, executors, processors };
     }

@@ -13,6 +13,7 @@ import { DurationChart, summary } from './duration-chart.js';
 import { exportJob } from './export.js';
 import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
+import { loadJobFields } from './job-fields.js';
 import { bind } from './keys.js';
 import { LogView } from './log-view.js';
 import { missedWords, shownStatus } from './missed.js';
@@ -85,6 +86,7 @@ class Job extends Page {
             this.tab === 'chain' ? get(jobApi(this.name, 'chain'), { signal }) : this.chain ?? null,
             this.tab === 'changes' ? get(`${jobApi(this.name, 'revisions')}?_end=${REVISIONS}`, { signal }) : this.revisions ?? null,
             this.isSecret ?? Promise.all(['/v1/executors', '/v1/processors'].map((url) => installed(url, signal))).then((offers) => secretKeysOf(offers.flat())),
+            loadJobFields(signal),
         ]);
         return { job, executions, schedule, missed, chain, revisions, isSecret };
     }
