@@ -9,7 +9,7 @@ setWords(words, lang);
 const [{ startShell }, { startAccount }] = await Promise.all([import('./shell.js'), import('./account.js')]);
 await startAccount();
 startShell();
-(await import('./alerts.js')).startAlerts();
+(await import('./alert-banner.js')).startAlerts();
 
 if (document.querySelector('.page')) {
     await import(`./${document.body.dataset.page}.js`);

@@ -39,7 +39,7 @@ async function read() {
     }
 }
 
-function isSeen({ acknowledged }) {
+export function isSeen({ acknowledged }) {
     return acknowledged !== null && (instant(acknowledged.until) ?? Infinity) > Date.now();
 }
 
@@ -61,7 +61,7 @@ function line(alert) {
                 say('alerts.acknowledge')));
 }
 
-function acknowledge({ job, kind }) {
+export function acknowledge({ job, kind }) {
     const note = el('input', { type: 'text', maxlength: '200' });
     const hours = el('select', {}, HOURS.map((count) => el('option', { value: String(count) }, say(`alerts.hours.${count}`))));
     formDialog(say('alerts.acknowledge'), [[say('alerts.note'), note], [say('alerts.long'), hours]], say('alerts.acknowledge'), () => request(
