@@ -35,7 +35,8 @@ function row(name, revision, present, restored) {
         revision.changes.length ? el('dl', {}, revision.changes.map(difference)) : null);
 }
 
-function difference({ field, before, after }) {
+/** A changed field with its old and new value, as an entry of a description list. */
+export function difference({ field, before, after }) {
     const hidden = SECRET_BY_NAME.test(field);
     const value = (tag, of) => (of === null ? null : el(tag, { class: 'mono' }, hidden ? '\u2022\u2022\u2022\u2022' : longText(typeof of === 'string' ? of : JSON.stringify(of), LONGEST, say('showAll'))));
     return el('div', {}, el('dt', {}, bdi(field, { class: 'mono' })), el('dd', {}, value('del', before), ' ', value('ins', after)));
