@@ -5,17 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.engine.StoredKinds;
-import io.dkron.core.execution.Execution;
-import io.dkron.core.execution.OutputTail;
-import io.dkron.core.job.ExecutionId;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
+import io.dkron.core.store.CopyMarker;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.Layout;
-import io.dkron.core.store.Limits;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import java.time.Instant;
@@ -31,18 +28,17 @@ import java.util.function.Consumer;
  * The target gets a higher term, so that orders of the source's last leader are refused (protocol P1, P21).
  */
 public final class StoreCopy {
-    private static final int MOST_KEYS = 500;
-    private static final int MOST_BYTES = 4 << 20;
     private static final int PAGE = 100; // outputs can be 256 KB each
-    private static final int MARGIN = 4 << 10;
 
     private final Store source;
     private final Keys from;
     private final Store target;
     private final Layout to;
-    private final Limits limits;
+    private final ValueFitter fitter;
     private final Consumer<Progress> listener;
     private final Instant now;
+    private Mark mark = new Mark("", Batch.ABSENT);
+    private String lastPacked = "";
     private long copied;
     private long bytes;
 
@@ -83,7 +79,7 @@ public final class StoreCopy {
         this.from = new Keys(sourceKeyspace);
         this.target = Objects.requireNonNull(target, "target");
         this.to = Layout.json(keyspace);
-        this.limits = target.limits();
+        this.fitter = new ValueFitter(to, target.limits());
         this.now = Objects.requireNonNull(now, "now");
         this.listener = Objects.requireNonNull(listener, "listener");
     }
@@ -111,13 +107,16 @@ public final class StoreCopy {
     private Result run() {
         Optional<LeaderRecord> before = leader(source, from);
         String origin = before.map(LeaderRecord::clusterId).orElse("none");
-        Mark mark = begin(origin);
-        mark = copy(mark, origin);
+        source.get(from.copying()).ifPresent(marker -> {
+            throw new FailedException("the source is incomplete: " + CopyMarker.problem(marker.value()));
+        });
+        mark = begin(origin);
+        copy(origin);
         if (!leader(source, from).equals(before)) {
             throw new FailedException("the source changed during the copy: stop its servers, then copy again");
         }
         long keys = compare();
-        finish(mark, before);
+        finish(before);
         return new Result.Done(keys, copied);
     }
 
@@ -137,48 +136,32 @@ public final class StoreCopy {
         if (new Entries(target, to.keys().root(), "", PAGE).hasNext()) {
             throw new FailedException("the target's keyspace is not empty: empty it, or choose another one");
         }
-        return new Mark("", committed(marked(new Batch(), origin, new Mark("", Batch.ABSENT), "")));
+        return new Mark("", committed(marked(new Batch(), origin, "")));
     }
 
-    private Batch marked(Batch batch, String origin, Mark mark, String after) {
+    private Batch marked(Batch batch, String origin, String after) {
         return batch.expect(to.keys().copying(), mark.version())
                 .put(to.keys().copying(), (origin + "\n" + after).getBytes(UTF_8));
     }
 
-    private Mark copy(Mark begun, String origin) {
-        Mark mark = begun;
-        Entries entries = new Entries(source, from.root(), mark.after(), PAGE);
-        Batch batch = new Batch();
-        int size = 0;
-        String last = mark.after();
-        while (entries.hasNext()) {
-            Entry entry = entries.next();
-            if (!copies(entry.key())) {
-                continue;
+    private void copy(String origin) {
+        BatchPacker packer = new BatchPacker(target.limits(), (batch, size) -> write(batch, size, origin));
+        new Entries(source, from.root(), mark.after(), PAGE).forEachRemaining(entry -> {
+            if (copies(entry.key())) {
+                String key = moved(entry.key());
+                packer.put(key, fitter.fit(key, entry.value()));
+                lastPacked = entry.key();
             }
-            String key = moved(entry.key());
-            byte[] value = fitting(key, entry.value());
-            int weight = key.length() * 3 + value.length;
-            if (batch.writes().size() + 2 > Math.min(limits.operations(), MOST_KEYS)
-                    || size + weight + MARGIN > Math.min(limits.bytes(), MOST_BYTES)) {
-                mark = write(batch, size, origin, mark, last);
-                batch = new Batch();
-                size = 0;
-            }
-            batch.put(key, value);
-            size += weight;
-            last = entry.key();
-        }
-        return batch.isEmpty() ? mark : write(batch, size, origin, mark, last);
+        });
+        packer.flush();
     }
 
-    private Mark write(Batch batch, int size, String origin, Mark mark, String last) {
+    private void write(Batch batch, int size, String origin) {
         long keys = batch.writes().size();
-        long version = committed(marked(batch, origin, mark, last));
+        mark = new Mark(lastPacked, committed(marked(batch, origin, lastPacked)));
         copied += keys;
         bytes += size;
         listener.accept(new Progress(copied, bytes));
-        return new Mark(last, version);
     }
 
     /** Compares source and target. @return the number of keys */
@@ -199,7 +182,7 @@ public final class StoreCopy {
                         + "; empty it, then copy again");
             }
             if (!Arrays.equals(
-                    fitting(key.orElseThrow(), wanted.orElseThrow().value()),
+                    fitter.fit(key.orElseThrow(), wanted.orElseThrow().value()),
                     found.orElseThrow().value())) {
                 throw new FailedException(
                         "source and target differ in " + key.orElseThrow() + ": empty the target, then copy again");
@@ -218,7 +201,7 @@ public final class StoreCopy {
         return Optional.empty();
     }
 
-    private void finish(Mark mark, Optional<LeaderRecord> before) {
+    private void finish(Optional<LeaderRecord> before) {
         Batch batch = new Batch()
                 .expect(to.keys().copying(), mark.version())
                 .delete(to.keys().copying());
@@ -252,35 +235,6 @@ public final class StoreCopy {
                 throw new FailedException("the target did not respond: " + u.reason() + "; copy again to continue");
             }
         });
-    }
-
-    /** The value for the target. If an execution is too large for it, only the end of its output is kept. */
-    private byte[] fitting(String key, byte[] value) {
-        if (value.length <= limits.value()) {
-            return value;
-        }
-        String prefix = to.keys().executions();
-        Optional<ExecutionId> id =
-                key.startsWith(prefix) ? ExecutionId.parse(key.substring(key.lastIndexOf('/') + 1)) : Optional.empty();
-        if (id.isEmpty()) {
-            throw new FailedException(
-                    key + ": the value has " + value.length + " bytes, but the target allows only " + limits.value());
-        }
-        Execution execution = to.executions().read(id.get(), value);
-        byte[] output = execution.output().bytes();
-        int over = value.length - limits.value();
-        int kept = Math.max(0, output.length - over); // enough, since base64 is longer than the bytes
-        byte[] tail = Arrays.copyOfRange(output, output.length - kept, output.length);
-        byte[] cut = to.executions()
-                .write(execution
-                        .with()
-                        .output(new OutputTail(tail, execution.output().size()))
-                        .build());
-        if (cut.length > limits.value()) {
-            throw new FailedException(key + ": the execution needs more than the " + limits.value()
-                    + " bytes that the target allows, even without output");
-        }
-        return cut;
     }
 
     private static Optional<LeaderRecord> leader(Store store, Keys keys) {

@@ -8,6 +8,7 @@ import io.dkron.core.engine.Takeover;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
+import io.dkron.core.store.CopyMarker;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Store;
@@ -45,9 +46,10 @@ public final class TakeoverAttempt {
             if (shown.isBehind(claim.seen()) && !claim.accepted()) {
                 return behind(store, layout, found, new Takeover.Result.RolledBack(claim.seen(), shown));
             }
-            if (store.get(layout.keys().copying()).isPresent()) {
+            Optional<Entry> copying = store.get(layout.keys().copying());
+            if (copying.isPresent()) {
                 return new Takeover.Result.Failed(
-                        "the copy into this keyspace is not finished: run dkron store migrate again");
+                        CopyMarker.problem(copying.get().value()));
             }
             if (!claim.follows().test(stored)) {
                 return new Takeover.Result.Contended(stored);
@@ -116,7 +118,7 @@ public final class TakeoverAttempt {
     }
 
     /** The leader record of the next term, which is above all terms that were seen of this cluster. */
-    private static LeaderRecord succeeding(
+    public static LeaderRecord succeeding(
             Optional<LeaderRecord> stored, Claim claim, Supplier<String> uids, Instant now) {
         Progress seen = claim.seen();
         String nonce = uids.get();
