@@ -5,6 +5,8 @@ import io.dkron.core.config.Settings;
 import io.dkron.server.AfterStop;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.audit.LoginAudit;
+import io.dkron.server.backup.BackupService;
+import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.Restores;
 import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.live.LiveHub;
@@ -39,6 +41,16 @@ public class Producers {
     @Produces
     JobService jobs() {
         return node.server().jobs();
+    }
+
+    @Produces
+    BackupService backups() {
+        return node.server().backups();
+    }
+
+    @Produces
+    RestoreService backupRestores() {
+        return node.server().backupRestores();
     }
 
     @Produces

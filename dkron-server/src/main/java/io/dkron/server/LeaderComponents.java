@@ -178,6 +178,10 @@ final class LeaderComponents {
         return loop;
     }
 
+    Takeovers takeovers() {
+        return takeovers;
+    }
+
     StoreWriter writer() {
         return writer;
     }

@@ -10,6 +10,7 @@ import io.dkron.server.access.AccessDirectory;
 import io.dkron.server.access.AccessFactory;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.audit.AuditFeed;
+import io.dkron.server.backup.CommitFeed;
 import io.dkron.server.cluster.Clusters;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.live.OutputHub;
@@ -51,6 +52,7 @@ import java.util.stream.Collectors;
  * @param accounts who has access
  * @param secrets of jobs
  * @param records of the kinds that are cached
+ * @param commits for backups
  * @param audits get the records of what people changed
  */
 record ReadSide(
@@ -64,6 +66,7 @@ record ReadSide(
         AccessDirectory accounts,
         SecretDirectory secrets,
         RecordCache records,
+        CommitFeed commits,
         List<AuditFeed> audits) {
     private static final int LISTS_SHARE = 32; // of the heap
     private static final Duration SHARED_LASTS = Duration.ofSeconds(2); // Dkron 1.x may write to such a store too
@@ -105,13 +108,15 @@ record ReadSide(
                 parts.settings(),
                 () -> peers.all().stream().filter(p -> p.member().server()).count() <= 1);
         List<AuditFeed> audits = AuditFeed.of(parts.settings(), layout.keys(), guard, parts.threads());
-        BatchListener listener = lists.andThen(accounts).andThen(records);
+        CommitFeed commits = new CommitFeed(layout.keys(), guard);
+        BatchListener listener = lists.andThen(accounts).andThen(records).andThen(commits);
         for (AuditFeed audit : audits) {
             listener = listener.andThen(audit.listener());
         }
         // The model comes after those: it reports the batch as applied.
         parts.cluster().listener(listener.andThen(model).andThen(BatchListener.of(changed)));
-        return new ReadSide(live, outputs, waits, applied, model, reading, lists, accounts, secrets, records, audits);
+        return new ReadSide(
+                live, outputs, waits, applied, model, reading, lists, accounts, secrets, records, commits, audits);
     }
 
     /** Accounts and secrets, to be changed on their way to the leader. */

@@ -13,6 +13,8 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.store.Layout;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.audit.LoginAudit;
+import io.dkron.server.backup.BackupService;
+import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.Restores;
 import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.cluster.Membership;
@@ -93,6 +95,7 @@ public final class Server {
     private final CalendarService calendars;
     private final ReportingService reports;
     private final Restores restores;
+    private final BackupComponents backups;
     private final StoreService store;
     private final AccessService access;
     private final LoginAudit logins;
@@ -143,7 +146,7 @@ public final class Server {
                 parts.limits(),
                 System::nanoTime,
                 election::silence,
-                guard::trouble,
+                () -> copy.commits().incomplete().or(guard::trouble),
                 clocks.agent(),
                 this::patience));
         LeaderRoute route = new SettlingRoute(features.before(remote), stalls, parts.answers());
@@ -167,7 +170,7 @@ public final class Server {
                 clocks.engine(),
                 life,
                 this::stuck,
-                caughtUp::trouble,
+                () -> copy.commits().incomplete().or(caughtUp::trouble),
                 settings.string(Setting.REGION));
         jobs = new JobService(copy.model(), route);
         calendars = new CalendarService(copy.records(), route);
@@ -178,6 +181,10 @@ public final class Server {
                 Heap.forJobs(),
                 Restores.Patience.real());
         store = new StoreService(route, new HistoryService(guard, layout, route));
+        backups = BackupComponents.of(
+                parts,
+                new BackupComponents.Context(
+                        guard, copy, leading, barrier, store.history(), features, clocks.engine()));
         access = copy.access(parts, route);
         logins = new LoginAudit(store.history()::note, access.authentication()::isUser);
         executions = new ExecutionService(new ExecutionService.Parts(
@@ -292,6 +299,14 @@ public final class Server {
 
     public ReportingService reports() {
         return reports;
+    }
+
+    public BackupService backups() {
+        return backups.backups();
+    }
+
+    public RestoreService backupRestores() {
+        return backups.restores();
     }
 
     public Restores restores() {
@@ -422,6 +437,7 @@ public final class Server {
     private List<BindableService> services() {
         List<BindableService> services = new ArrayList<>(parts.cluster().services());
         services.add(forwarding());
+        services.add(backups.rpc());
         services.add(new OperatorService(cluster, store));
         services.add(new ClockService(InstantSource.system(), clocks.engine()));
         return services;

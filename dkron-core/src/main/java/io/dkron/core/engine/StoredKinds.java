@@ -31,6 +31,7 @@ import io.dkron.core.secret.Secret;
 import io.dkron.core.secret.SecretRecords;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.Keys;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -135,6 +136,14 @@ public final class StoredKinds {
     /** The progress of an unfinished copy into this keyspace. */
     public static final StoredKind<String> COPYING =
             register(StoredKind.of("copying", "_dkron/copying", STORE_LOCAL, TEXT));
+
+    /** When a backup was last restored into this store. Firings that fell due before may have run elsewhere. */
+    public static final StoredKind<Instant> RESTORED = register(StoredKind.of(
+                    "restored",
+                    "_dkron/restored",
+                    LEADER_STATE,
+                    Codec.of(at -> TEXT.write(at.toString()), value -> Instant.parse(TEXT.read(value))))
+            .readAtTakeover());
 
     private StoredKinds() {}
 

@@ -18,16 +18,22 @@ final class NewChanges implements BatchListener {
     private static final long MOST_BYTES = 4 << 20;
 
     private final String history;
+    private final String copying;
     private final Deque<Entry> entries = new ArrayDeque<>(); // guarded by this
     private long bytes; // guarded by this
     private boolean missed; // guarded by this; not at first, since the store may not be open yet
 
     NewChanges(Keys keys) {
         this.history = keys.history();
+        this.copying = keys.copying();
     }
 
     @Override
     public void applied(long index, Batch batch, long version) {
+        if (batch.writes().containsKey(copying)) { // a restore brings old records, which a sink may have already
+            miss();
+            return;
+        }
         batch.writes().forEach((key, value) -> {
             if (key.startsWith(history) && value.isPresent()) {
                 add(new Entry(key, value.get(), version));

@@ -1,5 +1,5 @@
 /**
- * Restores backups of jobs: received into a file, checked as a whole, stored step by step. So neither a server's memory
- * nor a commit has to hold an entire backup. Knows no HTTP.
+ * Takes and restores whole backups while the cluster runs, and restores exports of jobs. Uploads are received into a
+ * file and checked as a whole before anything is stored, so no server's memory has to hold one. Knows no HTTP.
  */
 package io.dkron.server.backup;

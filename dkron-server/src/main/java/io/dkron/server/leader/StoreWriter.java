@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -68,6 +70,8 @@ public final class StoreWriter implements Runnable {
 
         record Depose(String reason) implements Work {}
 
+        record Exclusive(String reason, Consumer<Store> task, CompletableFuture<Void> done) implements Work {}
+
         record End() implements Work {}
     }
 
@@ -78,6 +82,7 @@ public final class StoreWriter implements Runnable {
     private final Consumer<Function<Instant, Event>> engine;
     // The engine has one commit or takeover in flight, so this never holds more than a few.
     private final BlockingQueue<Work> queue = new LinkedBlockingQueue<>();
+    private final AtomicBoolean exclusiveWaits = new AtomicBoolean();
     private volatile boolean stopping;
     private volatile boolean eligible;
     private volatile Optional<String> trouble = Optional.of("this server is starting");
@@ -139,6 +144,25 @@ public final class StoreWriter implements Runnable {
         queue.add(new Work.Take(reason, false));
     }
 
+    /**
+     * Ends the engine's leadership, runs a task that writes to the store in its place, and starts a takeover. It also
+     * runs while takeovers fail, since it may be what mends the store. The task must raise the term and fence its
+     * commits. They fail once this node may no longer lead, or stops.
+     *
+     * @param reason why this node does not lead meanwhile
+     * @return completes when the task has ended, with its exception if it threw one; with an {@link OvertakenException}
+     *     if it did not begin
+     */
+    public CompletableFuture<Void> withoutEngine(String reason, Consumer<Store> task) {
+        Work.Exclusive work = new Work.Exclusive(reason, task, new CompletableFuture<>());
+        exclusiveWaits.set(true);
+        queue.add(work);
+        if (stopping) {
+            refuseExclusive();
+        }
+        return work.done();
+    }
+
     /** Whether this node may lead. */
     public boolean eligible() {
         return eligible;
@@ -164,6 +188,8 @@ public final class StoreWriter implements Runnable {
                     perform(commit.effect());
                 } else if (work instanceof Work.Take take) {
                     lead(take);
+                } else if (work instanceof Work.Exclusive exclusive) {
+                    perform(exclusive);
                 } else if (work instanceof Work.Depose depose) {
                     engine.accept(now -> new Event.Deposed(now, depose.reason()));
                 }
@@ -172,6 +198,16 @@ public final class StoreWriter implements Runnable {
             Thread.currentThread().interrupt();
         } finally {
             thread = null;
+            stopping = true;
+            refuseExclusive();
+        }
+    }
+
+    private void refuseExclusive() {
+        for (Work work : queue) {
+            if (work instanceof Work.Exclusive exclusive && queue.remove(work)) {
+                exclusive.done().completeExceptionally(new OvertakenException("the node is shutting down"));
+            }
         }
     }
 
@@ -197,6 +233,26 @@ public final class StoreWriter implements Runnable {
         engine.accept(result.match(new ToEvent(effect.sequence())));
     }
 
+    private void perform(Work.Exclusive work) {
+        exclusiveWaits.set(false);
+        if (!eligible) {
+            work.done().completeExceptionally(new OvertakenException("this server is no longer elected"));
+            return;
+        }
+        trouble = Optional.of(work.reason());
+        engine.accept(now -> new Event.Deposed(now, work.reason()));
+        try {
+            work.task().accept(new ElectedStore(store, () -> eligible && !stopping, trust, nanoTime));
+            work.done().complete(null);
+        } catch (RuntimeException | Error e) {
+            work.done().completeExceptionally(e);
+            passOn(e);
+        }
+        if (eligible) {
+            queue.add(new Work.Take(work.reason(), false));
+        }
+    }
+
     private void lead(Work.Take work) throws InterruptedException {
         if (!work.elected() && taken && nanoTime.getAsLong() - lastTaken < SOON) {
             pause();
@@ -205,6 +261,9 @@ public final class StoreWriter implements Runnable {
         }
         boolean counts = work.elected();
         while (!stopping && eligible) {
+            if (exclusiveWaits.get()) {
+                return; // another takeover follows that task
+            }
             try {
                 Function<Instant, Event> event = taking.take();
                 taken = true;

@@ -93,19 +93,28 @@ public final class Takeovers implements StoreWriter.Taking {
         return lead;
     }
 
-    @Override
-    public Function<Instant, Event> take() {
-        jobs.tooMuch().ifPresent(why -> {
-            throw new StoreException(why);
-        });
-        MissedFirings.Reason gap = gap();
-        Claim claim = Claim.of(node, gap)
+    /** This node's claim to the next term. Call it on the store writer's thread. */
+    public Claim claim() {
+        return Claim.of(node, gap())
                 .in(cluster.get())
                 .after(election::follows)
                 .seen(agent.get().map(Progress::of).orElse(Progress.NONE))
                 .seen(lead.map(Progress::of).orElse(Progress.NONE))
                 .seen(seen)
                 .knowing(jobs::known);
+    }
+
+    /** See {@link Election#nonce}. */
+    public String nonce() {
+        return election.nonce();
+    }
+
+    @Override
+    public Function<Instant, Event> take() {
+        jobs.tooMuch().ifPresent(why -> {
+            throw new StoreException(why);
+        });
+        Claim claim = claim();
         Takeover.Result result =
                 TakeoverAttempt.run(store, layout, accepted ? claim.accept() : claim, election::nonce, clock.instant());
         if (result instanceof Takeover.Result.Taken taken) {

@@ -7,6 +7,8 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 
@@ -38,6 +40,10 @@ final class SecretBox {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK has AES/GCM", e);
         }
+    }
+
+    Set<String> keyIds() throws CannotOpenException {
+        return keys.all().stream().map(SealingKeys.Key::id).collect(Collectors.toSet());
     }
 
     String open(Secret secret) throws CannotOpenException {

@@ -26,6 +26,17 @@ public final class SecretDirectory {
         this.box = new SecretBox(new SealingKeys(settings, alone));
     }
 
+    /** The ids of the keys with which this server opens secrets; none if its file of keys is invalid. */
+    public Set<String> keyIds() {
+        try {
+            return box.keyIds();
+        } catch (CannotOpenException e) {
+            System.getLogger(SecretDirectory.class.getName())
+                    .log(System.Logger.Level.WARNING, "keys of secrets not read: {0}", e.getMessage());
+            return Set.of();
+        }
+    }
+
     SecretBox box() {
         return box;
     }

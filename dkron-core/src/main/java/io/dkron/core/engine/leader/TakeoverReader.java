@@ -101,7 +101,7 @@ final class TakeoverReader {
         return new Takeover(
                 mine,
                 version,
-                gap,
+                RestoreGap.isOpen(loaded, jobs, mine) ? MissedFirings.Reason.ROLLBACK : gap,
                 jobs,
                 executions,
                 broken,

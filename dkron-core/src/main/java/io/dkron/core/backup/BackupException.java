@@ -1,0 +1,44 @@
+package io.dkron.core.backup;
+
+import java.util.Objects;
+
+/** A backup or restore was refused or did not complete. The message is for users, and says what to do. */
+public final class BackupException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** Why. Servers send each other these names, so none is ever renamed. */
+    public enum Reason {
+        /** The file is no backup, is damaged or incomplete, or has a newer format. */
+        INVALID_FILE,
+        /** The cluster holds data, and was not told to replace them. */
+        NOT_EMPTY,
+        /** A server lacks the key of a secret in the backup. */
+        MISSING_KEY,
+        /** A record is too large for the store, or the jobs for the memory. */
+        TOO_LARGE,
+        /** A server is too old for the restore, or for what the backup uses. */
+        NEEDS_UPGRADE,
+        /** Another backup or restore is in progress. */
+        BUSY,
+        /** Leader or store are unavailable. Nothing was changed. */
+        UNAVAILABLE,
+        /** The restore began, and may be incomplete. */
+        INTERRUPTED
+    }
+
+    private final Reason reason;
+
+    public BackupException(Reason reason, String message) {
+        super(message);
+        this.reason = Objects.requireNonNull(reason, "reason");
+    }
+
+    public BackupException(Reason reason, String message, Throwable cause) {
+        super(message, cause);
+        this.reason = Objects.requireNonNull(reason, "reason");
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+}

@@ -1,0 +1,26 @@
+package io.dkron.core.backup;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * What a restore stored, or would store.
+ *
+ * @param cluster id of the cluster that the backup is from
+ * @param records their number by the name of their kind; {@code other} for kinds of later versions
+ * @param unfinished executions that were unfinished in the backup, and are stored as failed
+ * @param lockedSecrets names of the secrets whose key a server lacks
+ */
+public record RestoreSummary(
+        Instant taken, String cluster, Map<String, Long> records, long unfinished, List<String> lockedSecrets) {
+    public RestoreSummary {
+        Objects.requireNonNull(taken, "taken");
+        Objects.requireNonNull(cluster, "cluster");
+        records = Collections.unmodifiableSortedMap(new TreeMap<>(records));
+        lockedSecrets = List.copyOf(lockedSecrets);
+    }
+}

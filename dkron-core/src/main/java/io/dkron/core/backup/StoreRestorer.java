@@ -1,0 +1,234 @@
+package io.dkron.core.backup;
+
+import io.dkron.core.backup.BackupException.Reason;
+import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.cluster.LeaderRecords;
+import io.dkron.core.engine.Claim;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.leader.TakeoverAttempt;
+import io.dkron.core.history.Change;
+import io.dkron.core.history.ChangeRecords;
+import io.dkron.core.kind.StoredKind;
+import io.dkron.core.store.Batch;
+import io.dkron.core.store.CommitResult;
+import io.dkron.core.store.CopyMarker;
+import io.dkron.core.store.Entry;
+import io.dkron.core.store.Keys;
+import io.dkron.core.store.Store;
+import io.dkron.core.store.StoreException;
+import io.dkron.core.upkeep.BatchPacker;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Replaces the data of a store by a backup, in place of the engine of the elected server (protocol P27).
+ *
+ * <p>The first commit raises the term and sets the {@link CopyMarker}, so that no server leads on what follows. Every
+ * commit carries the fence, as the engine's do (protocol P4). The last one removes the marker. A repeated restore
+ * starts again by deleting, so it does not matter where the last one ended. For one use.
+ */
+public final class StoreRestorer {
+    /** What a cluster has before it is used, or after all jobs were deleted. */
+    private static final Set<StoredKind<?>> INCIDENTAL = Set.of(
+            StoredKinds.ACCOUNTS,
+            StoredKinds.HISTORY,
+            StoredKinds.CLOSED_DAYS,
+            StoredKinds.TALLIES,
+            StoredKinds.EXECUTIONS);
+
+    private final Store store;
+    private final RestorePlan plan;
+    private final RestoreOptions options;
+    private final InstantSource clock;
+    private final BackupScope scope;
+    private final Keys keys;
+    private final byte[] marker;
+    private LeaderRecord fence;
+    private long fenceVersion;
+
+    public StoreRestorer(Store store, RestorePlan plan, RestoreOptions options, InstantSource clock) {
+        this.store = store;
+        this.plan = plan;
+        this.options = options;
+        this.clock = clock;
+        this.scope = plan.scope();
+        this.keys = scope.keys();
+        this.marker = CopyMarker.ofBackup(plan.info().sha256());
+    }
+
+    /**
+     * Checks that the restore may overwrite the store. Only reads.
+     *
+     * @throws BackupException if it may not
+     * @throws StoreException if the store cannot be read
+     */
+    public void check() {
+        Optional<Entry> unfinished = store.get(keys.copying());
+        if (options.replace()
+                || unfinished.filter(e -> Arrays.equals(e.value(), marker)).isPresent()) {
+            return;
+        }
+        if (unfinished.isPresent()) {
+            throw notEmpty("a part of another backup or store");
+        }
+        // Not only for speed: while jobs exist, the scan below would delay their firings.
+        store.list(keys.jobs(), "", 1).entries().forEach(this::refuse);
+        for (Entry entry : scope.scan(store)) {
+            boolean incidental =
+                    scope.kindOf(entry.key()).filter(INCIDENTAL::contains).isPresent();
+            if (scope.isUserData(entry.key()) && !incidental) {
+                refuse(entry);
+            }
+        }
+    }
+
+    private void refuse(Entry found) {
+        throw notEmpty(scope.kindOf(found.key())
+                .map(kind -> "data, such as the " + kind.name() + " "
+                        + kind.nameOf(keys, found.key()).orElseThrow())
+                .orElse("data, such as " + found.key()));
+    }
+
+    private static BackupException notEmpty(String what) {
+        return new BackupException(
+                Reason.NOT_EMPTY, "the cluster holds " + what + ": restore with --replace to delete all of that");
+    }
+
+    /**
+     * Checks once more, and restores.
+     *
+     * @param claim as for a takeover. A store that went back in time is accepted, since it is overwritten
+     * @param nonces marks of this server's leaderships
+     * @throws BackupException if it is refused, or does not complete
+     */
+    public void run(Claim claim, Supplier<String> nonces) {
+        try {
+            prepareFence(claim, nonces);
+            check(); // the fence was read first, so the first commit fails if anything has changed since
+        } catch (StoreException e) {
+            throw new BackupException(Reason.UNAVAILABLE, "the store cannot be read: " + e.getMessage(), e);
+        }
+        try {
+            commit(new Batch().put(keys.copying(), marker), fence);
+            BatchPacker packer =
+                    new BatchPacker(store.limits(), (batch, size) -> commitNext(batch.put(keys.copying(), marker)));
+            deleteOldData(packer);
+            plan.forEachRecord(packer::put);
+            replaceAccounts(packer);
+            packer.flush();
+            finish();
+        } catch (StoreException | IOException e) {
+            throw new BackupException(
+                    Reason.INTERRUPTED,
+                    "the restore was interrupted: " + e.getMessage()
+                            + "; run it again, since no job runs while it is unfinished",
+                    e);
+        }
+    }
+
+    private void prepareFence(Claim claim, Supplier<String> nonces) {
+        Optional<Entry> found = store.get(keys.leader());
+        Optional<LeaderRecord> stored = found.map(entry -> LeaderRecords.JSON.read(entry.value()));
+        stored.flatMap(LeaderRecord::needsUpgrade).ifPresent(why -> {
+            throw new BackupException(Reason.NEEDS_UPGRADE, why);
+        });
+        if (!claim.follows().test(stored)) {
+            throw new BackupException(Reason.UNAVAILABLE, "another server took the leadership");
+        }
+        fenceVersion = found.map(Entry::version).orElse(Batch.ABSENT);
+        fence = TakeoverAttempt.succeeding(stored, claim.accept(), nonces, clock.instant())
+                .using(plan.info().features());
+    }
+
+    private void deleteOldData(BatchPacker packer) {
+        for (Entry entry : scope.scan(store)) {
+            if (scope.kindOf(entry.key()).filter(this::survives).isEmpty()) {
+                packer.delete(entry.key());
+            }
+        }
+    }
+
+    /** Request ids stay, so that a client that repeats a request does not start its run twice (protocol P16). */
+    private boolean survives(StoredKind<?> kind) {
+        return kind.scope() == StoredKind.Scope.STORE_LOCAL
+                || kind == StoredKinds.REQUESTS
+                || kind == StoredKinds.PAUSED
+                || kind == StoredKinds.ACCOUNTS
+                || (kind == StoredKinds.HISTORY && !options.replace());
+    }
+
+    /**
+     * A cluster without accounts is open to everybody, and one without an admin cannot repeat the restore. So admins
+     * are written first, old accounts are deleted last, and they stay if the backup has no admin.
+     */
+    private void replaceAccounts(BatchPacker packer) {
+        Instant now = clock.instant();
+        Set<String> restored = plan.accounts().keySet();
+        restored.stream()
+                .sorted(Comparator.comparing(key -> !plan.isAdmin(key, now)))
+                .forEach(key -> packer.put(key, plan.accounts().get(key)));
+        if (options.replace() && restored.stream().anyMatch(key -> plan.isAdmin(key, now))) {
+            StoredKinds.ACCOUNTS.entries(store, keys).forEachRemaining(entry -> {
+                if (!restored.contains(entry.key())) {
+                    packer.delete(entry.key());
+                }
+            });
+        }
+    }
+
+    private void finish() {
+        Instant now = clock.instant();
+        Change audit = new Change(
+                ChronoUnit.MICROS.between(Instant.EPOCH, now),
+                now,
+                options.origin(),
+                new Change.Subject("cluster", "store"),
+                "backup restored",
+                "taken " + plan.info().taken() + " of cluster " + plan.info().cluster(),
+                0,
+                Optional.empty());
+        commit(
+                new Batch()
+                        .delete(keys.copying())
+                        .put(StoredKinds.RESTORED.key(keys, StoredKind.SINGLE), StoredKinds.RESTORED.write(now))
+                        .put(ChangeRecords.key(keys, audit.what(), audit.id()), StoredKinds.HISTORY.write(audit)),
+                fence.next(now));
+    }
+
+    private void commitNext(Batch batch) {
+        commit(batch, fence.next(clock.instant()));
+    }
+
+    private void commit(Batch batch, LeaderRecord next) {
+        batch.expect(keys.leader(), fenceVersion).put(keys.leader(), LeaderRecords.JSON.write(next));
+        fenceVersion = store.commit(batch).match(new CommitResult.Cases<Long>() {
+            @Override
+            public Long committed(CommitResult.Committed c) {
+                return c.version();
+            }
+
+            @Override
+            public Long refused(CommitResult.Refused r) {
+                throw new StoreException("another server took the leadership");
+            }
+
+            @Override
+            public Long failed(CommitResult.Failed f) {
+                throw new StoreException(f.reason());
+            }
+
+            @Override
+            public Long unknown(CommitResult.Unknown u) {
+                throw new StoreException(u.reason());
+            }
+        });
+        fence = next;
+    }
+}
