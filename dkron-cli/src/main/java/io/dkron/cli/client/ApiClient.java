@@ -3,8 +3,11 @@ package io.dkron.cli.client;
 import io.dkron.core.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +32,7 @@ public final class ApiClient {
 
     private static final int CONNECT_MS = 5_000;
     private static final int READ_MS = 60_000;
+    private static final int UPLOAD_READ_MS = 24 * 3_600_000; // a restore responds when it has ended
     private static final int TRIES = 10;
     /** A server without a leader takes ten seconds for each refusal of a change. */
     private static final Duration RETRY_FOR = Duration.ofSeconds(30);
@@ -126,6 +130,32 @@ public final class ApiClient {
             }
             pause.sleep(PAUSE);
         }
+    }
+
+    /**
+     * Sends a file of any size as the body, once, and waits long for the response.
+     *
+     * @throws ApiException for a response other than a success, and if there is none
+     * @throws IOException if the file cannot be opened
+     */
+    public Answer upload(Call call, Path file) throws IOException {
+        long size = Files.size(file);
+        Answer answer;
+        try {
+            HttpURLConnection connection = open(call, UPLOAD_READ_MS);
+            connection.setDoOutput(true);
+            connection.setFixedLengthStreamingMode(size);
+            try (OutputStream body = connection.getOutputStream()) {
+                Files.copy(file, body);
+            }
+            answer = answer(connection);
+        } catch (IOException e) {
+            throw ApiException.unreachable(endpoint, e);
+        }
+        if (!answer.ok()) {
+            throw ApiException.refused(endpoint, call, answer);
+        }
+        return answer;
     }
 
     /** Like {@link #ask}; empty if the job or execution does not exist. */

@@ -5,6 +5,8 @@ import io.dkron.cli.access.LoginCommands;
 import io.dkron.cli.access.SecretCommand;
 import io.dkron.cli.access.TokenCommand;
 import io.dkron.cli.access.UserCommand;
+import io.dkron.cli.backup.BackupCommand;
+import io.dkron.cli.backup.RestoreCommand;
 import io.dkron.cli.days.AlertsCommand;
 import io.dkron.cli.days.CalendarCommand;
 import io.dkron.cli.days.ReportCommand;
@@ -60,6 +62,8 @@ public final class DkronCommand implements Callable<Integer> {
             "alerts",
             "notify",
             "report",
+            "backup",
+            "restore",
             "check-plugin");
 
     private static final Set<String> DESCRIBING_ALL = Set.of("help", "doc", "completion");
@@ -136,6 +140,8 @@ public final class DkronCommand implements Callable<Integer> {
         commands.put("user", UserCommand.class);
         commands.put("token", TokenCommand.class);
         commands.put("secret", SecretCommand.class);
+        commands.put("backup", BackupCommand.class);
+        commands.put("restore", RestoreCommand.class);
         commands.put("version", VersionCommand.class);
         commands.put("keygen", KeygenCommand.class);
         commands.put("leave", LeaveCommand.class);
