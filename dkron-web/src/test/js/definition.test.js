@@ -45,7 +45,7 @@ test('of two people each keeps what only they changed; of what both did, mine st
     const theirs = { ...before, owner: 'they', retries: 2, timezone: '' };
     const mine = { ...before, schedule: '@daily', retries: 3 };
     assert.deepEqual(differences(before, theirs, mine).map(({ field, by }) => `${field} ${by}`),
-        ['schedule mine', 'timezone theirs', 'owner theirs', 'retries both']);
+        ['timezone theirs', 'schedule mine', 'owner theirs', 'retries both']);
     assert.deepEqual(merged(before, theirs, mine), { name: 'a', schedule: '@daily', owner: 'they', retries: 3 });
 });
 
