@@ -3,6 +3,7 @@ package io.dkron.core.notification;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.text.WebAddress;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;

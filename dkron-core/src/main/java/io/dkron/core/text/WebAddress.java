@@ -1,10 +1,10 @@
-package io.dkron.core.notification;
+package io.dkron.core.text;
 
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.regex.Pattern;
 
-/** Checks the URL of a receiver. Stateless. */
+/** Checks http and https URLs. Stateless. */
 public final class WebAddress {
     /** {@link URI} finds no host in a name with an underscore, as Docker gives them. */
     private static final Pattern AUTHORITY = Pattern.compile("([^@]*@)?[\\w.-]+(:\\d{1,5})?");
@@ -19,7 +19,7 @@ public final class WebAddress {
                                 && AUTHORITY.matcher(address.getRawAuthority()).matches());
     }
 
-    static boolean isValid(String text) {
+    public static boolean isValid(String text) {
         try {
             return isValid(new URI(text));
         } catch (URISyntaxException e) {
