@@ -1,6 +1,9 @@
 package io.dkron.cli.file;
 
-import io.dkron.core.job.JobJson;
+import io.dkron.core.job.JobField;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.ValueSchema;
+import io.dkron.core.job.ValueSchema.Type;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonNumber;
 import io.dkron.core.problem.Problem;
@@ -9,15 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 
 /**
  * Converts the fields of a job in a file to those of the API. In maps of strings, a bare {@code 30} or {@code true}
  * becomes a string, as written. All other checks are left to the server. For one job.
  */
 final class FieldValues {
-    private static final Set<String> TEXT_MAPS = Set.of("tags", "metadata", "executor_config");
-    private static final Set<String> FLAGS = Set.of("disabled", "ephemeral");
     private static final String NO_BOOLEAN = "(?i)y|n|yes|no|on|off";
 
     private final List<Problem> problems = new ArrayList<>();
@@ -42,30 +43,33 @@ final class FieldValues {
     /** Field names are case-insensitive, as in the API; an exact match takes precedence. */
     private static String known(String written, Map<String, Object> job) {
         String lower = written.toLowerCase(Locale.ROOT);
-        boolean other = JobJson.definedFields().contains(lower) && !job.containsKey(lower);
+        boolean other = JobFields.names().contains(lower) && !job.containsKey(lower);
         return other ? lower : written;
     }
 
     private Object field(String name, Object value) {
-        if (TEXT_MAPS.contains(name)) {
-            return texts(name, value);
+        Optional<JobField<?>> field = JobFields.named(name);
+        return field.isPresent() ? typed(name, field.get().schema(), value) : plain(name, value);
+    }
+
+    private Object typed(String path, ValueSchema schema, Object value) {
+        if (schema.type() == Type.OBJECT && schema.items().isPresent() && value instanceof Map) {
+            ValueSchema items = schema.items().get();
+            if (items.type() == Type.STRING) {
+                return texts(path, value);
+            }
+            Map<String, Object> entries = new LinkedHashMap<>();
+            Json.object(value).forEach((key, each) -> entries.put(key, typed(path + "." + key, items, each)));
+            return entries;
         }
-        if (name.equals("processors") && value instanceof Map) {
-            Map<String, Object> processors = new LinkedHashMap<>();
-            Json.object(value).forEach((key, config) -> processors.put(key, texts(name + "." + key, config)));
-            return processors;
-        }
-        Object plain = plain(name, value);
-        if (FLAGS.contains(name) && plain instanceof String text && text.matches(NO_BOOLEAN)) {
-            problems.add(new Problem(name, "must be true or false; \"" + text + "\" is a string"));
+        Object plain = plain(path, value);
+        if (schema.type() == Type.BOOLEAN && plain instanceof String text && text.matches(NO_BOOLEAN)) {
+            problems.add(new Problem(path, "must be true or false; \"" + text + "\" is a string"));
         }
         return plain;
     }
 
     private Object texts(String path, Object value) {
-        if (!(value instanceof Map)) {
-            return plain(path, value);
-        }
         Map<String, Object> texts = new LinkedHashMap<>();
         Json.object(value).forEach((key, each) -> {
             String at = path + "." + key;
