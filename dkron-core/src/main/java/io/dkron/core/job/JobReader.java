@@ -138,8 +138,7 @@ final class JobReader {
 
     private int order(Problem problem) {
         String field = problem.field().substring(prefix.length());
-        int dot = field.indexOf('.');
-        int place = ORDER.indexOf(dot < 0 ? field : field.substring(0, dot));
+        int place = ORDER.indexOf(field.split("[.\\[]", 2)[0]); // tags.role and links[0] count as their field
         return place < 0 ? ORDER.size() : place;
     }
 
