@@ -15,7 +15,8 @@ public enum Feature {
     HOLIDAYS_AND_WINDOWS("public holidays and repeating windows in calendars"),
     GRACE_PERIODS("@after with a time and a grace period"),
     NODE_LIMITS("limits to nodes"),
-    WEEKDAY_BEFORE_LAST_DAY("schedules with a day such as L-3W");
+    WEEKDAY_BEFORE_LAST_DAY("schedules with a day such as L-3W"),
+    JOB_DESCRIPTIONS("the description and links of a job");
 
     private final String description;
 

@@ -11,11 +11,13 @@ import static io.dkron.core.job.ScalarTypes.duration;
 import static io.dkron.core.job.ScalarTypes.flag;
 import static io.dkron.core.job.ScalarTypes.integer;
 import static io.dkron.core.job.ScalarTypes.jobName;
+import static io.dkron.core.job.ScalarTypes.multilineText;
 import static io.dkron.core.job.ScalarTypes.number;
 import static io.dkron.core.job.ScalarTypes.positiveDuration;
 import static io.dkron.core.job.ScalarTypes.text;
 import static io.dkron.core.job.ScalarTypes.time;
 
+import io.dkron.core.feature.Feature;
 import io.dkron.core.job.ScalarTypes.ChoiceType;
 import io.dkron.core.schedule.DayRules.OnExcluded;
 import io.dkron.core.schedule.JobZone;
@@ -292,6 +294,19 @@ public final class JobFields {
                     "expect", new ExpectationsType(), FieldGroup.ALERTS, "Expectations")
             .help("An alert opens if a run does not meet one of these.")
             .example("{\"longest\":\"1h\",\"start_within\":\"5m\"}")
+            .add();
+
+    public static final JobField<String> DESCRIPTION = field(
+                    "description", multilineText(4_000), FieldGroup.GENERAL, "Description")
+            .help("What the job does, and what to do if it fails. Plain text; line breaks are kept.")
+            .example("Copies the database to the archive.")
+            .needs(Feature.JOB_DESCRIPTIONS)
+            .add();
+
+    public static final JobField<List<JobLink>> LINKS = field("links", new LinksType(), FieldGroup.GENERAL, "Links")
+            .help("Web pages about the job, such as its runbook or a dashboard.")
+            .example("[{\"title\":\"Runbook\",\"url\":\"https://wiki.example/backup\"}]")
+            .needs(Feature.JOB_DESCRIPTIONS)
             .add();
 
     // New fields go above this line.

@@ -30,6 +30,16 @@ final class ScalarTypes {
         return new Text(ValueSchema.TEXT.format(format));
     }
 
+    /** A text that may have several lines. */
+    static FieldType<String> multilineText(int maxLength) {
+        return new Text(ValueSchema.TEXT.format("multiline").limit("maxLength", maxLength)) {
+            @Override
+            void check(String name, String value, Problems problems) {
+                checkLength(name, value, maxLength, problems);
+            }
+        };
+    }
+
     /** A Go duration of zero or more, kept as the user wrote it; may be empty. */
     static FieldType<String> duration() {
         return new DurationText(Duration.ZERO);
@@ -185,6 +195,12 @@ final class ScalarTypes {
      */
     static <E> FieldType<E> choice(E[] constants, Function<E, String> text, String... labels) {
         return new ChoiceType<>(constants, text, labels);
+    }
+
+    /** Reports a text of more than {@code max} Unicode characters. */
+    static void checkLength(String name, String text, int max, Problems problems) {
+        int length = text.codePointCount(0, text.length());
+        problems.unless(length <= max, name, "must have at most " + max + " characters, not " + length);
     }
 
     /** Reports a text that is neither empty nor a Go duration of at least {@code min}. */
