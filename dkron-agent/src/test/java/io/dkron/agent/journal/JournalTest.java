@@ -12,6 +12,7 @@ import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
+import io.dkron.core.testing.Seeds;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -148,9 +149,7 @@ class JournalTest {
 
     @Test
     void aCrashAtAnyByteKeepsAllThatWasAcknowledgedBefore() throws IOException {
-        long seed = System.nanoTime();
-        System.out.println("seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         Path file = directory.resolve("journal");
         long[] ends = new long[41];
         try (Journal journal = open()) {

@@ -14,6 +14,7 @@ import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.store.ServerProcess;
+import io.dkron.core.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -192,7 +193,7 @@ class ShellRunTest {
 
     @Test
     void anyTextReachesTheCommandUnchanged() {
-        long seed = System.nanoTime();
+        long seed = Seeds.get();
         Random random = new Random(seed);
         List<RunOrder> orders = new ArrayList<>();
         List<String> words = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.dkron.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dkron.core.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,7 @@ class TrustTest {
     /** Against the definition: some commit of this lead, sent less than a lease ago, was acknowledged by now. */
     @Test
     void p1TrustHoldsExactlyWhileACommitOfThisLeadIsYoungerThanTheLease() {
-        long seed = System.nanoTime();
+        long seed = Seeds.get();
         SplittableRandom random = new SplittableRandom(seed);
         for (int round = 0; round < 200; round++) {
             Trust tried = new Trust(Duration.ofNanos(LEASE));

@@ -9,6 +9,7 @@ import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.MalformedInputException;
+import io.dkron.core.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -175,9 +176,7 @@ class ExecutionJsonTest {
 
     @Test
     void whatIsStoredIsReadBack() {
-        long seed = System.nanoTime();
-        System.out.println("ExecutionJsonTest seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         for (int i = 0; i < 500; i++) {
             Execution e = random(random);
             assertThat(ExecutionJson.read(e.id(), ExecutionJson.store(e))).isEqualTo(e);

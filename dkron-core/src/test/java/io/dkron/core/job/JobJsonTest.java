@@ -10,6 +10,7 @@ import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.testing.Seeds;
 import io.dkron.core.time.GoDuration;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -608,9 +609,7 @@ class JobJsonTest {
     }
 
     private static void forEachRandomJob(Check check) {
-        long seed = System.nanoTime();
-        System.out.println("JobJsonTest seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         for (int i = 0; i < 500; i++) {
             check.on(new RandomJobs(random).next());
         }

@@ -7,6 +7,7 @@ import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
 import io.dkron.core.schedule.ScheduleParser.FiveFields;
+import io.dkron.core.testing.Seeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -86,9 +87,7 @@ class BoundScheduleTest {
 
     @Test
     void agreesWithCronUtilsWhereBothMeanTheSame() {
-        long seed = System.nanoTime();
-        System.out.println("BoundScheduleTest seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         CronParser theirs = new CronParser(plain());
         for (int i = 0; i < 300; i++) {
             boolean byWeekday = random.nextBoolean();

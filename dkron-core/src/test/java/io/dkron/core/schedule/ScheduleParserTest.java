@@ -3,6 +3,7 @@ package io.dkron.core.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.schedule.ScheduleParser.FiveFields;
+import io.dkron.core.testing.Seeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -227,9 +228,7 @@ class ScheduleParserTest {
 
     @Test
     void noTextMakesItThrow() {
-        long seed = System.nanoTime();
-        System.out.println("ScheduleParserTest seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         String[] pieces = {
             "*", "?", "~", "-", "/", ",", " ", "0", "5", "59", "99", "mon", "@", "@every ", "@at ", "TZ=", "UTC", "1h",
             "é"

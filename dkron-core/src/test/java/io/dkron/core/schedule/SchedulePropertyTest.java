@@ -3,6 +3,7 @@ package io.dkron.core.schedule;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.schedule.ScheduleParser.FiveFields;
+import io.dkron.core.testing.Seeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -126,9 +127,7 @@ class SchedulePropertyTest {
     }
 
     private static Random seeded() {
-        long seed = System.nanoTime();
-        System.out.println("SchedulePropertyTest seed " + seed);
-        return new Random(seed);
+        return new Random(Seeds.get());
     }
 
     private static Instant someInstant(Random random) {

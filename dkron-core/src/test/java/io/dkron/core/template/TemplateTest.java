@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
@@ -169,7 +170,7 @@ class TemplateTest {
     /** Whatever a text holds, a template of JSON stays JSON, and its reader gets that text. */
     @Test
     void anyTextSurvivesJson() {
-        long seed = System.nanoTime();
+        long seed = Seeds.get();
         Random random = new Random(seed);
         Template template = Template.parse("{\"a\": \"x{{.Output}}y\", \"b\": {{.Output | json}}}", FIELDS)
                 .orThrow();
@@ -186,7 +187,7 @@ class TemplateTest {
     /** No text makes the parser fail in another way than by saying what is wrong. */
     @Test
     void anyTextIsATemplateOrIsRefused() {
-        long seed = System.nanoTime();
+        long seed = Seeds.get();
         Random random = new Random(seed);
         String[] words = {
             "{{", "}}", "{{-", "-}}", "if", "else", "end", " ", ".Name", ".Time", ".Format", "(", ")", "|", "\"", "`",

@@ -2,6 +2,7 @@ package io.dkron.core.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.testing.Seeds;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -87,9 +88,7 @@ class GoDurationTest {
 
     @Test
     void whatIsWrittenIsReadBack() {
-        long seed = System.nanoTime();
-        System.out.println("GoDurationTest seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         for (int i = 0; i < 20_000; i++) {
             Duration duration = Duration.ofNanos(random.nextLong() >> random.nextInt(63));
             String text = GoDuration.format(duration);

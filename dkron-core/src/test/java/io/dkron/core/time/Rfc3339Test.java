@@ -3,6 +3,7 @@ package io.dkron.core.time;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dkron.core.testing.Seeds;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -106,9 +107,7 @@ class Rfc3339Test {
 
     @Test
     void whatIsWrittenIsReadBack() {
-        long seed = System.nanoTime();
-        System.out.println("Rfc3339Test seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         for (int i = 0; i < 20_000; i++) {
             Instant instant = Instant.ofEpochSecond(
                     random.nextLong(-62_167_219_200L, 253_402_300_800L), random.nextInt(1_000_000_000));

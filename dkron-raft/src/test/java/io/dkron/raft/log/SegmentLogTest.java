@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dkron.core.testing.Seeds;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -309,9 +310,7 @@ class SegmentLogTest {
 
     @Test
     void anyCourseOfChangesIsFoundAgain() throws IOException {
-        long seed = Long.getLong("dkron.tests.seed", System.nanoTime());
-        System.out.println("SegmentLogTest seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         SegmentLog log = open();
         List<String> expected = new ArrayList<>();
         long term = 1;

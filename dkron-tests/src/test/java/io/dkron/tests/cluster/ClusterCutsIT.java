@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dkron.core.testing.Seeds;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
@@ -190,9 +191,7 @@ class ClusterCutsIT {
     @Test
     void f32CutsAtRandomHealWithoutARestart() {
         needsNetwork();
-        long seed = Long.getLong("dkron.tests.seed", System.nanoTime());
-        System.out.println("f32: seed " + seed + " (-Ddkron.tests.seed)");
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         Scenario scenario = Scenario.begin(cluster, "f32", Scenario.Loses.ALL);
         for (int i = 0; i < Distribution.times(3, 100); i++) {
             List<Node> some = new ArrayList<>();

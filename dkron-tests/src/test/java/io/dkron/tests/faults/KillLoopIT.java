@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dkron.core.testing.Seeds;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Distribution;
@@ -39,8 +40,8 @@ class KillLoopIT {
 
     @Test
     void aServerKilledAtAnyMomentLosesNothingAndDoublesNothing() {
-        long seed = Long.getLong("dkron.tests.seed", System.nanoTime());
-        System.out.println("kill loop: seed " + seed + ", " + ROUNDS + " rounds (-Ddkron.tests.seed)");
+        long seed = Seeds.get();
+        System.out.println("kill loop: " + ROUNDS + " rounds");
         Random random = new Random(seed);
         History history = new History(base);
         Map<String, Grid> checked = new LinkedHashMap<>();

@@ -3,6 +3,7 @@ package io.dkron.connectors.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.store.Batch;
+import io.dkron.core.testing.Seeds;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -43,7 +44,7 @@ class DamagedLengthTest {
             OlderFormat.removeChecksums(copy);
         }
         byte[] content = Files.readAllBytes(copy);
-        Random random = new Random();
+        Random random = new Random(Seeds.get());
         for (FoundChunk chunk : FoundChunk.in(copy).subList(0, 2)) {
             int begin = (int) chunk.block() * FoundChunk.BLOCK;
             int step = Math.max(1, used(content, begin, chunk) / TRIES);

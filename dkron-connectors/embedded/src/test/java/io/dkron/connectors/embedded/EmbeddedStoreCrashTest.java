@@ -3,6 +3,7 @@ package io.dkron.connectors.embedded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.testing.Seeds;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -27,9 +28,7 @@ class EmbeddedStoreCrashTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void P9afterAKillEveryAcknowledgedBatchIsThereWholeAndTheIndexAgrees(boolean fsync) throws Exception {
-        long seed = System.nanoTime();
-        System.out.println("seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         for (int round = 0; round < ROUNDS; round++) {
             long[] acknowledged = runAndKill(fsync, 50 + random.nextInt(3000));
             check(acknowledged);

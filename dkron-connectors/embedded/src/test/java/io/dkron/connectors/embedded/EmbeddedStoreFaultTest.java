@@ -10,6 +10,7 @@ import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.StoreException;
+import io.dkron.core.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -110,9 +111,7 @@ class EmbeddedStoreFaultTest {
         Path whole = folder.resolve("whole");
         Files.copy(store(), whole);
         long size = Files.size(whole);
-        long seed = System.nanoTime();
-        System.out.println("seed " + seed);
-        Random random = new Random(seed);
+        Random random = new Random(Seeds.get());
         int refused = 0;
         for (int i = 0; i < 150; i++) {
             Files.copy(whole, store(), StandardCopyOption.REPLACE_EXISTING);

@@ -7,6 +7,7 @@ import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.Entry;
+import io.dkron.core.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class EmbeddedStorePowerLossTest {
     @EnumSource(Use.class)
     void P9whateverTheDiskLostOfWhatWasNotForcedAllThatWasAcknowledgedIsThere(Use use) throws Exception {
         for (int history = 0; history < use.histories; history++) {
-            long seed = System.nanoTime();
+            long seed = Seeds.get() + history;
             Random random = new Random(seed);
             DiskRecorder disk = live(use, random, folder.resolve("live-" + history));
             for (int i = 0; i < use.moments; i++) {
@@ -77,7 +78,7 @@ class EmbeddedStorePowerLossTest {
     @Test
     void P9WhatAFailedForceLeftOutIsWrittenAgainBeforeAnythingIsBuiltOnIt() throws Exception {
         for (int history = 0; history < (LONG ? 8 : 3); history++) {
-            long seed = System.nanoTime();
+            long seed = Seeds.get() + history;
             Random random = new Random(seed);
             states.clear();
             states.add(Map.of());

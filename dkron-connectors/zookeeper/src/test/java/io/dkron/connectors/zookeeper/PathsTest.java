@@ -2,6 +2,7 @@ package io.dkron.connectors.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +49,7 @@ class PathsTest {
 
     @Test
     void everyKeyHasAPathOfItsOwnAndComesBack() {
-        long seed = System.nanoTime();
+        long seed = Seeds.get();
         Random random = new Random(seed);
         List<String> parts = List.of(
                 "%",

@@ -7,6 +7,7 @@ import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.job.Misfire;
+import io.dkron.core.testing.Seeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -110,9 +111,7 @@ class MisfiresTest {
 
     @Test
     void everyInstantHasOneVerdictWhateverTheBounds() {
-        long seed = System.nanoTime();
-        System.out.println("seed " + seed);
-        SplittableRandom random = new SplittableRandom(seed);
+        SplittableRandom random = new SplittableRandom(Seeds.get());
         for (int i = 0; i < 2_000; i++) {
             int until = random.nextInt(10, 200);
             Misfire policy = Misfire.values()[random.nextInt(3)];
