@@ -43,6 +43,7 @@ abstract class NodeProcess implements AutoCloseable {
             builder.environment().putAll(environment);
             builder.redirectOutput(ProcessBuilder.Redirect.appendTo(console().toFile()));
             process = builder.start();
+            NodeStarts.add();
             isOfThisTest();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

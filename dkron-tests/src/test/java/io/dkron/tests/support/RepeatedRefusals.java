@@ -19,7 +19,7 @@ public final class RepeatedRefusals implements TestExecutionListener {
         System.out.println("503 repeated in " + test + ": " + refusal);
     }
 
-    private static String testClass(Stream<StackWalker.StackFrame> frames) {
+    static String testClass(Stream<StackWalker.StackFrame> frames) {
         return frames.map(StackWalker.StackFrame::getClassName)
                 .filter(name -> name.endsWith("IT"))
                 .map(name -> name.substring(name.lastIndexOf('.') + 1))
