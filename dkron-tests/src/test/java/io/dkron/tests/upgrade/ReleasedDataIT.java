@@ -1,52 +1,55 @@
 package io.dkron.tests.upgrade;
 
+import static io.dkron.tests.upgrade.ReleasedData.answers;
+import static io.dkron.tests.upgrade.ReleasedData.assertContains;
+import static io.dkron.tests.upgrade.ReleasedData.assertJobs;
+import static io.dkron.tests.upgrade.ReleasedData.by;
+import static io.dkron.tests.upgrade.ReleasedData.unpack;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
-import io.dkron.tests.support.Command;
+import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.DkronProcess;
 import io.dkron.tests.support.Node;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Data directories as released versions left them open whole. Beside each lies what that version answered on it: all of it
- * is still answered, whatever else is new. A release that changes a format adds its data here, under the format's number.
+ * is still answered, whatever else is new. The usual run starts the distribution on the newest format only, and
+ * leaves the others to {@link ReleasedDataInProcessIT}.
  */
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class ReleasedDataIT {
-    /** What a job keeps when it has run since. */
-    private static final Set<String> OF_THE_DEFINITION = Set.of(
-            "name", "schedule", "timezone", "executor", "executor_config", "tags", "metadata", "processors", "retries");
-
     private static final String KEEP_REVISIONS = "--audit-kept=876000h";
 
     @TempDir
     Path base;
 
+    static List<String> formatsOfASingleServer() {
+        return Distribution.longRuns() ? List.of("format-1", "format-5") : List.of("format-5");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-5"})
+    @MethodSource("formatsOfASingleServer")
     void ofASingleServer(String format) throws IOException {
         unpack(format, "one", base.resolve("data"));
         JsonNode expected = answers(format, "one");
@@ -63,6 +66,7 @@ class ReleasedDataIT {
         }
     }
 
+    @WholeRun
     @ParameterizedTest
     @ValueSource(strings = {"format-1", "format-5"})
     void ofThreeServers(String format) throws IOException {
@@ -86,10 +90,8 @@ class ReleasedDataIT {
     }
 
     private static String[] flags(String format) throws IOException {
-        try (InputStream in = ReleasedDataIT.class.getResourceAsStream(format + "/cluster.flags")) {
-            String stored = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            return (KEEP_REVISIONS + " " + stored).strip().split("\\s+");
-        }
+        return Stream.concat(Stream.of(KEEP_REVISIONS), ReleasedData.flags(format).stream())
+                .toArray(String[]::new);
     }
 
     /** Calls a server with the login of the recorded answers, if they have one. */
@@ -134,6 +136,7 @@ class ReleasedDataIT {
     }
 
     /** Since format 2 the store has accounts, too: earlier versions ignore them. */
+    @WholeRun
     @Test
     void accountsKeepWhatTheyMayDo() throws IOException {
         unpack("format-2", "one", base.resolve("data"));
@@ -148,6 +151,7 @@ class ReleasedDataIT {
     }
 
     /** Format 3 has the last use of tokens, beside secrets and the history of changes. */
+    @WholeRun
     @Test
     void secretsHistoryAndUsesOfTokensAreKept() throws IOException {
         unpack("format-3", "one", base.resolve("data"));
@@ -174,6 +178,7 @@ class ReleasedDataIT {
     }
 
     /** Format 4 has calendars, alerts and tallies. Reports depend on today's date: {@code TallyPagesTest} reads those. */
+    @WholeRun
     @Test
     void calendarsAndAlertsAreKept() throws IOException {
         unpack("format-4", "one", base.resolve("data"));
@@ -193,6 +198,7 @@ class ReleasedDataIT {
     }
 
     /** Format 5 has a checksum in each commit of the store. The server was killed, so the last ones are verified. */
+    @WholeRun
     @Test
     void commitsWithChecksumsAreAccepted() throws IOException {
         unpack("format-5-killed", "one", base.resolve("data"));
@@ -209,71 +215,10 @@ class ReleasedDataIT {
         return answer.json().findValuesAsText("name");
     }
 
-    private static void unpack(String format, String name, Path data) throws IOException {
-        Files.createDirectories(data);
-        Path archive = data.resolveSibling(name + ".tar.xz");
-        try (InputStream in = ReleasedDataIT.class.getResourceAsStream(format + "/" + name + ".tar.xz")) {
-            Files.copy(in, archive, StandardCopyOption.REPLACE_EXISTING);
-        }
-        Command.run("tar", "-xJf", archive.toString(), "--strip-components=1", "-C", data.toString());
-    }
-
-    private static JsonNode answers(String format, String name) throws IOException {
-        try (InputStream in = ReleasedDataIT.class.getResourceAsStream(format + "/" + name + ".json")) {
-            return Api.JSON.readTree(in);
-        }
-    }
-
     private static void assertHolds(Client client, JsonNode expected) {
         expected.path("more")
                 .properties()
                 .forEach(route -> assertContains(route.getKey(), route.getValue(), client.get(route.getKey())));
-        Map<String, JsonNode> jobs = by("name", client.get("/v1/jobs"));
-        for (JsonNode job : expected.path("jobs")) {
-            String name = job.path("name").asText();
-            assertThat(jobs).containsKey(name);
-            boolean firedSince = !job.path("next").asText().startsWith("0001")
-                    && Instant.parse(job.path("next").asText()).isBefore(Instant.now());
-            assertFields(name, job, jobs.get(name), firedSince);
-
-            Map<String, JsonNode> executions = by("id", client.get("/v1/jobs/" + name + "/executions"));
-            for (JsonNode execution : expected.path("executions").path(name)) {
-                String id = execution.path("id").asText();
-                assertThat(executions).as(name).containsKey(id);
-                assertFields(id, execution, executions.get(id), false);
-            }
-        }
-    }
-
-    /** Objects may have gained fields; all else is as it was. */
-    private static void assertContains(String path, JsonNode expected, JsonNode found) {
-        if (expected.isObject()) {
-            expected.properties()
-                    .forEach(field ->
-                            assertContains(path + "." + field.getKey(), field.getValue(), found.path(field.getKey())));
-        } else if (expected.isArray() && found.isArray()) {
-            assertThat(found).as(path).hasSameSizeAs(expected);
-            for (int i = 0; i < expected.size(); i++) {
-                assertContains(path + "[" + i + "]", expected.get(i), found.get(i));
-            }
-        } else {
-            assertThat(found).as(path).isEqualTo(expected);
-        }
-    }
-
-    private static Map<String, JsonNode> by(String field, JsonNode list) {
-        Map<String, JsonNode> found = new HashMap<>();
-        list.forEach(each -> found.put(each.path(field).asText(), each));
-        return found;
-    }
-
-    private static void assertFields(String what, JsonNode expected, JsonNode found, boolean definitionAlone) {
-        expected.fields().forEachRemaining(field -> {
-            if (!definitionAlone || OF_THE_DEFINITION.contains(field.getKey())) {
-                assertThat(found.get(field.getKey()))
-                        .as("%s of %s", field.getKey(), what)
-                        .isEqualTo(field.getValue());
-            }
-        });
+        assertJobs(expected, client.get("/v1/jobs"), job -> client.get("/v1/jobs/" + job + "/executions"));
     }
 }

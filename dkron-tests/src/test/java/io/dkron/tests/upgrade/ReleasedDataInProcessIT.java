@@ -1,0 +1,256 @@
+package io.dkron.tests.upgrade;
+
+import static io.dkron.tests.upgrade.ReleasedData.answers;
+import static io.dkron.tests.upgrade.ReleasedData.assertJobs;
+import static io.dkron.tests.upgrade.ReleasedData.unpack;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.dkron.core.access.Account;
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Role;
+import io.dkron.core.config.Setting;
+import io.dkron.core.engine.Condition;
+import io.dkron.core.engine.Request;
+import io.dkron.core.execution.ExecutionJson;
+import io.dkron.core.history.Revision;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
+import io.dkron.core.json.Profile;
+import io.dkron.core.testing.Claims;
+import io.dkron.server.Server;
+import io.dkron.server.access.Credentials;
+import io.dkron.server.access.Identification;
+import io.dkron.server.service.CatalogJob;
+import io.dkron.server.service.JobQuery;
+import io.dkron.server.service.JobService;
+import io.dkron.server.service.ShownExecutions;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Cluster;
+import io.dkron.tests.support.InProcessServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The cases of {@link ReleasedDataIT} with servers in this JVM, asked through their services instead of HTTP. */
+@ResourceLock(Cluster.ONE_AT_A_TIME)
+class ReleasedDataInProcessIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** Revisions are kept for ever, so that the tests do not depend on today's date. */
+    private final Map<Setting, String> settings = new HashMap<>(Map.of(Setting.AUDIT_KEPT, "876000h"));
+
+    private final String network = Claims.network();
+    private final List<InProcessServer> running = new ArrayList<>();
+
+    @TempDir
+    Path base;
+
+    @AfterEach
+    void stop() {
+        running.forEach(InProcessServer::close);
+        running.clear();
+    }
+
+    @Test
+    void theOldestFormatOpensAgainAfterItWasWrittenTo() throws IOException {
+        JsonNode expected = answers("format-1", "one");
+        Server server = single("format-1");
+        assertHolds(server, expected);
+        JobDefinition added = JobDefinition.named("new").schedule("@manually").build();
+        assertThat(server.jobs().save(request(), added, List.of(), Condition.NONE, JobService.SaveMode.STORE))
+                .succeedsWithin(TIMEOUT);
+        stop();
+
+        Server again = start("one").ready();
+        assertThat(again.jobs().exists("new")).isTrue();
+        assertHolds(again, expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"format-1", "format-5"})
+    void ofThreeServers(String format) throws IOException {
+        JsonNode expected = answers(format, "cluster");
+        List<String> flags = ReleasedData.flags(format);
+        if (flags.contains("--encrypt")) {
+            settings.put(Setting.ENCRYPT, flags.get(flags.indexOf("--encrypt") + 1));
+        }
+        settings.put(Setting.BOOTSTRAP_EXPECT, "3");
+        settings.put(Setting.RETRY_JOIN, network + "1," + network + "2," + network + "3");
+        settings.put(Setting.RETRY_INTERVAL, "1s");
+        for (String name : List.of("s1", "s2", "s3")) {
+            unpack(format, name, base.resolve(name));
+            start(name);
+        }
+        running.forEach(InProcessServer::ready);
+        running.forEach(server -> assertHolds(server.ready(), expected));
+        if (expected.has("login")) { // format 1 has no accounts, calendars, revisions or secrets
+            running.forEach(server -> assertHoldsMore(server.ready(), expected));
+            List<String> before = expected.at("/executions/month-end").findValuesAsText("output");
+            assertPrints(running.get(0).ready(), "month-end", before.get(0));
+        }
+    }
+
+    private static void assertHoldsMore(Server server, JsonNode expected) {
+        JsonNode more = expected.path("more");
+        String[] login = expected.path("login").asText().split(":", 2);
+        assertThat(caller(server, new Credentials.Password(login[0], login[1])).name())
+                .isEqualTo(login[0]);
+        assertThat(server.access().all(Account.Kind.USER))
+                .map(Account::name)
+                .isEqualTo(more.path("/v1/users").findValuesAsText("name"));
+        JsonNode calendar = json(server.calendars().all().get("de").json());
+        for (String field : List.of("days", "weekdays", "ranges", "work")) {
+            assertThat(calendar.path(field))
+                    .isEqualTo(more.path("/v1/calendars/de").path(field));
+        }
+        assertThat(server.store().history().revisions(new JobName("month-end")))
+                .map(revision -> Long.toString(revision.id()))
+                .containsExactlyInAnyOrderElementsOf(
+                        more.path("/v1/jobs/month-end/revisions").findValuesAsText("id"));
+    }
+
+    @Test
+    void accountsKeepWhatTheyMayDo() throws IOException {
+        Server server = single("format-2");
+        assertThat(server.access().authentication().required()).isTrue();
+        assertThat(readable(server, new Credentials.Token("dkron_hC6GccriAmuDvpHHW2o_KK8zUHL2LHtvy23xH-PCJaw", false)))
+                .containsExactly("billing-1", "sales-1");
+        assertThat(readable(server, new Credentials.Token("dkron_LEF0KUAhxskY_QpzbQtB0Rk6drsHjqxDTjesqDXqyu0", false)))
+                .containsExactly("billing-1");
+        assertThat(readable(server, new Credentials.Password("anna", "correct horse")))
+                .hasSize(2);
+    }
+
+    @Test
+    void secretsHistoryAndUsesOfTokensAreKept() throws IOException {
+        Server server = single("format-3");
+        assertThat(server.access().find(Account.Kind.TOKEN, "used").flatMap(Account::lastUsed))
+                .contains(Instant.parse("2026-12-25T06:00:00Z"));
+        assertThat(server.store().history().revisions(new JobName("opener")))
+                .map(Revision::job)
+                .anyMatch(job -> job.filter(then -> then.definition().owner().equals("anna"))
+                        .isPresent());
+        assertPrints(server, "opener", "OPEN SESAME");
+    }
+
+    @Test
+    void calendarsAndAlertsAreKept() throws IOException {
+        Server server = single("format-4");
+        assertThat(new String(server.calendars().all().get("de").json(), UTF_8)).contains("2027-03-26", "SAT");
+        JsonNode salaries = json(job(server, "salaries").json(Profile.V4));
+        assertThat(salaries.at("/exclude/0").asText()).isEqualTo("de");
+        assertThat(salaries.path("on_excluded").asText()).isEqualTo("before");
+        assertThat(alerts(server, "unplaced"))
+                .flatMap(alert -> alert.acknowledged().map(Alert.Acknowledgement::note).stream()
+                        .toList())
+                .containsExactly("known");
+        assertThat(alerts(server, "slow"))
+                .flatMap(alert -> alert.closed().stream().toList())
+                .containsExactly(Instant.parse("2026-12-25T12:26:23.383697614Z"));
+    }
+
+    /** The last commits before the kill are those of the job {@code third}: a rejected checksum would lose them. */
+    @Test
+    void commitsWithChecksumsAreAccepted() throws IOException {
+        Server server = single("format-5-killed");
+        assertThat(jobs(server).findValuesAsText("name")).containsExactlyInAnyOrder("first", "second", "third");
+        assertThat(executions(server, "third").findValuesAsText("output")).containsExactly("third\n");
+    }
+
+    private Server single(String format) throws IOException {
+        unpack(format, "one", base.resolve("one"));
+        return start("one").ready();
+    }
+
+    private InProcessServer start(String name) throws IOException {
+        InProcessServer server =
+                new InProcessServer(name, network + (running.size() + 1), base.resolve(name), settings);
+        running.add(server);
+        return server;
+    }
+
+    private static void assertHolds(Server server, JsonNode expected) {
+        assertJobs(expected, jobs(server), job -> executions(server, job));
+    }
+
+    private static void assertPrints(Server server, String job, String output) {
+        int before = executions(server, job).size();
+        assertThat(server.executions().run(request(), new JobName(job), false, TIMEOUT))
+                .succeedsWithin(TIMEOUT.multipliedBy(2));
+        await(job + " to print " + output)
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(executions(server, job).findValuesAsText("output"))
+                        .hasSizeGreaterThan(before)
+                        .containsOnly(output));
+    }
+
+    private static Request request() {
+        return Request.system(UUID.randomUUID().toString(), false);
+    }
+
+    private static Caller caller(Server server, Credentials credentials) {
+        Identification found = server.access().authentication().identify(credentials, "127.0.0.1");
+        assertThat(found).isInstanceOf(Identification.Known.class);
+        return ((Identification.Known) found).caller();
+    }
+
+    private static List<String> readable(Server server, Credentials credentials) {
+        Caller caller = caller(server, credentials);
+        return server.jobs().list(JobQuery.ALL).jobs().stream()
+                .map(CatalogJob::job)
+                .filter(job -> caller.may(Role.READ, job.definition()))
+                .map(Job::name)
+                .map(JobName::value)
+                .toList();
+    }
+
+    private static CatalogJob job(Server server, String name) {
+        return server.jobs().find(new JobName(name)).orElseThrow();
+    }
+
+    private static List<Alert> alerts(Server server, String job) {
+        return job(server, job).job().state().watch().alerts();
+    }
+
+    private static JsonNode jobs(Server server) {
+        ArrayNode all = Api.JSON.createArrayNode();
+        server.jobs().list(JobQuery.ALL).jobs().forEach(job -> all.add(json(job.json(Profile.V4))));
+        return all;
+    }
+
+    private static JsonNode executions(Server server, String job) {
+        ArrayNode all = Api.JSON.createArrayNode();
+        try (ShownExecutions shown = server.executions()
+                .shown(server.executions().list(new JobName(job)).orElseThrow(), -1)) {
+            shown.forEach(each -> all.add(json(ExecutionJson.write(each, Profile.V4, ExecutionJson.View.LISTED))));
+        }
+        return all;
+    }
+
+    private static JsonNode json(byte[] text) {
+        try {
+            return Api.JSON.readTree(text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
