@@ -46,8 +46,10 @@
         <dkron.tests.installed>true</dkron.tests.installed>
         <!-- Tests live shortly: the second compiler and parallel collectors would take half of their processor time. -->
         <dkron.tests.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:Tier3LoadFeedback=1000</dkron.tests.jvm>
-        <!-- JVMs that share the test classes of a module. -->
-        <dkron.tests.forks>2</dkron.tests.forks>
+        <!-- JVMs that share the test classes of a module; C stands for the number of cores. -->
+        <dkron.tests.forks>1C</dkron.tests.forks>
+        <!-- When a test or life-cycle method without a @Timeout of its own is interrupted and fails. -->
+        <dkron.tests.timeout>15m</dkron.tests.timeout>
         <!-- Whether the distribution is left without the class-data archive that makes starts faster. -->
         <dkron.skipTraining>true</dkron.skipTraining>
         <!-- ./dkron and ./test set this: they need the folder, not the archives and their list of components. -->
@@ -551,6 +553,8 @@
                             <configurationParameters>
                                 junit.jupiter.extensions.autodetection.enabled=true
                                 junit.jupiter.tempdir.deletion.strategy.default=io.dkron.core.testing.LastWriters
+                                junit.jupiter.execution.timeout.default=${dkron.tests.timeout}
+                                junit.jupiter.execution.timeout.mode=disabled_on_debug
                             </configurationParameters>
                         </properties>
                         <systemPropertyVariables>
@@ -728,8 +732,33 @@
             <id>long</id>
             <properties>
                 <dkron.tests.long>true</dkron.tests.long>
+                <dkron.tests.timeout>48h</dkron.tests.timeout>
                 <dkron.tests.jvm>-XX:+UseSerialGC</dkron.tests.jvm>
                 <dkron.checks>-XepDisableWarningsInGeneratedCode</dkron.checks>
+            </properties>
+        </profile>
+        <profile>
+            <!-- The next two ask for a long run without profile long, and need its timeout. -->
+            <id>long-by-property</id>
+            <activation>
+                <property>
+                    <name>dkron.tests.long</name>
+                    <value>true</value>
+                </property>
+            </activation>
+            <properties>
+                <dkron.tests.timeout>48h</dkron.tests.timeout>
+            </properties>
+        </profile>
+        <profile>
+            <id>many-seeds</id>
+            <activation>
+                <property>
+                    <name>dkron.simulation.seeds</name>
+                </property>
+            </activation>
+            <properties>
+                <dkron.tests.timeout>48h</dkron.tests.timeout>
             </properties>
         </profile>
     </profiles>

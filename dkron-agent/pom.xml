@@ -15,7 +15,7 @@
 
     <properties>
         <!-- Its tests mostly wait, and the next modules for them. -->
-        <dkron.tests.forks>3</dkron.tests.forks>
+        <dkron.tests.forks>1.5C</dkron.tests.forks>
     </properties>
 
     <dependencies>

@@ -15,7 +15,7 @@
 
     <properties>
         <!-- Its tests mostly wait, and the next modules for them. -->
-        <dkron.tests.forks>4</dkron.tests.forks>
+        <dkron.tests.forks>1.5C</dkron.tests.forks>
         <!-- The longest classes come early in the alphabet. -->
         <surefire.runOrder>alphabetical</surefire.runOrder>
     </properties>

@@ -263,6 +263,8 @@
                         <configurationParameters>
                             junit.jupiter.extensions.autodetection.enabled=true
                             junit.jupiter.tempdir.deletion.strategy.default=io.dkron.core.testing.LastWriters
+                            junit.jupiter.execution.timeout.default=${dkron.tests.timeout}
+                            junit.jupiter.execution.timeout.mode=disabled_on_debug
                             junit.jupiter.execution.parallel.enabled=true
                             junit.jupiter.execution.parallel.mode.default=same_thread
                             junit.jupiter.execution.parallel.mode.classes.default=concurrent
