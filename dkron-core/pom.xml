@@ -16,6 +16,8 @@
     <properties>
         <!-- How many new seeds the simulation tries; 0: a few, and the same each time. -->
         <dkron.simulation.seeds>0</dkron.simulation.seeds>
+        <!-- How many in profile long. Unlike the property above, it does not reach the simulation of Raft. -->
+        <dkron.simulation.longSeeds>5000</dkron.simulation.longSeeds>
     </properties>
 
     <dependencies>
@@ -72,7 +74,7 @@
         <profile>
             <id>long</id>
             <properties>
-                <dkron.simulation.seeds>5000</dkron.simulation.seeds>
+                <dkron.simulation.seeds>${dkron.simulation.longSeeds}</dkron.simulation.seeds>
             </properties>
         </profile>
     </profiles>

@@ -19,6 +19,8 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,10 +58,15 @@ class StoreClusterIT {
     Path base;
 
     static Stream<String> backends() {
-        return sources()
+        List<String> all = sources()
                 .map(StoreServerSource::backend)
                 .filter(chosen()::contains)
-                .sorted();
+                .sorted()
+                .toList();
+        // A round is one store. Each day goes on where the day before ended, so that short nightly runs cover them all.
+        int rounds = Distribution.rounds().orElse(all.size());
+        long first = LocalDate.now(ZoneOffset.UTC).toEpochDay() * rounds;
+        return LongStream.range(first, first + rounds).mapToObj(round -> all.get(Math.floorMod(round, all.size())));
     }
 
     /** {@code -Ddkron.tests.stores=etcd,zk} takes these; else the usual one, or all. */

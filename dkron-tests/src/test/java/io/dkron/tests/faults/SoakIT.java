@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A server under equal portions of load, which soon holds after each what it held before. In profile {@code long} for
- * half an hour, or as many minutes as {@code -Ddkron.tests.soak} says: 1440 are a day.
+ * three minutes a round, or as many minutes as {@code -Ddkron.tests.soak} says: 1440 are a day.
  */
 @WholeRun
 class SoakIT {
@@ -145,7 +145,7 @@ class SoakIT {
     }
 
     private static int minutes() {
-        return Integer.getInteger("dkron.tests.soak", Distribution.longRuns() ? 30 : 0);
+        return Integer.getInteger("dkron.tests.soak", Distribution.times(0, 30));
     }
 
     private static ObjectNode job(String name, String executor) {

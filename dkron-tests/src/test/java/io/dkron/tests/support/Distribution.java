@@ -6,9 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Where the built distribution is, and what tests need of this machine. */
 public final class Distribution {
+    private static final int FULL_ROUNDS = 10;
+
     private static boolean trained;
 
     private Distribution() {}
@@ -51,12 +54,19 @@ public final class Distribution {
         return Boolean.getBoolean("dkron.tests.long");
     }
 
+    /** The rounds that {@code ./test all PART ROUNDS} asks for; empty for the full length. */
+    public static Optional<Integer> rounds() {
+        return Optional.ofNullable(Integer.getInteger("dkron.tests.rounds"));
+    }
+
     /**
-     * How often a fault is repeated: so often in the usual run, so often in all the whole rounds together, of which
-     * {@code dkron.tests.rounds} says how many there are.
+     * How often something is repeated.
+     *
+     * @param usual in the usual run, and the least in any
+     * @param whole at full length, which is ten rounds
      */
     public static int times(int usual, int whole) {
-        int rounds = Math.max(1, Integer.getInteger("dkron.tests.rounds", 1));
-        return longRuns() ? (whole + rounds - 1) / rounds : usual;
+        double share = rounds().orElse(FULL_ROUNDS) * whole / (double) FULL_ROUNDS;
+        return longRuns() ? Math.max(usual, (int) Math.ceil(share)) : usual;
     }
 }
