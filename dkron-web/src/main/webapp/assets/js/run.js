@@ -12,8 +12,9 @@ import { Page } from './page.js';
 import { groups, putExecution, unfinished } from './patch.js';
 import { navigate } from './prefix.js';
 import { limitWords, reasonOf } from './reason.js';
+import { nodeTimeline } from './runs-address.js';
 import { chip, setChip } from './status.js';
-import { cut } from './text.js';
+import { cut, plain } from './text.js';
 import { eachSecond } from './ticker.js';
 import { instant, span } from './time.js';
 import { number, say, sayCount } from './words.js';
@@ -217,7 +218,7 @@ function factsOf(execution) {
     const due = instant(execution.scheduled_at);
     const trigger = ['schedule', 'manual', 'dependent', 'retry', 'create'].includes(execution.trigger) ? say(`trigger.${execution.trigger}`) : bdi(execution.trigger ?? '');
     return [
-        fact(say('run.node'), bdi(execution.node_name)),
+        fact(say('run.node'), el('a', { href: nodeTimeline(execution.node_name, started, ended), title: say('runs.onNode.then', plain(execution.node_name)) }, bdi(execution.node_name))),
         fact(say('run.attemptFact'), number(execution.attempt)),
         fact(say('run.trigger'), trigger),
         execution.started_by ? fact(say('run.startedBy'), bdi(execution.started_by)) : null,

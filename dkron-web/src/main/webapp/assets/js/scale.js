@@ -41,7 +41,7 @@ export function linear(from, to, start, end) {
 /**
  * The ticks of a time axis, at most this many, at round times in the viewer's zone.
  *
- * @return {step, at: list of instants}
+ * @returns {{step: number, at: number[]}} the distance of the ticks, and their instants
  */
 export function timeTicks(from, to, most) {
     const step = TIME_STEPS.find((candidate) => (to - from) / candidate <= most) ?? TIME_STEPS[TIME_STEPS.length - 1];
