@@ -8,7 +8,6 @@ import io.dkron.server.audit.LoginAudit;
 import io.dkron.server.backup.BackupService;
 import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.Restores;
-import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ChannelTester;
@@ -22,6 +21,7 @@ import io.dkron.server.service.HistoryService;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.LaggingAnswers;
 import io.dkron.server.service.Readiness;
+import io.dkron.server.service.RecordService;
 import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.StoreService;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -149,8 +149,8 @@ public class Producers {
     }
 
     @Produces
-    CalendarService calendars() {
-        return node.server().calendars();
+    RecordService records() {
+        return node.server().records();
     }
 
     @Produces

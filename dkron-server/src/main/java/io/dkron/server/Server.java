@@ -16,7 +16,6 @@ import io.dkron.server.audit.LoginAudit;
 import io.dkron.server.backup.BackupService;
 import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.Restores;
-import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.cluster.Membership;
 import io.dkron.server.leader.AgentReports;
 import io.dkron.server.leader.Election;
@@ -46,6 +45,7 @@ import io.dkron.server.service.LaggingAnswers;
 import io.dkron.server.service.LeaderRoute;
 import io.dkron.server.service.NodeOutputs;
 import io.dkron.server.service.OutputFollower;
+import io.dkron.server.service.RecordService;
 import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.SettlingRoute;
 import io.dkron.server.service.StallWatch;
@@ -92,7 +92,7 @@ public final class Server {
     private final VitalLoops loops;
     private final ServerReadiness readiness;
     private final JobService jobs;
-    private final CalendarService calendars;
+    private final RecordService records;
     private final ReportingService reports;
     private final Restores restores;
     private final BackupComponents backups;
@@ -173,7 +173,7 @@ public final class Server {
                 () -> copy.commits().incomplete().or(caughtUp::trouble),
                 settings.string(Setting.REGION));
         jobs = new JobService(copy.model(), route);
-        calendars = new CalendarService(copy.records(), route);
+        records = new RecordService(copy.records(), route);
         reports = new ReportingService(guard, layout.keys());
         restores = new Restores(
                 jobs,
@@ -251,7 +251,7 @@ public final class Server {
         every("uses of tokens", AccessService.USES_EACH, access::saveUses, () -> {});
         Optional.of(settings().string(Setting.HEARTBEAT_URL))
                 .filter(url -> !url.isEmpty())
-                .map(url -> new Heartbeat(URI.create(url), this::records, System::nanoTime))
+                .map(url -> new Heartbeat(URI.create(url), this::canRecord, System::nanoTime))
                 .ifPresent(beat -> every("heartbeat", Heartbeat.LOOK_EACH, beat, beat::close));
         every("memory", MEMORY_EACH, leading::watchMemory, () -> {});
         parts.cluster()
@@ -293,8 +293,8 @@ public final class Server {
         return jobs;
     }
 
-    public CalendarService calendars() {
-        return calendars;
+    public RecordService records() {
+        return records;
     }
 
     public ReportingService reports() {
@@ -367,7 +367,7 @@ public final class Server {
                 || leading.loop().turnedWithin(ENGINE_GONE) && loops.lost().isEmpty();
     }
 
-    private boolean records() {
+    private boolean canRecord() {
         return leading.leads() && alive() && readiness.storeUp() == 1 && readiness.held() == 0;
     }
 

@@ -14,9 +14,8 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFeatures;
 import io.dkron.core.job.JobName;
+import io.dkron.core.kind.RecordChange;
 import io.dkron.core.problem.Problem;
-import io.dkron.core.schedule.WorkCalendar;
-import io.dkron.core.secret.Secret;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -270,7 +269,7 @@ public sealed interface Event {
 
     // ------------------------------------------------------------------ requests
 
-    /** An event that is answered by exactly one {@link Effect.Answer}. */
+    /** An event that is answered by exactly one {@link Effect.Answer}. Each is declared in {@link CommandTypes}. */
     sealed interface Command extends Event {
         Request request();
 
@@ -379,26 +378,6 @@ public sealed interface Event {
     }
 
     /**
-     * Store or delete a secret of jobs. Answered by {@link Outcome.AccessChanged}, {@link Outcome.AccessRefused}.
-     *
-     * @param secret as it is to be stored; empty to delete it
-     * @param replaces the sealed value that must still be stored, where the change keeps a part of that secret
-     */
-    record ChangeSecret(Instant now, Request request, String name, Optional<Secret> secret, Optional<String> replaces)
-            implements Command {
-        public ChangeSecret {
-            Objects.requireNonNull(name, "name");
-            Objects.requireNonNull(secret, "secret");
-            Objects.requireNonNull(replaces, "replaces");
-        }
-
-        @Override
-        public Set<Feature> features() {
-            return secret.map(Secret::features).orElse(Set.of());
-        }
-    }
-
-    /**
      * Record a change that was made outside the store, such as that a member was removed. Answered by {@link Outcome.Done}.
      *
      * @param action what was done
@@ -411,21 +390,18 @@ public sealed interface Event {
     }
 
     /**
-     * Store or delete a calendar. Answered by {@link Outcome.Done}, {@link Outcome.RevisionMismatch}, {@link Outcome.CapacityExceeded},
-     * or {@link Outcome.AccessRefused} with the jobs that use it.
-     *
-     * @param calendar empty to delete it
+     * Put or delete a record of a managed kind, such as a calendar. Answered by {@link Outcome.Done}, {@link
+     * Outcome.RecordChanged}, {@link Outcome.RecordInUse} or {@link Outcome.CapacityExceeded}; for a secret by {@link
+     * Outcome.AccessChanged} or {@link Outcome.AccessRefused}.
      */
-    record ChangeCalendar(
-            Instant now, Request request, String name, Optional<WorkCalendar> calendar, Condition condition)
-            implements Command {
+    record ChangeRecord(Instant now, Request request, RecordChange<?> change) implements Command {
         @Override
         public Set<Feature> features() {
-            return calendar.map(WorkCalendar::features).orElse(Set.of());
+            return change.features();
         }
     }
 
-    /** Somebody sees to an open alert. Answered by {@link Outcome.Done}, or {@link Outcome.NotRunning} if there is none. */
+    /** Acknowledge an open alert. Answered by {@link Outcome.Done} or {@link Outcome.AlertNotFound}. */
     record AcknowledgeAlert(Instant now, Request request, JobName job, Alert.Kind kind, Alert.Acknowledgement seen)
             implements Command {}
 

@@ -173,6 +173,19 @@ public sealed interface Outcome {
      */
     record RevisionMismatch(Optional<Job> job) implements Outcome {}
 
+    /** The condition of a change does not hold for the record of this stored kind. */
+    record RecordChanged(String kind, String name) implements Outcome {}
+
+    /**
+     * The record of this stored kind was not deleted, since jobs refer to it.
+     *
+     * @param jobs the names of the first of them, as a text for the user
+     */
+    record RecordInUse(String kind, String name, String jobs) implements Outcome {}
+
+    /** The job has no open alert of this kind. */
+    record AlertNotFound(JobName job, String kind) implements Outcome {}
+
     record JobDisabled(JobName job) implements Outcome {}
 
     /** No live member matches the job's tags; nothing was recorded. */

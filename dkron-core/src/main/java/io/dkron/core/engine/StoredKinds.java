@@ -67,6 +67,8 @@ public final class StoredKinds {
                     .namedBy(Secret::name)
                     .ifDamaged("no run gets this secret")
                     .managedBy(Role.ADMIN, Limit.NONE)
+                    .versionedBy(Secret::sealed)
+                    .usingFeatures(Secret::features)
                     .referencedBy(job -> SecretUse.names(job.executor(), job.executorConfig())));
 
     public static final StoredKind<WorkCalendar> CALENDARS = register(StoredKind.of(
@@ -76,6 +78,7 @@ public final class StoredKinds {
             .managedBy(
                     Role.EDIT,
                     Limit.bytes(2 << 20, "All calendars together may take 2 MiB. Delete some, or their past days."))
+            .usingFeatures(WorkCalendar::features)
             .referencedBy(job -> job.days().calendars()));
 
     public static final StoredKind<ClosedDays> CLOSED_DAYS = register(StoredKind.of(
@@ -156,6 +159,11 @@ public final class StoredKinds {
     /** All kinds, in the order of their declarations. */
     public static List<StoredKind<?>> all() {
         return Collections.unmodifiableList(REGISTERED);
+    }
+
+    /** The kinds whose records users put and delete with {@link Event.ChangeRecord}. */
+    public static List<StoredKind<?>> managed() {
+        return REGISTERED.stream().filter(kind -> kind.role().isPresent()).toList();
     }
 
     /** The kind of this name; empty for one of a later version. */

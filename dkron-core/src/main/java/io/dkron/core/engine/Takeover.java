@@ -1,6 +1,5 @@
 package io.dkron.core.engine;
 
-import io.dkron.core.access.Account;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Progress;
 import io.dkron.core.execution.Execution;
@@ -11,8 +10,6 @@ import io.dkron.core.kind.RecordSet;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.report.ClosedDays;
-import io.dkron.core.schedule.WorkCalendar;
-import io.dkron.core.secret.Secret;
 import io.dkron.core.store.Limits;
 import io.dkron.core.store.Stored;
 import java.util.Collections;
@@ -81,18 +78,6 @@ public record Takeover(
 
     public boolean paused() {
         return single(StoredKinds.PAUSED).isPresent();
-    }
-
-    public List<Account> accounts() {
-        return List.copyOf(records(StoredKinds.ACCOUNTS).values());
-    }
-
-    public List<Secret> secrets() {
-        return List.copyOf(records(StoredKinds.SECRETS).values());
-    }
-
-    public List<WorkCalendar> calendars() {
-        return List.copyOf(records(StoredKinds.CALENDARS).values());
     }
 
     public Optional<ClosedDays> days() {

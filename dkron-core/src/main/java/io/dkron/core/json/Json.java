@@ -202,6 +202,18 @@ public final class Json {
         throw MalformedInputException.whole("must be an object, not " + kind(value));
     }
 
+    /**
+     * A text that an object must have.
+     *
+     * @throws MalformedInputException if the field is missing or of another type
+     */
+    public static String text(Map<String, Object> object, String name) {
+        if (object.get(name) instanceof String text) {
+            return text;
+        }
+        throw MalformedInputException.whole(name + " must be a string");
+    }
+
     /** The type of a value for messages: {@code a string}, {@code an array}. */
     public static String kind(Object value) {
         if (value instanceof String) {

@@ -1,6 +1,7 @@
 package io.dkron.core.kind;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.feature.Feature;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.Entries;
@@ -12,8 +13,10 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 
 /**
  * The declaration of one kind of record in the store: its keys, its codec, and how servers treat it. The takeover, the
@@ -79,6 +82,8 @@ public final class StoredKind<T> {
     private final Optional<Role> role;
     private final Limit limit;
     private final Function<JobDefinition, Collection<String>> references;
+    private final Optional<Function<T, String>> versioning;
+    private final Function<T, Set<Feature>> features;
 
     private StoredKind(Builder<T> builder) {
         name = builder.name;
@@ -93,6 +98,8 @@ public final class StoredKind<T> {
         role = builder.role;
         limit = builder.limit;
         references = builder.references;
+        versioning = builder.versioning;
+        features = builder.features;
     }
 
     /**
@@ -148,6 +155,31 @@ public final class StoredKind<T> {
         return references.apply(job);
     }
 
+    /** The features that every server must have before this value may be stored. */
+    public Set<Feature> features(T value) {
+        return features.apply(value);
+    }
+
+    /** A number above 0 that changes with the stored form, for ETags. */
+    public long revision(T value) {
+        CRC32C sum = new CRC32C();
+        sum.update(write(value));
+        return sum.getValue() + 1;
+    }
+
+    /** What the condition of a {@link RecordChange} compares: the {@link #revision}, unless the kind declares another. */
+    public String version(T value) {
+        return versioning.map(of -> of.apply(value)).orElseGet(() -> Long.toString(revision(value)));
+    }
+
+    boolean isName(String record) {
+        return record.isEmpty() == isSingle();
+    }
+
+    boolean belongsTo(T value, String record) {
+        return naming.map(own -> own.apply(value).equals(record)).orElse(true);
+    }
+
     public boolean isSingle() {
         return !path.endsWith("/");
     }
@@ -159,7 +191,7 @@ public final class StoredKind<T> {
 
     /** @throws IllegalArgumentException unless the name is {@link #SINGLE} exactly if the kind has a single key */
     public String key(Keys keys, String record) {
-        if (record.isEmpty() != isSingle()) {
+        if (!isName(record)) {
             throw new IllegalArgumentException("\"" + record + "\" is not the name of a record of the kind " + name);
         }
         return prefix(keys) + record;
@@ -223,6 +255,8 @@ public final class StoredKind<T> {
         private Optional<Role> role = Optional.empty();
         private Limit limit = Limit.NONE;
         private Function<JobDefinition, Collection<String>> references = job -> List.of();
+        private Optional<Function<T, String>> versioning = Optional.empty();
+        private Function<T, Set<Feature>> features = value -> Set.of();
 
         private Builder(String name, String path, Scope scope, Function<T, byte[]> writer, Reader<T> reader) {
             this.name = name;
@@ -269,6 +303,18 @@ public final class StoredKind<T> {
         /** Jobs refer to records by name. A record cannot be deleted while a job does. */
         public Builder<T> referencedBy(Function<JobDefinition, Collection<String>> names) {
             references = names;
+            return this;
+        }
+
+        /** Conditions compare this text in place of the revision. */
+        public Builder<T> versionedBy(Function<T, String> version) {
+            versioning = Optional.of(version);
+            return this;
+        }
+
+        /** A value may use features that older servers would misread; it is refused while a server lacks one. */
+        public Builder<T> usingFeatures(Function<T, Set<Feature>> used) {
+            features = used;
             return this;
         }
 

@@ -68,21 +68,6 @@ public final class Keys {
         return accounts() + kind + "/" + name;
     }
 
-    /** Prefix of all secrets of jobs. */
-    public String secrets() {
-        return keyspace + "/_dkron/secrets/";
-    }
-
-    /** The secret of this name. */
-    public String secret(String name) {
-        return secrets() + name;
-    }
-
-    /** Prefix of all calendars; the name follows. */
-    public String calendars() {
-        return keyspace + "/_dkron/calendars/";
-    }
-
     /** The list of the days that have tallies. */
     public String closedDays() {
         return keyspace + "/_dkron/days";

@@ -209,7 +209,7 @@ class AlertsTest {
 
     @Test
     void aGoodJobRaisesNothingOverHolidaysRestartsAndAChangeOfTheClock() {
-        bench.step(new Event.ChangeCalendar(
+        bench.step(EngineSamples.changeCalendar(
                 bench.now,
                 bench.request(),
                 "c",

@@ -27,7 +27,7 @@ class CalendarsTest {
 
     private Request change(Optional<List<String>> days, Condition condition) {
         Request request = bench.request();
-        bench.step(new Event.ChangeCalendar(
+        bench.step(EngineSamples.changeCalendar(
                 bench.now, request, "c", days.map(all -> WorkCalendar.of("c", Map.of("days", all))), condition));
         return request;
     }
@@ -75,9 +75,26 @@ class CalendarsTest {
         assertThat(bench.save(daily("a"))).isInstanceOf(Outcome.Invalid.class);
         set();
         bench.save(daily("a"));
-        assertThat(bench.answer(change(Optional.empty(), Condition.NONE))).isEqualTo(new Outcome.AccessRefused("a"));
+        assertThat(bench.answer(change(Optional.empty(), Condition.NONE)))
+                .isEqualTo(new Outcome.RecordInUse("calendar", "c", "a"));
         assertThat(bench.answer(change(Optional.of(List.of("01-01")), Condition.revision(5))))
-                .isInstanceOf(Outcome.RevisionMismatch.class);
+                .isEqualTo(new Outcome.RecordChanged("calendar", "c"));
+    }
+
+    @Test
+    void aChangeAppliesToTheRevisionThatTheApiShows() {
+        set("01-01");
+        long shown = WorkCalendar.of("c", Map.of("days", List.of("01-01"))).revision();
+
+        assertThat(bench.answer(change(Optional.of(List.of("01-02")), Condition.ABSENT)))
+                .isInstanceOf(Outcome.RecordChanged.class);
+        assertThat(bench.answer(change(Optional.of(List.of("01-02")), Condition.revision(shown))))
+                .isEqualTo(new Outcome.Done());
+        assertThat(bench.answer(change(Optional.of(List.of("01-02")), Condition.revision(shown))))
+                .as("a repetition")
+                .isEqualTo(new Outcome.Done());
+        assertThat(bench.answer(change(Optional.empty(), Condition.revision(shown))))
+                .isInstanceOf(Outcome.RecordChanged.class);
     }
 
     @Test

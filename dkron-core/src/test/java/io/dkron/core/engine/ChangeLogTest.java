@@ -252,8 +252,8 @@ class ChangeLogTest {
     @Test
     void secretsAreRecordedWithoutTheirValues() {
         Secret secret = new Secret("db", "c2VhbGVk", "k1", List.of(), bench.now, "anna");
-        bench.step(new Event.ChangeSecret(bench.now, asked(), "db", Optional.of(secret), Optional.empty()));
-        bench.step(new Event.ChangeSecret(bench.now, asked(), "db", Optional.empty(), Optional.empty()));
+        bench.step(EngineSamples.changeSecret(bench.now, asked(), "db", Optional.of(secret), Optional.empty()));
+        bench.step(EngineSamples.changeSecret(bench.now, asked(), "db", Optional.empty(), Optional.empty()));
         assertThat(changes()).containsExactly("deleted db", "created db");
     }
 

@@ -165,11 +165,11 @@ class LateChangesSimulationTest {
                 case 5 ->
                     new Change(
                             "secret " + name,
-                            (now, r) -> new Event.ChangeSecret(now, r, name, secret, Optional.empty()));
+                            (now, r) -> EngineSamples.changeSecret(now, r, name, secret, Optional.empty()));
                 case 6 ->
                     new Change(
                             "calendar " + name,
-                            (now, r) -> new Event.ChangeCalendar(now, r, name, calendar, Condition.NONE));
+                            (now, r) -> EngineSamples.changeCalendar(now, r, name, calendar, Condition.NONE));
                 default -> new Change("user " + name, (now, r) -> new Event.ChangeAccess(now, r, List.of(account)));
             };
         }

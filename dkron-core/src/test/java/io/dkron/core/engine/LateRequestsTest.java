@@ -106,14 +106,14 @@ class LateRequestsTest {
         Optional<Secret> secret = Optional.of(sealed)
                 .filter(value -> !value.isEmpty())
                 .map(value -> new Secret(name, value, "k1", List.of(), Bench.START, "anna"));
-        return (now, request) -> new Event.ChangeSecret(now, request, name, secret, Optional.empty());
+        return (now, request) -> EngineSamples.changeSecret(now, request, name, secret, Optional.empty());
     }
 
     private static Change calendar(String name, String day) {
         Optional<WorkCalendar> calendar = Optional.of(day)
                 .filter(value -> !value.isEmpty())
                 .map(value -> WorkCalendar.of(name, Map.of("days", List.of(value))));
-        return (now, request) -> new Event.ChangeCalendar(now, request, name, calendar, Condition.NONE);
+        return (now, request) -> EngineSamples.changeCalendar(now, request, name, calendar, Condition.NONE);
     }
 
     private static Arguments conflict(String name, Change late, Change conflicting, Change unrelated) {

@@ -34,7 +34,7 @@ class SecretRequestsTest {
 
     private Outcome change(String name, Optional<Secret> secret, Optional<String> replaces) {
         Request request = bench.request();
-        bench.step(new Event.ChangeSecret(bench.now, request, name, secret, replaces));
+        bench.step(EngineSamples.changeSecret(bench.now, request, name, secret, replaces));
         return bench.answer(request);
     }
 

@@ -3,7 +3,6 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
-import io.dkron.core.engine.Outcome;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
@@ -110,14 +109,8 @@ public class AlertsResource {
                                 new JobName(job),
                                 Alert.Kind.named(kind).orElseThrow(() -> none),
                                 seen)
-                        .thenApply(outcome -> {
-                            if (outcome instanceof Outcome.NotRunning) {
-                                throw none;
-                            }
-                            return outcome instanceof Outcome.Done
-                                    ? Response.noContent().build()
-                                    : OutcomeMapper.of(call, outcome);
-                        }));
+                        .thenApply(outcome ->
+                                outcome.done() ? Response.noContent().build() : OutcomeMapper.of(call, outcome)));
     }
 
     private static Alert.Acknowledgement read(Call call, byte[] body) {

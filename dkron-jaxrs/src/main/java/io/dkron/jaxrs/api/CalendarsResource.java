@@ -3,9 +3,10 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
-import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
+import io.dkron.core.kind.RecordChange;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.jaxrs.access.JobVisibility;
@@ -20,11 +21,11 @@ import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.calendar.CalendarReader;
-import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
+import io.dkron.server.service.RecordService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -60,7 +61,7 @@ public class CalendarsResource {
     private static final int MOST_WARNED = 5;
 
     @Inject
-    private CalendarService calendars;
+    private RecordService records;
 
     @Inject
     private JobService jobs;
@@ -76,7 +77,7 @@ public class CalendarsResource {
     public Response list(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         Map<String, List<String>> users = users(call);
-        return call.ok(Json.write(calendars.all().values().stream()
+        return call.ok(Json.write(records.all(StoredKinds.CALENDARS).values().stream()
                         .map(calendar -> shown(calendar, users))
                         .toList()))
                 .build();
@@ -118,7 +119,7 @@ public class CalendarsResource {
         Call call = Call.of(http);
         List<String> warnings = new ArrayList<>();
         WorkCalendar calendar = read(name, body, warnings);
-        int status = calendars.all().containsKey(name) ? 200 : 201;
+        int status = records.all(StoredKinds.CALENDARS).containsKey(name) ? 200 : 201;
         return change(call, name, Optional.of(calendar), () -> {
             Response.ResponseBuilder answer = call.answer(status, Json.write(calendar.fields()))
                     .header("ETag", Headers.etag(calendar.revision()));
@@ -181,42 +182,30 @@ public class CalendarsResource {
 
     private CompletionStage<Response> change(
             Call call, String name, Optional<WorkCalendar> calendar, Supplier<Response> done) {
-        OptionalLong current = Stream.ofNullable(calendars.all().get(name))
+        OptionalLong current = records.find(StoredKinds.CALENDARS, name).stream()
                 .mapToLong(WorkCalendar::revision)
                 .findFirst();
+        RecordChange<WorkCalendar> change =
+                Headers.condition(call, current, false).on(RecordChange.of(StoredKinds.CALENDARS, name, calendar));
         return Failures.answered(
                 call,
-                calendars
-                        .change(Headers.repeatable(call), name, calendar, Headers.condition(call, current, false))
-                        .thenApply(outcome -> {
-                            if (outcome instanceof Outcome.AccessRefused used) {
-                                throw ApiProblem.of(
-                                        ProblemType.IN_USE,
-                                        "The calendar " + name + " is used by " + used.reason() + ".");
-                            }
-                            if (outcome instanceof Outcome.RevisionMismatch) {
-                                throw ApiProblem.of(
-                                        ProblemType.VERSION_MISMATCH,
-                                        "The calendar " + name + " is not as you last saw it; read it again.");
-                            }
-                            return outcome instanceof Outcome.Done ? done.get() : OutcomeMapper.of(call, outcome);
-                        }));
+                records.change(Headers.repeatable(call), change)
+                        .thenApply(outcome -> outcome.done() ? done.get() : OutcomeMapper.of(call, outcome)));
     }
 
     private List<String> idleOnWorkDays(Call call, WorkCalendar calendar) {
         return visible(call)
                 .filter(job -> !calendar.work().isEmpty()
                         && job.definition().days().calendars().contains(calendar.name()))
-                .flatMap(job ->
-                        Firings.idleWorkDay(job, calendars.all())
-                                .map(doubt -> "job " + job.name() + ": " + doubt)
-                                .stream())
+                .flatMap(job -> Firings.idleWorkDay(job, records.all(StoredKinds.CALENDARS))
+                        .map(doubt -> "job " + job.name() + ": " + doubt)
+                        .stream())
                 .limit(MOST_WARNED)
                 .toList();
     }
 
     private WorkCalendar found(String name) {
-        return Optional.ofNullable(calendars.all().get(name))
+        return records.find(StoredKinds.CALENDARS, name)
                 .orElseThrow(() -> ApiProblem.of(ProblemType.NOT_FOUND, "There is no calendar " + name + "."));
     }
 

@@ -6,6 +6,7 @@ import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.job.Job;
@@ -24,13 +25,13 @@ import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.JobPage;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
+import io.dkron.server.service.RecordService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -59,7 +60,7 @@ public class JobsResource {
     private JobService jobs;
 
     @Inject
-    private CalendarService calendars;
+    private RecordService records;
 
     @Inject
     private ExecutionService executions;
@@ -327,7 +328,8 @@ public class JobsResource {
                     Optional.of(parsed.definition()).filter(all -> saving.whole()));
             repeated.job().ifPresent(job -> Headers.warn(answer, warnings(parsed, job)));
         } else if (outcome instanceof Outcome.Checked checked) {
-            return ValidationAnswers.valid(call, checked.job(), warnings(parsed, checked.job()), calendars.all())
+            return ValidationAnswers.valid(
+                            call, checked.job(), warnings(parsed, checked.job()), records.all(StoredKinds.CALENDARS))
                     .header("Dkron-Dry-Run", "true")
                     .build();
         } else {
@@ -354,7 +356,10 @@ public class JobsResource {
                 jobs.save(request, parsed.definition(), List.of(), Condition.NONE, dryRun)
                         .thenApply(outcome -> outcome instanceof Outcome.Checked checked
                                 ? ValidationAnswers.valid(
-                                                call, checked.job(), warnings(parsed, checked.job()), calendars.all())
+                                                call,
+                                                checked.job(),
+                                                warnings(parsed, checked.job()),
+                                                records.all(StoredKinds.CALENDARS))
                                         .build()
                                 : OutcomeMapper.of(call, outcome)));
     }
@@ -362,7 +367,7 @@ public class JobsResource {
     private List<String> warnings(JobJson.Parsed parsed, Job job) {
         return Stream.concat(
                         Warnings.of(parsed, job.state().next(), Offers.of(cluster)).stream(),
-                        Firings.idleWorkDay(job, calendars.all()).stream())
+                        Firings.idleWorkDay(job, records.all(StoredKinds.CALENDARS)).stream())
                 .toList();
     }
 

@@ -7,6 +7,7 @@ import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.history.ChangeJson;
 import io.dkron.core.history.Difference;
 import io.dkron.core.history.Revision;
@@ -24,11 +25,11 @@ import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.HistoryService;
 import io.dkron.server.service.JobService;
+import io.dkron.server.service.RecordService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -56,7 +57,7 @@ public class RevisionsResource {
     private JobService jobs;
 
     @Inject
-    private CalendarService calendars;
+    private RecordService records;
 
     @Inject
     private JobAnswers answers;
@@ -136,7 +137,7 @@ public class RevisionsResource {
                     .build();
         } else if (outcome instanceof Outcome.Checked checked) {
             List<String> warnings = Warnings.of(parsed, checked.job().state().next(), Offers.of(cluster));
-            return ValidationAnswers.valid(call, checked.job(), warnings, calendars.all())
+            return ValidationAnswers.valid(call, checked.job(), warnings, records.all(StoredKinds.CALENDARS))
                     .header("Dkron-Dry-Run", "true")
                     .build();
         }

@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.schedule.At;
@@ -12,8 +13,8 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
-import io.dkron.server.calendar.CalendarService;
 import io.dkron.server.service.JobService;
+import io.dkron.server.service.RecordService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -32,7 +33,7 @@ public class ScheduleResource {
     private JobService jobs;
 
     @Inject
-    private CalendarService calendars;
+    private RecordService records;
 
     @Inject
     private Settings settings;
@@ -47,7 +48,7 @@ public class ScheduleResource {
         Job found = jobs.find(new JobName(job))
                 .orElseThrow(() -> ApiProblem.jobNotFound(job))
                 .job();
-        Firings firings = Firings.of(found, count, calendars.all());
+        Firings firings = Firings.of(found, count, records.all(StoredKinds.CALENDARS));
         String ownGrace = found.definition().misfire().grace();
         Duration usual = At.withGrace(found.definition().schedule())
                 .map(At::grace)

@@ -5,115 +5,134 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.ProblemJson;
 import io.dkron.core.problem.InvalidInputException;
+import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import jakarta.ws.rs.core.Response;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Answers to requests that the leader refused or could not complete. Stateless. */
+/** The HTTP responses to requests that the leader refused or could not complete. A new refusal needs a row here. */
 public final class OutcomeMapper {
+    private static final Map<Class<?>, BiFunction<Call, Outcome, Response>> RESPONSES = Map.ofEntries(
+            response(
+                    Outcome.Invalid.class,
+                    (call, o) -> ProblemAnswers.of(call, new InvalidInputException(o.problems()))),
+            response(Outcome.ParentNotFound.class, OutcomeMapper::parentNotFound),
+            response(
+                    Outcome.Forbidden.class,
+                    (call, o) -> ProblemAnswers.of(call, ProblemType.FORBIDDEN, forbidden(call, o))),
+            response(Outcome.Unavailable.class, OutcomeMapper::unavailable),
+            problem(Outcome.HasDependents.class, ProblemType.HAS_DEPENDENTS, OutcomeMapper::dependents),
+            problem(Outcome.RevisionMismatch.class, ProblemType.VERSION_MISMATCH, OutcomeMapper::revision),
+            problem(
+                    Outcome.RecordChanged.class,
+                    ProblemType.VERSION_MISMATCH,
+                    o -> "The " + o.kind() + " " + o.name() + " is not as you last saw it; read it again."),
+            problem(
+                    Outcome.RecordInUse.class,
+                    ProblemType.IN_USE,
+                    o -> "The " + o.kind() + " " + o.name() + " is used by " + o.jobs() + "."),
+            problem(
+                    Outcome.AlertNotFound.class,
+                    ProblemType.NOT_FOUND,
+                    o -> "The job " + o.job() + " has no open alert " + o.kind() + "."),
+            problem(
+                    Outcome.KeyReused.class,
+                    ProblemType.KEY_REUSE,
+                    o -> "This Idempotency-Key was used for another request or another job."),
+            problem(Outcome.JobNotFound.class, ProblemType.JOB_NOT_FOUND, o -> "There is no job " + o.job() + "."),
+            problem(
+                    Outcome.ExecutionNotFound.class,
+                    ProblemType.EXECUTION_NOT_FOUND,
+                    o -> "Job " + o.job() + " has no such execution."),
+            problem(
+                    Outcome.AccessRefused.class,
+                    ProblemType.ACCESS_REFUSED,
+                    o -> "Nothing was changed: " + o.reason() + "."),
+            problem(Outcome.JobDisabled.class, ProblemType.JOB_DISABLED, o -> "Job " + o.job() + " is disabled."),
+            problem(Outcome.NoTarget.class, ProblemType.NO_TARGET, o -> "no target nodes found to run job " + o.job()),
+            problem(
+                    Outcome.NotRunning.class,
+                    ProblemType.NOT_RUNNING,
+                    o -> "Job " + o.job() + " has no running or waiting execution to cancel."),
+            problem(
+                    Outcome.NotRolledBack.class,
+                    ProblemType.NOT_ROLLED_BACK,
+                    o -> "This server has not seen the store go back in time."
+                            + " Send this to the server whose /health/ready reports it."),
+            problem(Outcome.CapacityExceeded.class, ProblemType.TOO_LARGE, Outcome.CapacityExceeded::reason),
+            problem(Outcome.NeedsUpgrade.class, ProblemType.NEEDS_UPGRADE, Outcome.NeedsUpgrade::reason),
+            problem(Outcome.Paused.class, ProblemType.PAUSED, o -> "New job submissions are currently paused"),
+            problem(
+                    Outcome.NoLeader.class,
+                    ProblemType.NO_LEADER,
+                    o -> "There is no leader at present. Nothing was changed."),
+            problem(
+                    Outcome.TooLate.class,
+                    ProblemType.TOO_LATE,
+                    o -> "The request was delayed and might undo a change that was made meanwhile."
+                            + " Nothing was changed; send it again if you still want it."));
+
     private OutcomeMapper() {}
 
     /** The problem for an outcome that is not {@link Outcome#done}. */
     public static Response of(Call call, Outcome outcome) {
-        if (outcome instanceof Outcome.Invalid o) {
-            return ProblemAnswers.of(call, new InvalidInputException(o.problems()));
+        BiFunction<Call, Outcome, Response> response = RESPONSES.get(outcome.getClass());
+        if (response == null) {
+            throw new IllegalStateException("no response for " + outcome);
         }
-        if (outcome instanceof Outcome.ParentNotFound o) {
-            return ProblemAnswers.of(
-                    call,
-                    ProblemType.PARENT_NOT_FOUND,
-                    "specified parent job not found",
-                    ProblemJson.Kind.FIELD,
-                    List.of(new io.dkron.core.problem.Problem("parent_job", "there is no job " + o.parent())));
-        }
-        if (outcome instanceof Outcome.HasDependents o) {
-            return problem(
-                    call,
-                    ProblemType.HAS_DEPENDENTS,
-                    "Job " + o.job() + " has dependents: "
-                            + (o.dependents().isEmpty()
-                                    ? "some that you may not see. Ask an admin to delete or detach them."
-                                    : names(o.dependents()) + ". Delete them first, or all with ?cascade=true."));
-        }
-        if (outcome instanceof Outcome.RevisionMismatch o) {
-            return problem(
-                    call,
-                    ProblemType.VERSION_MISMATCH,
-                    o.job()
-                            .map(j -> "Job " + j.name() + " has revision "
-                                    + j.state().revision() + " now.")
-                            .orElse("There is no such job."));
-        }
-        if (outcome instanceof Outcome.KeyReused) {
-            return problem(
-                    call, ProblemType.KEY_REUSE, "This Idempotency-Key was used for another request or another job.");
-        }
-        return other(call, outcome);
+        return response.apply(call, outcome);
     }
 
-    private static Response other(Call call, Outcome outcome) {
-        if (outcome instanceof Outcome.JobNotFound o) {
-            return problem(call, ProblemType.JOB_NOT_FOUND, "There is no job " + o.job() + ".");
-        }
-        if (outcome instanceof Outcome.ExecutionNotFound o) {
-            return problem(call, ProblemType.EXECUTION_NOT_FOUND, "Job " + o.job() + " has no such execution.");
-        }
-        if (outcome instanceof Outcome.Forbidden o) {
-            return problem(call, ProblemType.FORBIDDEN, forbidden(call, o));
-        }
-        if (outcome instanceof Outcome.AccessRefused o) {
-            return problem(call, ProblemType.ACCESS_REFUSED, "Nothing was changed: " + o.reason() + ".");
-        }
-        if (outcome instanceof Outcome.JobDisabled o) {
-            return problem(call, ProblemType.JOB_DISABLED, "Job " + o.job() + " is disabled.");
-        }
-        if (outcome instanceof Outcome.NoTarget o) {
-            return problem(call, ProblemType.NO_TARGET, "no target nodes found to run job " + o.job());
-        }
-        if (outcome instanceof Outcome.NotRunning o) {
-            return problem(
-                    call,
-                    ProblemType.NOT_RUNNING,
-                    "Job " + o.job() + " has no running or waiting execution to cancel.");
-        }
-        if (outcome instanceof Outcome.NotRolledBack) {
-            return problem(
-                    call,
-                    ProblemType.NOT_ROLLED_BACK,
-                    "This server has not seen the store go back in time. Send this to the server whose /health/ready"
-                            + " reports it.");
-        }
-        if (outcome instanceof Outcome.CapacityExceeded o) {
-            return problem(call, ProblemType.TOO_LARGE, o.reason());
-        }
-        if (outcome instanceof Outcome.NeedsUpgrade o) {
-            return problem(call, ProblemType.NEEDS_UPGRADE, o.reason());
-        }
-        if (outcome instanceof Outcome.Paused) {
-            return problem(call, ProblemType.PAUSED, "New job submissions are currently paused");
-        }
-        if (outcome instanceof Outcome.NoLeader) {
-            return problem(call, ProblemType.NO_LEADER, "There is no leader at present. Nothing was changed.");
-        }
-        if (outcome instanceof Outcome.TooLate) {
-            return problem(
-                    call,
-                    ProblemType.TOO_LATE,
-                    "The request was delayed and might undo a change that was made meanwhile. Nothing was changed; send it again if you still want it.");
-        }
-        if (outcome instanceof Outcome.Unavailable o) {
-            Response answer = problem(
-                    call,
-                    ProblemType.STORE_UNAVAILABLE,
-                    "The store did not confirm the change, so it may or may not have happened. Repeat the request with"
-                            + " Idempotency-Key " + Headers.key(call, o.requestId()) + ". " + o.reason());
-            return Response.fromResponse(answer)
-                    .header("Idempotency-Key", Headers.key(call, o.requestId()))
-                    .build();
-        }
-        throw new IllegalStateException("no answer to " + outcome);
+    static Set<Class<?>> mapped() {
+        return RESPONSES.keySet();
+    }
+
+    private static <O extends Outcome> Map.Entry<Class<?>, BiFunction<Call, Outcome, Response>> response(
+            Class<O> outcome, BiFunction<Call, O, Response> response) {
+        return Map.entry(outcome, (call, o) -> response.apply(call, outcome.cast(o)));
+    }
+
+    private static <O extends Outcome> Map.Entry<Class<?>, BiFunction<Call, Outcome, Response>> problem(
+            Class<O> outcome, ProblemType type, Function<O, String> detail) {
+        return response(outcome, (call, o) -> ProblemAnswers.of(call, type, detail.apply(o)));
+    }
+
+    private static Response parentNotFound(Call call, Outcome.ParentNotFound refusal) {
+        return ProblemAnswers.of(
+                call,
+                ProblemType.PARENT_NOT_FOUND,
+                "specified parent job not found",
+                ProblemJson.Kind.FIELD,
+                List.of(new Problem("parent_job", "there is no job " + refusal.parent())));
+    }
+
+    private static String dependents(Outcome.HasDependents refusal) {
+        return "Job " + refusal.job() + " has dependents: "
+                + (refusal.dependents().isEmpty()
+                        ? "some that you may not see. Ask an admin to delete or detach them."
+                        : names(refusal.dependents()) + ". Delete them first, or all with ?cascade=true.");
+    }
+
+    private static String revision(Outcome.RevisionMismatch refusal) {
+        return refusal.job()
+                .map(job -> "Job " + job.name() + " has revision " + job.state().revision() + " now.")
+                .orElse("There is no such job.");
+    }
+
+    private static Response unavailable(Call call, Outcome.Unavailable failure) {
+        String key = Headers.key(call, failure.requestId());
+        Response response = ProblemAnswers.of(
+                call,
+                ProblemType.STORE_UNAVAILABLE,
+                "The store did not confirm the change, so it may or may not have happened. Repeat the request with"
+                        + " Idempotency-Key " + key + ". " + failure.reason());
+        return Response.fromResponse(response).header("Idempotency-Key", key).build();
     }
 
     private static String forbidden(Call call, Outcome.Forbidden refusal) {
@@ -135,10 +154,6 @@ public final class OutcomeMapper {
                 .distinct()
                 .collect(Collectors.joining(", or "));
         return tags.isEmpty() ? "" : " Your role is limited to nodes: the job must have the tags " + tags + ".";
-    }
-
-    private static Response problem(Call call, ProblemType type, String detail) {
-        return ProblemAnswers.of(call, type, detail);
     }
 
     private static String names(List<JobName> jobs) {

@@ -32,7 +32,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Converts the leader's outcomes to messages and back. Bad messages throw IllegalArgumentException. */
+/**
+ * Converts the leader's outcomes to messages and back. Outcomes that older servers know keep their own messages; all
+ * others are {@link GenericOutcomes}. Bad messages throw IllegalArgumentException.
+ */
 final class AnswerMessages {
     private AnswerMessages() {}
 
@@ -42,6 +45,12 @@ final class AnswerMessages {
      *     again in vain
      */
     static ForwardAnswer of(Outcome outcome, long index, boolean timed) {
+        Optional<GenericOutcomes.Codec<?>> generic = GenericOutcomes.codec(outcome);
+        if (generic.isPresent()) {
+            return of(generic.get().fallbackFor(outcome), index, timed).toBuilder()
+                    .setGeneric(generic.get().message(outcome))
+                    .build();
+        }
         ForwardAnswer.Builder message = ForwardAnswer.newBuilder().setIndex(index);
         if (outcome instanceof Outcome.TooLate && timed) {
             message.setTooLate(true);
@@ -100,7 +109,7 @@ final class AnswerMessages {
             o.job().ifPresent(job -> repeated.setJob(RequestMessages.job(job)));
             message.setRepeated(repeated);
         } else {
-            throw new IllegalArgumentException("unknown outcome " + outcome.getClass());
+            throw new IllegalArgumentException("no codec in GenericOutcomes for " + outcome.getClass());
         }
     }
 
@@ -113,10 +122,6 @@ final class AnswerMessages {
                             o.problems().stream().map(RequestMessages::problem).toList()));
         } else if (outcome instanceof Outcome.CapacityExceeded o) {
             message.setNoRoom(o.reason())
-                    .setInvalid(ForwardProblems.newBuilder()
-                            .addProblems(RequestMessages.problem(new Problem("", o.reason()))));
-        } else if (outcome instanceof Outcome.NeedsUpgrade o) {
-            message.setNeedsUpgrade(o.reason())
                     .setInvalid(ForwardProblems.newBuilder()
                             .addProblems(RequestMessages.problem(new Problem("", o.reason()))));
         } else if (outcome instanceof Outcome.JobNotFound o) {
@@ -155,7 +160,7 @@ final class AnswerMessages {
             message.setUnavailable(
                     ForwardUnavailable.newBuilder().setId(o.requestId()).setReason(o.reason()));
         } else {
-            throw new IllegalArgumentException("unknown outcome " + outcome.getClass());
+            throw new IllegalArgumentException("no codec in GenericOutcomes for " + outcome.getClass());
         }
     }
 
@@ -165,8 +170,9 @@ final class AnswerMessages {
     }
 
     private static Outcome read(ForwardAnswer m) {
-        if (m.hasNeedsUpgrade()) {
-            return new Outcome.NeedsUpgrade(m.getNeedsUpgrade());
+        Optional<Outcome> generic = m.hasGeneric() ? GenericOutcomes.read(m.getGeneric()) : Optional.empty();
+        if (generic.isPresent()) {
+            return generic.get();
         }
         if (m.hasNoRoom()) {
             return new Outcome.CapacityExceeded(m.getNoRoom());

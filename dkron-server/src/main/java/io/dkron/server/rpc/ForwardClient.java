@@ -9,6 +9,7 @@ import io.dkron.agent.rpc.proto.ForwardIndexResponse;
 import io.dkron.agent.rpc.proto.ForwardPart;
 import io.dkron.agent.rpc.proto.ForwardRequest;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.UnknownCommandException;
 import io.dkron.core.problem.InvalidInputException;
 import io.grpc.Channel;
 import io.grpc.Status;
@@ -34,6 +35,9 @@ final class ForwardClient {
 
         /** Nothing was done: the server was not reached, or does not lead. */
         record NotDone(String reason) implements Tried {}
+
+        /** Nothing was done: the leader is of an older version that does not know the command. */
+        record Unsupported() implements Tried {}
 
         /** The answer was lost: the request may be done or not. */
         record Lost(String reason) implements Tried {}
@@ -125,8 +129,14 @@ final class ForwardClient {
         @Override
         public void onError(Throwable error) {
             String reason = String.valueOf(error.getMessage());
+            Status status = Status.fromThrowable(error);
+            if (status.getCode() == Status.Code.INVALID_ARGUMENT
+                    && UnknownCommandException.MESSAGE.equals(status.getDescription())) {
+                tried.complete(new Tried.Unsupported());
+                return;
+            }
             // Refused before it reached the leader's services, so nothing was done.
-            boolean refused = Status.fromThrowable(error).getCode() == Status.Code.UNAUTHENTICATED;
+            boolean refused = status.getCode() == Status.Code.UNAUTHENTICATED;
             tried.complete(refused ? new Tried.NotDone(reason) : failed(sending, reason));
         }
 

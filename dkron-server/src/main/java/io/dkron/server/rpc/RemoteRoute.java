@@ -316,6 +316,11 @@ public final class RemoteRoute implements LeaderRoute {
             if (tried instanceof Tried.Answered answered) {
                 return answered(answered);
             }
+            if (tried instanceof Tried.Unsupported && lost.isEmpty()) { // else an earlier leader may have done it
+                return CompletableFuture.completedStage(new Outcome.NeedsUpgrade(
+                        "The leader has an older version that does not support this request. Upgrade all servers."
+                                + " Nothing was changed."));
+            }
             if (tried instanceof Tried.Lost why) {
                 if (lost.isEmpty()) { // the next attempt gets time of its own if this one used up all
                     extended = parts.nanoTime().getAsLong() + AGAIN.toNanos();
@@ -334,7 +339,10 @@ public final class RemoteRoute implements LeaderRoute {
             if (outcome instanceof Outcome.TooLate && !toDo().isOver() && mayRetry()) {
                 return later(); // the leader was paused, and does not know how old the request is
             }
-            if (!outcome.done() || answered.index() <= parts.applied().get()) {
+            if (!outcome.done()) {
+                return CompletableFuture.completedStage(GenericOutcomes.meaning(event.apply(Instant.EPOCH), outcome));
+            }
+            if (answered.index() <= parts.applied().get()) {
                 return CompletableFuture.completedStage(outcome);
             }
             return parts.applied().reach(answered.index(), COPYING).thenApply(reached -> {

@@ -10,6 +10,7 @@ import io.dkron.agent.rpc.proto.ForwardChangeSecret;
 import io.dkron.agent.rpc.proto.ForwardCondition;
 import io.dkron.agent.rpc.proto.ForwardDelete;
 import io.dkron.agent.rpc.proto.ForwardDeleteExecutions;
+import io.dkron.agent.rpc.proto.ForwardGeneric;
 import io.dkron.agent.rpc.proto.ForwardLimited;
 import io.dkron.agent.rpc.proto.ForwardNote;
 import io.dkron.agent.rpc.proto.ForwardOrigin;
@@ -25,9 +26,13 @@ import io.dkron.core.access.Grant;
 import io.dkron.core.access.Origin;
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.AccountChange;
+import io.dkron.core.engine.CommandType;
+import io.dkron.core.engine.CommandTypes;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Request;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.UnknownCommandException;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
@@ -36,18 +41,21 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
+import io.dkron.core.json.Json;
+import io.dkron.core.kind.RecordChange;
 import io.dkron.core.problem.Problem;
-import io.dkron.core.schedule.WorkCalendar;
-import io.dkron.core.secret.Secret;
-import io.dkron.core.secret.SecretRecords;
 import io.dkron.core.time.Rfc3339;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 
-/** Converts requests to the leader to messages and back. Bad messages throw IllegalArgumentException. */
+/**
+ * Converts requests to the leader to messages and back. Commands that older servers know keep their own messages; all
+ * others travel in the generic one, so a new command needs nothing here. Bad messages throw IllegalArgumentException.
+ */
 final class RequestMessages {
     private RequestMessages() {}
 
@@ -104,16 +112,20 @@ final class RequestMessages {
             message.setCancel(cancel);
         } else if (asked instanceof Event.ChangeAccess e) {
             message.setChangeAccess(AccountMessages.of(e.changes()));
-        } else if (asked instanceof Event.ChangeSecret e) {
-            ForwardChangeSecret.Builder change =
-                    ForwardChangeSecret.newBuilder().setName(e.name());
-            e.secret().ifPresent(s -> change.setPut(ByteString.copyFrom(SecretRecords.JSON.write(s))));
-            e.replaces().ifPresent(change::setReplaces);
-            message.setChangeSecret(change);
-        } else if (asked instanceof Event.ChangeCalendar e) {
-            ForwardChangeCalendar.Builder change =
-                    message.getChangeCalendarBuilder().setName(e.name()).setCondition(condition(e.condition()));
-            e.calendar().ifPresent(calendar -> change.setPut(ByteString.copyFrom(calendar.json())));
+        } else if (asked instanceof Event.ChangeRecord e
+                && e.change().kind() == StoredKinds.SECRETS
+                && !e.change().ifAbsent()) {
+            ForwardChangeSecret.Builder secret =
+                    message.getChangeSecretBuilder().setName(e.change().name());
+            e.change().bytes().map(ByteString::copyFrom).ifPresent(secret::setPut);
+            e.change().ifVersion().ifPresent(secret::setReplaces);
+        } else if (asked instanceof Event.ChangeRecord e && e.change().kind() == StoredKinds.CALENDARS) {
+            ForwardChangeCalendar.Builder calendar =
+                    message.getChangeCalendarBuilder().setName(e.change().name());
+            e.change().bytes().map(ByteString::copyFrom).ifPresent(calendar::setPut);
+            ForwardCondition.Builder condition =
+                    calendar.getConditionBuilder().setAbsent(e.change().ifAbsent());
+            e.change().ifVersion().map(Long::valueOf).ifPresent(condition::setRevision);
         } else if (asked instanceof Event.AcknowledgeAlert e) {
             message.getAcknowledgeAlertBuilder()
                     .setJob(e.job().value())
@@ -129,9 +141,28 @@ final class RequestMessages {
         } else if (asked instanceof Event.AcceptRollback) {
             message.setAcceptRollback(ForwardAcceptRollback.getDefaultInstance());
         } else {
-            throw new IllegalArgumentException("unknown request " + asked.getClass());
+            message.setGeneric(generic(CommandTypes.of(asked), asked));
         }
         return message.build();
+    }
+
+    private static <C extends Event.Command> ForwardGeneric generic(CommandType<C> type, Event.Command command) {
+        CommandType.Codec<C> codec =
+                type.codec().orElseThrow(() -> new IllegalArgumentException("no message for " + command.getClass()));
+        return ForwardGeneric.newBuilder()
+                .setType(codec.name())
+                .setJson(ByteString.copyFrom(
+                        Json.write(codec.writer().apply(type.type().cast(command)))))
+                .build();
+    }
+
+    private static Function<Instant, Event.Command> generic(ForwardGeneric message, Request request) {
+        CommandType.Reader<? extends Event.Command> reader = CommandTypes.codec(message.getType())
+                .orElseThrow(UnknownCommandException::new)
+                .reader();
+        Map<String, Object> fields = Json.readObject(message.getJson().toByteArray());
+        reader.read(Instant.EPOCH, request, fields); // a bad message is refused here, not on the engine's thread
+        return now -> reader.read(now, request, fields);
     }
 
     /**
@@ -183,12 +214,7 @@ final class RequestMessages {
                 List<AccountChange> changes = AccountMessages.read(message.getChangeAccess());
                 return now -> new Event.ChangeAccess(now, request, changes);
             case CHANGE_SECRET:
-                ForwardChangeSecret change = message.getChangeSecret();
-                Optional<Secret> secret = change.hasPut()
-                        ? Optional.of(SecretRecords.JSON.read(change.getPut().toByteArray()))
-                        : Optional.empty();
-                Optional<String> replaces = change.hasReplaces() ? Optional.of(change.getReplaces()) : Optional.empty();
-                return now -> new Event.ChangeSecret(now, request, change.getName(), secret, replaces);
+                return secret(message.getChangeSecret(), request);
             case CHANGE_CALENDAR:
                 return calendar(message.getChangeCalendar(), request);
             case ACKNOWLEDGE_ALERT:
@@ -201,17 +227,29 @@ final class RequestMessages {
                 return event(message.getPast(), request);
             case ACCEPT_ROLLBACK:
                 return now -> new Event.AcceptRollback(now, request);
+            case GENERIC:
+                return generic(message.getGeneric(), request);
             default:
-                throw new IllegalArgumentException("unknown kind of request; the sender may have a newer version");
+                throw new UnknownCommandException();
         }
     }
 
-    private static Function<Instant, Event.Command> calendar(ForwardChangeCalendar change, Request request) {
-        Optional<WorkCalendar> calendar = change.hasPut()
-                ? Optional.of(WorkCalendar.ofStored(change.getPut().toByteArray()))
-                : Optional.empty();
-        return now ->
-                new Event.ChangeCalendar(now, request, change.getName(), calendar, condition(change.getCondition()));
+    private static Function<Instant, Event.Command> secret(ForwardChangeSecret message, Request request) {
+        RecordChange<?> change = RecordChange.decoded(
+                        StoredKinds.SECRETS, message.getName(), bytes(message.hasPut(), message.getPut()))
+                .onlyIf(message.hasReplaces() ? Optional.of(message.getReplaces()) : Optional.empty(), false);
+        return now -> new Event.ChangeRecord(now, request, change);
+    }
+
+    private static Function<Instant, Event.Command> calendar(ForwardChangeCalendar message, Request request) {
+        RecordChange<?> change = condition(message.getCondition())
+                .on(RecordChange.decoded(
+                        StoredKinds.CALENDARS, message.getName(), bytes(message.hasPut(), message.getPut())));
+        return now -> new Event.ChangeRecord(now, request, change);
+    }
+
+    private static Optional<byte[]> bytes(boolean present, ByteString bytes) {
+        return present ? Optional.of(bytes.toByteArray()) : Optional.empty();
     }
 
     private static Function<Instant, Event.Command> acknowledgement(ForwardAcknowledgeAlert seen, Request request) {

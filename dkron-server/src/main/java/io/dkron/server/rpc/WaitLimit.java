@@ -31,8 +31,8 @@ final class WaitLimit {
             bytes = restore.jobs().stream()
                     .mapToLong(job -> Footprint.of(job.definition()))
                     .sum();
-        } else if (asked instanceof Event.ChangeCalendar change) {
-            bytes = change.calendar().map(calendar -> calendar.json().length).orElse(0);
+        } else if (asked instanceof Event.ChangeRecord record) {
+            bytes = record.change().bytes().map(value -> value.length).orElse(0);
         }
         return (int) Math.min(MAX_WAITING, 1 + bytes / BYTES_EACH);
     }

@@ -3,8 +3,10 @@ package io.dkron.server.secret;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.SecretUse;
+import io.dkron.core.kind.RecordChange;
 import io.dkron.core.secret.Secret;
 import io.dkron.server.service.JobCatalog;
 import io.dkron.server.service.LeaderRoute;
@@ -98,12 +100,17 @@ public final class SecretService {
         Optional<String> replaces = value.isPresent() && jobs.isPresent() && callers.isPresent()
                 ? Optional.empty()
                 : before.map(Secret::sealed);
-        return leader.ask(request, now -> new Event.ChangeSecret(now, request, name, Optional.of(secret), replaces));
+        return change(
+                request,
+                RecordChange.of(StoredKinds.SECRETS, name, Optional.of(secret)).onlyIf(replaces, false));
     }
 
     /** Deletes a secret, unless a job refers to it. */
     public CompletionStage<Outcome> delete(Request request, String name) {
-        return leader.ask(
-                request, now -> new Event.ChangeSecret(now, request, name, Optional.empty(), Optional.empty()));
+        return change(request, RecordChange.of(StoredKinds.SECRETS, name, Optional.empty()));
+    }
+
+    private CompletionStage<Outcome> change(Request request, RecordChange<Secret> change) {
+        return leader.ask(request, now -> new Event.ChangeRecord(now, request, change));
     }
 }

@@ -1,125 +1,48 @@
 package io.dkron.server.rpc;
 
+import static io.dkron.core.engine.EngineSamples.ID;
+import static io.dkron.core.engine.EngineSamples.JOB;
+import static io.dkron.core.engine.EngineSamples.NOW;
+import static io.dkron.core.engine.EngineSamples.REQUEST;
+import static io.dkron.core.engine.EngineSamples.job;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.dkron.agent.rpc.proto.ForwardAnswer;
 import io.dkron.agent.rpc.proto.ForwardPart;
 import io.dkron.agent.rpc.proto.ForwardRequest;
-import io.dkron.core.access.Account;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
-import io.dkron.core.access.Origin;
 import io.dkron.core.access.Role;
-import io.dkron.core.engine.AccountChange;
 import io.dkron.core.engine.Condition;
+import io.dkron.core.engine.EngineSamples;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
-import io.dkron.core.engine.Request;
 import io.dkron.core.engine.RequestRecord;
+import io.dkron.core.engine.UnknownCommandException;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Trigger;
-import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.Alert;
-import io.dkron.core.job.Concurrency;
-import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobName;
-import io.dkron.core.job.JobState;
-import io.dkron.core.job.JobStatus;
-import io.dkron.core.job.KeepLogs;
-import io.dkron.core.job.MissedFirings;
-import io.dkron.core.job.NotifyOn;
-import io.dkron.core.job.RecentGroup;
-import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.problem.Problem;
-import io.dkron.core.schedule.WorkCalendar;
-import io.dkron.core.secret.Secret;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class ForwardMessagesTest {
-    private static final Instant NOW = Instant.parse("2026-01-15T10:20:30.123456789Z");
-    private static final Request REQUEST = Request.system("key é 1", true);
-    private static final Account ACCOUNT = new Account(
-            Account.Kind.TOKEN,
-            "deploy",
-            List.of(new Grant(Role.EDIT, "billing-*")),
-            "hash",
-            NOW,
-            "anna",
-            Optional.of(NOW.plusSeconds(1)),
-            Optional.of(new Account.Owner(Account.Kind.USER, "anna")));
-    private static final JobName JOB = new JobName("joß-1");
-    private static final ExecutionId ID = new ExecutionId(1_768_472_430_123_456_789L, "node-1");
 
     @Test
     void everyRequestArrivesAsItWasSent() throws Exception {
-        List<Event.Command> all = List.of(
-                new Event.Save(NOW, REQUEST, definition(), List.of(), Condition.NONE, true, false),
-                new Event.Save(
-                        NOW,
-                        REQUEST,
-                        JobDefinition.named("a").build(),
-                        List.of(new Problem("name", "bad")),
-                        Condition.revision(7),
-                        false,
-                        true),
-                new Event.Delete(NOW, REQUEST, JOB, Condition.ABSENT, true),
-                new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.empty()),
-                new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.of(false)),
-                new Event.Run(NOW, REQUEST, JOB, true),
-                new Event.Delete(
-                        NOW, REQUEST.from(new Origin("token:é", "token", "::1", "curl/8")), JOB, Condition.NONE, false),
-                new Event.DeleteExecutions(NOW, REQUEST, JOB),
-                new Event.Restore(NOW, REQUEST, List.of(job(), job()), true),
-                new Event.Pause(NOW, REQUEST, true),
-                new Event.CancelExecutions(NOW, REQUEST, JOB, Optional.of(ID)),
-                new Event.CancelExecutions(NOW, REQUEST, JOB, Optional.empty()),
-                new Event.ChangeAccess(
-                        NOW,
-                        REQUEST,
-                        List.of(
-                                new AccountChange.Put(ACCOUNT, Optional.of(true)),
-                                new AccountChange.Put(ACCOUNT, Optional.empty()),
-                                new AccountChange.Remove(ACCOUNT.id()),
-                                new AccountChange.RemoveAll(),
-                                new AccountChange.Used("é", "hash", NOW))),
-                new Event.ChangeSecret(NOW, REQUEST, "db", Optional.empty(), Optional.empty()),
-                new Event.ChangeSecret(
-                        NOW,
-                        REQUEST,
-                        "db",
-                        Optional.of(new Secret("db", "c2VhbGVk", "k1", List.of("billing-*"), NOW, "anna")),
-                        Optional.of("b2xk")),
-                new Event.ChangeCalendar(
-                        NOW,
-                        REQUEST,
-                        "de",
-                        Optional.of(WorkCalendar.of("de", Map.of("days", List.of("12-25")))),
-                        Condition.revision(7)),
-                new Event.ChangeCalendar(NOW, REQUEST, "de", Optional.empty(), Condition.NONE),
-                new Event.AcknowledgeAlert(
-                        NOW,
-                        REQUEST,
-                        JOB,
-                        Alert.Kind.DONE_BY,
-                        new Alert.Acknowledgement("anna", "é", Optional.of(NOW))),
-                new Event.Note(NOW, REQUEST, new Subject("member", "é"), "removed"),
-                new Event.AcceptRollback(NOW, REQUEST));
-        assertThat(all).extracting(Object::getClass).extracting(Class::getName).containsAll(kinds(Event.Command.class));
+        List<Event.Command> all = EngineSamples.commands();
         for (Event.Command asked : all) {
             ForwardRequest read =
                     ForwardRequest.parseFrom(RequestMessages.of(asked).toByteArray());
@@ -182,6 +105,9 @@ class ForwardMessagesTest {
                 new Outcome.HasDependents(JOB, List.of(JOB, JOB)),
                 new Outcome.RevisionMismatch(Optional.of(job())),
                 new Outcome.RevisionMismatch(Optional.empty()),
+                new Outcome.RecordChanged("calendar", "é"),
+                new Outcome.RecordInUse("calendar", "é", "a, b"),
+                new Outcome.AlertNotFound(JOB, "done_by"),
                 new Outcome.JobDisabled(JOB),
                 new Outcome.NoTarget(JOB),
                 new Outcome.NotRunning(JOB),
@@ -201,6 +127,61 @@ class ForwardMessagesTest {
             assertThat(AnswerMessages.outcome(read))
                     .isEqualTo(outcome instanceof Outcome.NoLeader ? Optional.empty() : Optional.of(outcome));
         }
+    }
+
+    @Test
+    void calendarsAndSecretsKeepTheMessagesThatOlderServersKnow() {
+        ForwardRequest calendar = RequestMessages.of(
+                EngineSamples.changeCalendar(NOW, REQUEST, "de", Optional.empty(), Condition.revision(7)));
+        ForwardRequest secret = RequestMessages.of(
+                EngineSamples.changeSecret(NOW, REQUEST, "db", Optional.empty(), Optional.of("b2xk")));
+
+        assertThat(calendar.getChangeCalendar().getCondition().getRevision()).isEqualTo(7);
+        assertThat(secret.getChangeSecret().getReplaces()).isEqualTo("b2xk");
+    }
+
+    @Test
+    void olderServersGetTheOutcomesThatTheyKnowAndAreUnderstoodWhenTheySendThem() {
+        Event.Command calendar = EngineSamples.changeCalendar(NOW, REQUEST, "de", Optional.empty(), Condition.NONE);
+        Event.Command alert = new Event.AcknowledgeAlert(
+                NOW, REQUEST, JOB, Alert.Kind.DONE_BY, new Alert.Acknowledgement("anna", "", Optional.empty()));
+
+        assertFallback(calendar, new Outcome.RecordInUse("calendar", "de", "a, b"), new Outcome.AccessRefused("a, b"));
+        assertFallback(
+                calendar, new Outcome.RecordChanged("calendar", "de"), new Outcome.RevisionMismatch(Optional.empty()));
+        assertFallback(alert, new Outcome.AlertNotFound(JOB, Alert.Kind.DONE_BY.text()), new Outcome.NotRunning(JOB));
+    }
+
+    private static void assertFallback(Event.Command command, Outcome outcome, Outcome older) {
+        ForwardAnswer sent = AnswerMessages.of(outcome, 1, true);
+        ForwardAnswer ofLaterVersion = sent.toBuilder()
+                .setGeneric(sent.getGeneric().toBuilder().setType("later"))
+                .build();
+
+        assertThat(sent.toBuilder().clearGeneric().build()).isEqualTo(AnswerMessages.of(older, 1, true));
+        assertThat(AnswerMessages.outcome(ofLaterVersion)).contains(older);
+        assertThat(GenericOutcomes.meaning(command, older)).isEqualTo(outcome);
+    }
+
+    @Test
+    void commandsAndKindsOfLaterVersionsAreRefusedAsUnknown() {
+        assertThatThrownBy(() -> generic("later", "{}")).isInstanceOf(UnknownCommandException.class);
+        assertThatThrownBy(() -> generic("change-record", "{\"kind\":\"later\",\"name\":\"a\"}"))
+                .isInstanceOf(UnknownCommandException.class);
+    }
+
+    @Test
+    void theGenericCommandReachesNoUnmanagedKindAndDeletesNothingByABadValue() {
+        assertThatThrownBy(() -> generic("change-record", "{\"kind\":\"account\",\"name\":\"user/a\"}"))
+                .hasMessage("records of the kind account cannot be changed directly");
+        assertThatThrownBy(() -> generic("change-record", "{\"kind\":\"calendar\",\"name\":\"a\",\"value\":\"ew==\"}"))
+                .hasMessageStartingWith("not a valid calendar");
+    }
+
+    private static void generic(String type, String json) {
+        ForwardRequest.Builder message = ForwardRequest.newBuilder();
+        message.getGenericBuilder().setType(type).setJson(ByteString.copyFromUtf8(json));
+        RequestMessages.event(message.build(), REQUEST);
     }
 
     @Test
@@ -243,52 +224,6 @@ class ForwardMessagesTest {
         return Arrays.stream(sealed.getPermittedSubclasses())
                 .map(Class::getName)
                 .toList();
-    }
-
-    private static JobDefinition definition() {
-        return JobDefinition.named(JOB.value())
-                .displayName("Über \u0001 \"job\"")
-                .schedule("0 */5 * * * *")
-                .timezone("Europe/Berlin")
-                .owner("me")
-                .ownerEmail("me@example.org")
-                .disabled(true)
-                .tags(new TreeMap<>(Map.of("role", "web:2")))
-                .metadata(new TreeMap<>(Map.of("k", "v")))
-                .retry(new RetryPolicy(3, "1s", "2m", 1.5, 0.1))
-                .parent(new JobName("parent"))
-                .processors(Map.of("files", new TreeMap<>(Map.of("forward", "true"))))
-                .concurrency(Concurrency.FORBID)
-                .executor("shell")
-                .executorConfig(new TreeMap<>(Map.of("command", "echo '<&>' \u2028")))
-                .ephemeral(true)
-                .startsAt(Optional.of(NOW))
-                .expiresAt(Optional.of(NOW.plusSeconds(1)))
-                .timeout("10s")
-                .notifyOn(NotifyOn.CHANGE)
-                .keepLogs(Optional.of(new KeepLogs("1MB", "24h")))
-                .build();
-    }
-
-    private static Job job() {
-        JobState state = JobState.created("uid", NOW)
-                .with()
-                .revision(4)
-                .next(Optional.of(NOW))
-                .lastDue(Optional.of(NOW))
-                .lastGroup(9)
-                .lastNumber(10)
-                .live(List.of(ID))
-                .status(JobStatus.RUNNING)
-                .successCount(1)
-                .errorCount(2)
-                .lastSuccess(Optional.of(NOW))
-                .missedCount(3)
-                .skippedCount(4)
-                .recent(List.of(new RecentGroup(9, NOW, JobStatus.RUNNING, Duration.ZERO)))
-                .missed(List.of(new MissedFirings(MissedFirings.Reason.STORE, 2, NOW, NOW)))
-                .build();
-        return new Job(definition(), state);
     }
 
     private static Execution running() {

@@ -2,6 +2,8 @@ package io.dkron.server.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.agent.rpc.proto.ForwardGrpc;
+import io.dkron.agent.rpc.proto.ForwardPart;
 import io.dkron.agent.time.LeaderClock;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
@@ -10,12 +12,23 @@ import io.dkron.core.engine.Request;
 import io.dkron.server.service.AppliedIndex;
 import io.dkron.server.service.LaggingAnswers;
 import io.dkron.server.service.LeaderRoute;
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +43,10 @@ import org.junit.jupiter.api.Test;
 /** Nobody waits for ever: also an error of ours is an answer. */
 class RemoteRouteTest {
     private static final Outcome NO_LEADER = new Outcome.NoLeader(Duration.ofSeconds(1));
+    /** As the servers of earlier versions refuse a message that they do not know. */
+    private static final Status UNKNOWN_COMMAND =
+            Status.INVALID_ARGUMENT.withDescription("unknown kind of request; the sender may have a newer version");
+
     private static final Duration GIVE_UP = Duration.ofSeconds(60);
 
     private final ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor();
@@ -103,6 +120,58 @@ class RemoteRouteTest {
     }
 
     /** A late request with a receipt. */
+    @Test
+    void aCommandThatTheLeaderDoesNotKnowNeedsAnUpgrade() throws Exception {
+        assertThat(forwarded(UNKNOWN_COMMAND)).isInstanceOf(Outcome.NeedsUpgrade.class);
+    }
+
+    @Test
+    void afterALostAnswerAnOlderLeadersRefusalDoesNotProveThatNothingChanged() throws Exception {
+        assertThat(forwarded(Status.UNAVAILABLE, UNKNOWN_COMMAND)).isInstanceOf(Outcome.Unavailable.class);
+    }
+
+    /** The outcome if the leader ends its calls with these statuses, and the time is up with the last one. */
+    private Outcome forwarded(Status... statuses) throws Exception {
+        Queue<Status> left = new ConcurrentLinkedQueue<>(List.of(statuses));
+        Server leader = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(new ForwardGrpc.ForwardImplBase() {
+                    @Override
+                    public StreamObserver<ForwardPart> ask(StreamObserver<ForwardPart> answer) {
+                        answer.onError(left.remove().asRuntimeException());
+                        return new StreamObserver<>() {
+                            @Override
+                            public void onNext(ForwardPart part) {}
+
+                            @Override
+                            public void onError(Throwable error) {}
+
+                            @Override
+                            public void onCompleted() {}
+                        };
+                    }
+                })
+                .build()
+                .start();
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        leader.getListenSockets().get(0))
+                .usePlaintext()
+                .build();
+        try {
+            Request request = Request.system("one", false);
+            LongSupplier nanoTime = () -> left.isEmpty() ? RemoteRoute.PATIENCE.toNanos() : 0;
+            Outcome outcome = route(
+                            (r, event) -> CompletableFuture.completedStage(NO_LEADER), Optional.of(channel), nanoTime)
+                    .ask(request, now -> new Event.Pause(now, request, true))
+                    .toCompletableFuture()
+                    .get(GIVE_UP.toSeconds(), TimeUnit.SECONDS);
+            assertThat(left).isEmpty();
+            return outcome;
+        } finally {
+            channel.shutdownNow();
+            leader.shutdownNow();
+        }
+    }
+
     private static CompletableFuture<Outcome> pause(RemoteRoute route, int id) {
         Instant read = Instant.now();
         Request request = Request.system("r" + id, false, read).with(new Receipt(read, 1));
@@ -110,10 +179,15 @@ class RemoteRouteTest {
     }
 
     private RemoteRoute route(LeaderRoute engine, LongSupplier nanoTime) {
+        return route(engine, Optional.empty(), nanoTime);
+    }
+
+    /** @param leader empty if this server leads */
+    private RemoteRoute route(LeaderRoute engine, Optional<Channel> leader, LongSupplier nanoTime) {
         return new RemoteRoute(new RemoteRoute.Parts(
-                () -> true,
+                leader::isEmpty,
                 engine,
-                Optional::empty,
+                () -> leader,
                 new AppliedIndex(later, later),
                 new LaggingAnswers(),
                 later,

@@ -15,6 +15,7 @@ import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Request;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.history.Revision;
 import io.dkron.core.job.Alert;
@@ -117,7 +118,8 @@ class ReleasedDataInProcessIT {
         assertThat(server.access().all(Account.Kind.USER))
                 .map(Account::name)
                 .isEqualTo(more.path("/v1/users").findValuesAsText("name"));
-        JsonNode calendar = json(server.calendars().all().get("de").json());
+        JsonNode calendar =
+                json(server.records().all(StoredKinds.CALENDARS).get("de").json());
         for (String field : List.of("days", "weekdays", "ranges", "work")) {
             assertThat(calendar.path(field))
                     .isEqualTo(more.path("/v1/calendars/de").path(field));
@@ -155,7 +157,9 @@ class ReleasedDataInProcessIT {
     @Test
     void calendarsAndAlertsAreKept() throws IOException {
         Server server = single("format-4");
-        assertThat(new String(server.calendars().all().get("de").json(), UTF_8)).contains("2027-03-26", "SAT");
+        assertThat(new String(
+                        server.records().all(StoredKinds.CALENDARS).get("de").json(), UTF_8))
+                .contains("2027-03-26", "SAT");
         JsonNode salaries = json(job(server, "salaries").json(Profile.V4));
         assertThat(salaries.at("/exclude/0").asText()).isEqualTo("de");
         assertThat(salaries.path("on_excluded").asText()).isEqualTo("before");

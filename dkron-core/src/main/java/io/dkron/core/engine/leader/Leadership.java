@@ -25,20 +25,22 @@ import io.dkron.core.engine.notice.MissedRunReporter;
 import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.notice.Outbox;
 import io.dkron.core.engine.request.AccessRequests;
-import io.dkron.core.engine.request.CalendarRequests;
+import io.dkron.core.engine.request.CalendarHooks;
 import io.dkron.core.engine.request.ChangeTargets;
 import io.dkron.core.engine.request.JobRequests;
 import io.dkron.core.engine.request.Permissions;
+import io.dkron.core.engine.request.RecordRequests;
 import io.dkron.core.engine.request.Replies;
 import io.dkron.core.engine.request.Requests;
 import io.dkron.core.engine.request.RunRequests;
-import io.dkron.core.engine.request.SecretRequests;
+import io.dkron.core.engine.request.SecretHooks;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.KeptIds;
 import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.engine.state.ManagedRecords;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.state.SizeLimits;
@@ -60,6 +62,10 @@ import java.util.function.Supplier;
  * election makes a new one; nothing of an old one is used again.
  */
 final class Leadership {
+    /** {@link LeaderEngine} has acted on these already. Here they only let time pass. */
+    private static final Set<Class<? extends Event>> HANDLED_BY_ENGINE =
+            Set.of(Event.Elected.class, Event.Members.class, Event.Tick.class);
+
     private final LeaderContext context;
     private final Supplier<String> uids;
     private final CommitQueue commits;
@@ -95,7 +101,8 @@ final class Leadership {
         this.context = context;
         this.uids = uids;
         commits = new CommitQueue(layout, settings, memory, takeover);
-        jobs = new Jobs(timetables, settings.jobsHeap(), commits);
+        ManagedRecords records = new ManagedRecords(takeover, commits);
+        jobs = new Jobs(timetables, records.all(StoredKinds.CALENDARS), settings.jobsHeap(), commits);
         outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
@@ -118,13 +125,13 @@ final class Leadership {
                 runs.results(),
                 removal,
                 takeover.paused());
-        requests = requests(sizes, takeover);
+        requests = requests(sizes, records, takeover);
         load(takeover);
         alerts = new Alerts(context, jobs, commits, notifications);
         days = new DayClosing(layout.keys(), jobs, commits, takeover.days(), context.electedAt());
     }
 
-    private Requests requests(SizeLimits sizes, Takeover takeover) {
+    private Requests requests(SizeLimits sizes, ManagedRecords records, Takeover takeover) {
         Layout layout = context.layout();
         ChangeTargets targets = new ChangeTargets(jobs, removal);
         Replies replies = new Replies(commits, targets);
@@ -136,9 +143,17 @@ final class Leadership {
                 replies,
                 targets,
                 new Permissions(jobs, removal),
-                new AccessRequests(layout.keys(), commits, changes, takeover.accounts()),
-                new SecretRequests(layout.keys(), commits, changes, jobs, takeover.secrets()),
-                new CalendarRequests(layout.keys(), commits, changes, jobs, firing),
+                new AccessRequests(
+                        layout.keys(),
+                        commits,
+                        changes,
+                        takeover.records(StoredKinds.ACCOUNTS).values()),
+                new RecordRequests(
+                        records,
+                        jobs,
+                        sizes,
+                        changes,
+                        List.of(new SecretHooks(), new CalendarHooks(commits, jobs, firing))),
                 new JobRequests(
                         layout.keys().paused(),
                         replies,
@@ -164,7 +179,6 @@ final class Leadership {
     }
 
     private void load(Takeover takeover) {
-        takeover.calendars().forEach(calendar -> jobs.calendar(calendar.name(), Optional.of(calendar)));
         takeover.requests().forEach(memory::bucket);
         for (Stored<Job> stored : takeover.jobs()) {
             commits.known(stored.value().name(), stored.version());
@@ -228,6 +242,8 @@ final class Leadership {
             });
         } else if (event instanceof Event.Beat) {
             commits.beat();
+        } else if (!HANDLED_BY_ENGINE.contains(event.getClass())) {
+            throw new IllegalArgumentException("no handler for " + event.getClass());
         }
         commits.endStep();
     }

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.leader;
 
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
@@ -17,9 +18,9 @@ final class UnrecordedFeatures {
     static FeatureSet in(Takeover takeover) {
         Set<Feature> found = EnumSet.noneOf(Feature.class);
         takeover.jobs().forEach(job -> found.addAll(JobFeatures.of(job.value().definition())));
-        takeover.accounts().forEach(account -> found.addAll(account.features()));
-        takeover.secrets().forEach(secret -> found.addAll(secret.features()));
-        takeover.calendars().forEach(calendar -> found.addAll(calendar.features()));
+        takeover.records(StoredKinds.ACCOUNTS).values().forEach(account -> found.addAll(account.features()));
+        takeover.records(StoredKinds.SECRETS).values().forEach(secret -> found.addAll(secret.features()));
+        takeover.records(StoredKinds.CALENDARS).values().forEach(calendar -> found.addAll(calendar.features()));
         found.removeIf(feature -> !feature.predatesRecord());
         return FeatureSet.of(found);
     }

@@ -2,6 +2,8 @@ package io.dkron.core.engine.request;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
+import io.dkron.core.engine.CommandType;
+import io.dkron.core.engine.CommandTypes;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.job.Removal;
@@ -34,25 +36,21 @@ public final class Permissions {
             return save(caller, save);
         } else if (asked instanceof Event.Delete delete) {
             return delete(caller, delete);
-        } else if (asked instanceof Event.DeleteExecutions delete) {
-            return known(caller, Role.EDIT, delete.job());
-        } else if (asked instanceof Event.ChangeCalendar) { // it may serve any job
-            return caller.mayAlways(Role.EDIT)
-                    ? Optional.empty()
-                    : Optional.of(new Outcome.Forbidden(Role.EDIT, Optional.empty()));
-        } else if (asked instanceof Event.AcknowledgeAlert seen) {
-            return known(caller, Role.RUN, seen.job());
-        } else if (asked instanceof Event.Toggle
-                || asked instanceof Event.Run
-                || asked instanceof Event.CancelExecutions) {
-            return Replies.job(asked).flatMap(job -> known(caller, Role.RUN, job));
         }
-        return Optional.of(new Outcome.Forbidden(Role.ADMIN, Optional.empty()));
+        CommandType<?> type = CommandTypes.of(asked);
+        Role needed = type.role(asked);
+        Optional<JobName> job = type.job(asked);
+        if (job.isPresent()) {
+            return known(caller, needed, job.get());
+        }
+        return caller.mayAlways(needed)
+                ? Optional.empty()
+                : Optional.of(new Outcome.Forbidden(needed, Optional.empty()));
     }
 
     /** The job as it is and as it becomes must both be within what the caller may edit; to check one is to read it. */
     private Optional<Outcome> save(Caller caller, Event.Save event) {
-        Role needed = event.dryRun() ? Role.READ : Role.EDIT;
+        Role needed = CommandTypes.of(event).role(event);
         JobDefinition wanted = event.definition();
         boolean allowed = event.dryRun() || caller.may(needed, wanted);
         boolean replaces = jobs.find(wanted.name())
@@ -104,7 +102,7 @@ public final class Permissions {
     }
 
     private Optional<Outcome> delete(Caller caller, Event.Delete event) {
-        Optional<Outcome> refused = known(caller, Role.EDIT, event.job());
+        Optional<Outcome> refused = known(caller, CommandTypes.of(event).role(event), event.job());
         if (refused.isPresent() || !event.cascade()) {
             return refused;
         }

@@ -1,6 +1,8 @@
 package io.dkron.core.engine.request;
 
 import io.dkron.core.engine.ChangeTarget;
+import io.dkron.core.engine.CommandType;
+import io.dkron.core.engine.CommandTypes;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Receipt;
@@ -18,11 +20,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * Takes requests. One that was done before is answered from memory (protocol P16); the others go to {@link JobRequests} and
- * {@link RunRequests}.
+ * Takes requests. One that was done before is answered from memory (protocol P16); the others go to their
+ * handlers.
  */
 public final class Requests {
     private static final int KEYS_SHARE = 2; // remembered keys may take half as much memory as the jobs
@@ -34,8 +35,7 @@ public final class Requests {
     private final ChangeTargets targets;
     private final Permissions permissions;
     private final AccessRequests accessRequests;
-    private final SecretRequests secretRequests;
-    private final CalendarRequests calendarRequests;
+    private final RecordRequests recordRequests;
     private final JobRequests jobRequests;
     private final RunRequests runRequests;
 
@@ -48,8 +48,7 @@ public final class Requests {
             ChangeTargets targets,
             Permissions permissions,
             AccessRequests accessRequests,
-            SecretRequests secretRequests,
-            CalendarRequests calendarRequests,
+            RecordRequests recordRequests,
             JobRequests jobRequests,
             RunRequests runRequests) {
         this.memory = memory;
@@ -59,8 +58,7 @@ public final class Requests {
         this.targets = targets;
         this.permissions = permissions;
         this.accessRequests = accessRequests;
-        this.secretRequests = secretRequests;
-        this.calendarRequests = calendarRequests;
+        this.recordRequests = recordRequests;
         this.jobRequests = jobRequests;
         this.runRequests = runRequests;
     }
@@ -83,14 +81,19 @@ public final class Requests {
             replies.answer(asked, new Outcome.TooLate());
         } else if (asked.request().clientKey() && memory.clientBytes() > jobsHeap / KEYS_SHARE) {
             replies.answer(asked, noRoomForKeys());
-        } else if (asked instanceof Event.ChangeAccess change) {
-            replies.answerRepeatable(asked, accessRequests.change(change));
-        } else if (asked instanceof Event.ChangeSecret change) {
-            replies.answerRepeatable(asked, secretRequests.change(change));
-        } else if (asked instanceof Event.ChangeCalendar change) {
-            replies.answerRepeatable(asked, calendarRequests.change(change, now));
+        } else {
+            carryOut(asked, now);
+        }
+    }
+
+    /** Takes the command to its handler. A new command needs a branch here. */
+    private void carryOut(Event.Command asked, Instant now) {
+        if (asked instanceof Event.ChangeAccess change) {
+            replies.answer(asked, accessRequests.change(change));
+        } else if (asked instanceof Event.ChangeRecord change) {
+            replies.answer(asked, recordRequests.change(change, now));
         } else if (asked instanceof Event.AcknowledgeAlert seen) {
-            replies.answerRepeatable(asked, runRequests.acknowledge(seen));
+            replies.answer(asked, runRequests.acknowledge(seen));
         } else if (asked instanceof Event.Note note) {
             replies.answer(asked, jobRequests.note(note));
         } else if (asked instanceof Event.Save save) {
@@ -111,7 +114,7 @@ public final class Requests {
         } else if (asked instanceof Event.CancelExecutions cancel) {
             replies.answer(asked, runRequests.cancel(cancel));
         } else {
-            throw new IllegalArgumentException("unknown request " + asked.getClass());
+            throw new IllegalArgumentException("no handler for " + asked.getClass());
         }
     }
 
@@ -127,10 +130,7 @@ public final class Requests {
 
     /** What the job refers to, but cannot have. */
     private List<Problem> missing(JobDefinition job, Event.Command asked) {
-        return Stream.concat(
-                        secretRequests.problems(job, asked.request().caller()).stream(),
-                        calendarRequests.problems(job).stream())
-                .toList();
+        return recordRequests.problems(job, asked.request().caller());
     }
 
     private Outcome noRoomForKeys() {
@@ -141,7 +141,9 @@ public final class Requests {
     }
 
     private Outcome repeated(Event.Command asked, RequestRecord before) {
-        boolean same = before.kind() == Replies.kind(asked) && before.job().equals(Replies.job(asked));
+        CommandType<?> type = CommandTypes.of(asked);
+        boolean same = type.recordKind().equals(Optional.of(before.kind()))
+                && before.job().equals(type.job(asked));
         List<ExecutionId> cancelled = before.told().cancelled(); // older servers did not record them
         if (!same || !cancelled.isEmpty() && !cancelled.containsAll(cancelled(asked))) {
             return new Outcome.KeyReused(before);

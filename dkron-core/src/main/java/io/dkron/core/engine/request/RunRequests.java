@@ -203,6 +203,8 @@ public final class RunRequests {
                 "acknowledged",
                 event.kind().text()
                         + event.seen().until().map(time -> " until " + time).orElse("")));
-        return alerted.isPresent() ? new Outcome.Done() : new Outcome.NotRunning(event.job());
+        return alerted.isPresent()
+                ? new Outcome.Done()
+                : new Outcome.AlertNotFound(event.job(), event.kind().text());
     }
 }

@@ -13,7 +13,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 
@@ -23,13 +22,15 @@ public final class Jobs {
     private final Map<JobName, TreeSet<JobName>> children = new HashMap<>();
     private final DueQueue due = new DueQueue();
     private final DueQueue looks = new DueQueue();
-    private final Map<String, WorkCalendar> calendars = new TreeMap<>();
     private final BiFunction<JobDefinition, Instant, Timetable> timetables;
     private final MemoryLimit memory;
     private final Writes writes;
 
-    /** @param memory how many bytes all jobs together may take */
-    public Jobs(Timetable.Factory timetables, long memory, Writes writes) {
+    /**
+     * @param calendars a view of all calendars; after a change, call {@link #retime} for the jobs that use it
+     * @param memory how many bytes all jobs together may take
+     */
+    public Jobs(Timetable.Factory timetables, Map<String, WorkCalendar> calendars, long memory, Writes writes) {
         this.timetables = (job, anchor) -> timetables.of(job, anchor, calendars);
         this.memory = new MemoryLimit(memory);
         this.writes = writes;
@@ -132,16 +133,6 @@ public final class Jobs {
     /** Takes the job that is due first out of the schedule, if it is due by now. */
     public Optional<JobEntry> pollDue(Instant now) {
         return due.pollDue(now).map(entries::get);
-    }
-
-    /** All calendars, by name. */
-    public Map<String, WorkCalendar> calendars() {
-        return Collections.unmodifiableMap(calendars);
-    }
-
-    /** Sets or removes a calendar. Call {@link #retime} for its jobs. */
-    public void calendar(String name, Optional<WorkCalendar> calendar) {
-        calendar.ifPresentOrElse(set -> calendars.put(name, set), () -> calendars.remove(name));
     }
 
     /** Brings the next firing in line with the calendars. Days that were freed in the past get none. */

@@ -73,6 +73,11 @@ public final class SizeLimits {
         return !bounded() || codec.write(job).length <= record - STATE / 2;
     }
 
+    /** Whether a record of another kind fits into a batch, together with its audit record. */
+    public boolean holds(byte[] stored) {
+        return stored.length <= record;
+    }
+
     /** Whether a deleted job of this size is kept with the request that deleted it. */
     public boolean remembers(byte[] stored) {
         return stored.length <= Math.min(REMEMBERED, record / 4);

@@ -1,0 +1,130 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.CommandType.once;
+import static io.dkron.core.engine.CommandType.repeatable;
+
+import io.dkron.core.access.Account;
+import io.dkron.core.access.Role;
+import io.dkron.core.engine.RequestRecord.Kind;
+import io.dkron.core.job.JobName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The registry of all commands. Permissions, the memory of requests and forwarding follow from these declarations. */
+public final class CommandTypes {
+    private static final List<CommandType<?>> ALL = List.of(
+            once(Event.Save.class, Kind.SAVE)
+                    .needs(save -> save.dryRun() ? Role.READ : Role.EDIT)
+                    .forJob(save -> save.definition().name())
+                    .dependsOn(save -> save.dryRun()
+                            ? Stream.empty()
+                            : job(save.definition().name()))
+                    .sentInOwnMessage(),
+            once(Event.Delete.class, Kind.DELETE)
+                    .needs(Role.EDIT)
+                    .forJob(Event.Delete::job)
+                    .dependsOn(delete -> job(delete.job()))
+                    .sentInOwnMessage(),
+            once(Event.Toggle.class, Kind.TOGGLE)
+                    .needs(Role.RUN)
+                    .forJob(Event.Toggle::job)
+                    .dependsOn(toggle -> job(toggle.job()))
+                    .sentInOwnMessage(),
+            once(Event.Run.class, Kind.RUN)
+                    .needs(Role.RUN)
+                    .forJob(Event.Run::job)
+                    .dependsOn(run -> job(run.job()))
+                    .sentInOwnMessage(),
+            once(Event.DeleteExecutions.class, Kind.DELETE_EXECUTIONS)
+                    .needs(Role.EDIT)
+                    .forJob(Event.DeleteExecutions::job)
+                    .dependsOn(delete -> Stream.of(ChangeTarget.job(delete.job()), ChangeTarget.runs(delete.job())))
+                    .sentInOwnMessage(),
+            once(Event.CancelExecutions.class, Kind.CANCEL)
+                    .needs(Role.RUN)
+                    .forJob(Event.CancelExecutions::job)
+                    .dependsOn(cancel ->
+                            cancel.id().isPresent() ? Stream.empty() : Stream.of(ChangeTarget.runs(cancel.job())))
+                    .sentInOwnMessage(),
+            once(Event.Restore.class, Kind.RESTORE)
+                    .changes(restore -> restore.jobs().stream().flatMap(job -> job(job.name())))
+                    .sentInOwnMessage(),
+            once(Event.Pause.class, Kind.PAUSE)
+                    .dependsOn(pause -> Stream.of(ChangeTarget.PAUSE))
+                    .sentInOwnMessage(),
+            repeatable(Event.ChangeAccess.class)
+                    .changes(access -> access.changes().stream().flatMap(CommandTypes::accounts))
+                    .dependsOn(access -> access.changes().stream().flatMap(CommandTypes::sessionOwner))
+                    .sentInOwnMessage(),
+            repeatable(Event.AcknowledgeAlert.class)
+                    .needs(Role.RUN)
+                    .forJob(Event.AcknowledgeAlert::job)
+                    .changes(alert ->
+                            Stream.of(new ChangeTarget("alert", alert.kind().text() + "/" + alert.job())))
+                    .sentInOwnMessage(),
+            repeatable(Event.Note.class).dependsOn(note -> Stream.empty()).sentInOwnMessage(),
+            repeatable(Event.AcceptRollback.class).sentInOwnMessage(),
+            repeatable(Event.ChangeRecord.class)
+                    .needs(command -> command.change().kind().role().orElseThrow())
+                    .changes(command -> Stream.of(new ChangeTarget(
+                            command.change().kind().name(), command.change().name())))
+                    .sentAs("change-record", RecordChangeJson::write, RecordChangeJson::read));
+
+    private static final Map<Class<?>, CommandType<?>> BY_CLASS =
+            ALL.stream().collect(Collectors.toUnmodifiableMap(CommandType::type, Function.identity()));
+
+    private CommandTypes() {}
+
+    public static List<CommandType<?>> all() {
+        return ALL;
+    }
+
+    /** @throws IllegalArgumentException if the command is not declared here */
+    public static CommandType<?> of(Event.Command command) {
+        CommandType<?> type = BY_CLASS.get(command.getClass());
+        if (type == null) {
+            throw new IllegalArgumentException("not declared in CommandTypes: " + command.getClass());
+        }
+        return type;
+    }
+
+    /** The codec of this name; empty for a command of a later version. */
+    public static Optional<CommandType.Codec<? extends Event.Command>> codec(String name) {
+        return ALL.stream()
+                .<CommandType.Codec<? extends Event.Command>>flatMap(type -> type.codec().stream())
+                .filter(codec -> codec.name().equals(name))
+                .findFirst();
+    }
+
+    private static Stream<ChangeTarget> job(JobName job) {
+        return Stream.of(ChangeTarget.job(job));
+    }
+
+    private static Stream<ChangeTarget> accounts(AccountChange change) {
+        if (change instanceof AccountChange.Put put) {
+            return account(put.account().id());
+        } else if (change instanceof AccountChange.Remove remove) {
+            return account(remove.id());
+        }
+        return change instanceof AccountChange.RemoveAll ? Stream.of(ChangeTarget.ALL_ACCOUNTS) : Stream.empty();
+    }
+
+    /** A late login must not open a session for an account that was removed or got a new password meanwhile. */
+    private static Stream<ChangeTarget> sessionOwner(AccountChange change) {
+        return change instanceof AccountChange.Put put
+                ? put.account().owner().stream().flatMap(CommandTypes::account)
+                : Stream.empty();
+    }
+
+    /** Logins and logouts are no changes of who has access. */
+    private static Stream<ChangeTarget> account(Account.Owner id) {
+        return id.kind() == Account.Kind.SESSION
+                ? Stream.empty()
+                : Stream.of(new ChangeTarget(
+                        ChangeTarget.ALL_ACCOUNTS.kind(), id.kind().text() + "/" + id.name()));
+    }
+}

@@ -1,0 +1,176 @@
+package io.dkron.core.engine;
+
+import io.dkron.core.access.Account;
+import io.dkron.core.access.Grant;
+import io.dkron.core.access.Origin;
+import io.dkron.core.access.Role;
+import io.dkron.core.history.Change.Subject;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.Concurrency;
+import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobState;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.KeepLogs;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.NotifyOn;
+import io.dkron.core.job.RecentGroup;
+import io.dkron.core.job.RetryPolicy;
+import io.dkron.core.kind.RecordChange;
+import io.dkron.core.problem.Problem;
+import io.dkron.core.schedule.WorkCalendar;
+import io.dkron.core.secret.Secret;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Examples of every command, for the tests that each one is declared, handled and forwarded. */
+public final class EngineSamples {
+    public static final Instant NOW = Instant.parse("2026-01-15T10:20:30.123456789Z");
+    public static final Request REQUEST = Request.system("key é 1", true);
+    public static final JobName JOB = new JobName("joß-1");
+    public static final ExecutionId ID = new ExecutionId(1_768_472_430_123_456_789L, "node-1");
+    private static final Account ACCOUNT = new Account(
+            Account.Kind.TOKEN,
+            "deploy",
+            List.of(new Grant(Role.EDIT, "billing-*")),
+            "hash",
+            NOW,
+            "anna",
+            Optional.of(NOW.plusSeconds(1)),
+            Optional.of(new Account.Owner(Account.Kind.USER, "anna")));
+
+    private EngineSamples() {}
+
+    /** A new command needs an example here, with a value in each of its fields. */
+    public static List<Event.Command> commands() {
+        return List.of(
+                new Event.Save(NOW, REQUEST, definition(), List.of(), Condition.NONE, true, false),
+                new Event.Save(
+                        NOW,
+                        REQUEST,
+                        JobDefinition.named("a").build(),
+                        List.of(new Problem("name", "bad")),
+                        Condition.revision(7),
+                        false,
+                        true),
+                new Event.Delete(NOW, REQUEST, JOB, Condition.ABSENT, true),
+                new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.empty()),
+                new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.of(false)),
+                new Event.Run(NOW, REQUEST, JOB, true),
+                new Event.Delete(
+                        NOW, REQUEST.from(new Origin("token:é", "token", "::1", "curl/8")), JOB, Condition.NONE, false),
+                new Event.DeleteExecutions(NOW, REQUEST, JOB),
+                new Event.Restore(NOW, REQUEST, List.of(job(), job()), true),
+                new Event.Pause(NOW, REQUEST, true),
+                new Event.CancelExecutions(NOW, REQUEST, JOB, Optional.of(ID)),
+                new Event.CancelExecutions(NOW, REQUEST, JOB, Optional.empty()),
+                new Event.ChangeAccess(
+                        NOW,
+                        REQUEST,
+                        List.of(
+                                new AccountChange.Put(ACCOUNT, Optional.of(true)),
+                                new AccountChange.Put(ACCOUNT, Optional.empty()),
+                                new AccountChange.Remove(ACCOUNT.id()),
+                                new AccountChange.RemoveAll(),
+                                new AccountChange.Used("é", "hash", NOW))),
+                changeSecret(NOW, REQUEST, "db", Optional.empty(), Optional.empty()),
+                changeSecret(
+                        NOW,
+                        REQUEST,
+                        "db",
+                        Optional.of(new Secret("db", "c2VhbGVk", "k1", List.of("billing-*"), NOW, "anna")),
+                        Optional.of("b2xk")),
+                changeCalendar(
+                        NOW,
+                        REQUEST,
+                        "de",
+                        Optional.of(WorkCalendar.of("de", Map.of("days", List.of("12-25")))),
+                        Condition.revision(7)),
+                changeCalendar(NOW, REQUEST, "de", Optional.empty(), Condition.NONE),
+                new Event.AcknowledgeAlert(
+                        NOW,
+                        REQUEST,
+                        JOB,
+                        Alert.Kind.DONE_BY,
+                        new Alert.Acknowledgement("anna", "é", Optional.of(NOW))),
+                new Event.ChangeRecord(
+                        NOW,
+                        REQUEST,
+                        RecordChange.of(
+                                        StoredKinds.SECRETS,
+                                        "new",
+                                        Optional.of(new Secret("new", "c2VhbGVk", "k1", List.of(), NOW, "é")))
+                                .onlyIf(Optional.empty(), true)),
+                new Event.ChangeRecord(
+                        NOW,
+                        REQUEST,
+                        RecordChange.of(StoredKinds.SECRETS, "new", Optional.empty())
+                                .onlyIf(Optional.of("v"), true)),
+                new Event.Note(NOW, REQUEST, new Subject("member", "é"), "removed"),
+                new Event.AcceptRollback(NOW, REQUEST));
+    }
+
+    public static Event.Command changeCalendar(
+            Instant now, Request request, String name, Optional<WorkCalendar> calendar, Condition condition) {
+        return new Event.ChangeRecord(
+                now, request, condition.on(RecordChange.of(StoredKinds.CALENDARS, name, calendar)));
+    }
+
+    public static Event.Command changeSecret(
+            Instant now, Request request, String name, Optional<Secret> secret, Optional<String> replaces) {
+        return new Event.ChangeRecord(
+                now, request, RecordChange.of(StoredKinds.SECRETS, name, secret).onlyIf(replaces, false));
+    }
+
+    private static JobDefinition definition() {
+        return JobDefinition.named(JOB.value())
+                .displayName("Über \u0001 \"job\"")
+                .schedule("0 */5 * * * *")
+                .timezone("Europe/Berlin")
+                .owner("me")
+                .ownerEmail("me@example.org")
+                .disabled(true)
+                .tags(new TreeMap<>(Map.of("role", "web:2")))
+                .metadata(new TreeMap<>(Map.of("k", "v")))
+                .retry(new RetryPolicy(3, "1s", "2m", 1.5, 0.1))
+                .parent(new JobName("parent"))
+                .processors(Map.of("files", new TreeMap<>(Map.of("forward", "true"))))
+                .concurrency(Concurrency.FORBID)
+                .executor("shell")
+                .executorConfig(new TreeMap<>(Map.of("command", "echo '<&>' \u2028")))
+                .ephemeral(true)
+                .startsAt(Optional.of(NOW))
+                .expiresAt(Optional.of(NOW.plusSeconds(1)))
+                .timeout("10s")
+                .notifyOn(NotifyOn.CHANGE)
+                .keepLogs(Optional.of(new KeepLogs("1MB", "24h")))
+                .build();
+    }
+
+    public static Job job() {
+        JobState state = JobState.created("uid", NOW)
+                .with()
+                .revision(4)
+                .next(Optional.of(NOW))
+                .lastDue(Optional.of(NOW))
+                .lastGroup(9)
+                .lastNumber(10)
+                .live(List.of(ID))
+                .status(JobStatus.RUNNING)
+                .successCount(1)
+                .errorCount(2)
+                .lastSuccess(Optional.of(NOW))
+                .missedCount(3)
+                .skippedCount(4)
+                .recent(List.of(new RecentGroup(9, NOW, JobStatus.RUNNING, Duration.ZERO)))
+                .missed(List.of(new MissedFirings(MissedFirings.Reason.STORE, 2, NOW, NOW)))
+                .build();
+        return new Job(definition(), state);
+    }
+}

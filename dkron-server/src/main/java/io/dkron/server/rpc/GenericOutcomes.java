@@ -1,0 +1,101 @@
+package io.dkron.server.rpc;
+
+import com.google.protobuf.ByteString;
+import io.dkron.agent.rpc.proto.ForwardGeneric;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.job.JobName;
+import io.dkron.core.json.Json;
+import io.dkron.core.problem.Problem;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The codecs of outcomes that have no protobuf message of their own; a new outcome needs an entry here. Each travels as
+ * JSON, together with a fallback for servers that do not know it. Stateless.
+ */
+final class GenericOutcomes {
+    /**
+     * @param name identifies the outcome between servers, so it can never change
+     * @param fallback the closest outcome that has a protobuf message
+     */
+    record Codec<O extends Outcome>(
+            String name,
+            Class<O> type,
+            Function<O, Map<String, Object>> writer,
+            Function<Map<String, Object>, O> reader,
+            Function<O, Outcome> fallback) {
+        ForwardGeneric message(Outcome outcome) {
+            return ForwardGeneric.newBuilder()
+                    .setType(name)
+                    .setJson(ByteString.copyFrom(Json.write(writer.apply(type.cast(outcome)))))
+                    .build();
+        }
+
+        Outcome fallbackFor(Outcome outcome) {
+            return fallback.apply(type.cast(outcome));
+        }
+    }
+
+    private static final List<Codec<?>> ALL = List.of(
+            new Codec<>(
+                    "needs-upgrade",
+                    Outcome.NeedsUpgrade.class,
+                    o -> Map.of("reason", o.reason()),
+                    in -> new Outcome.NeedsUpgrade(Json.text(in, "reason")),
+                    o -> new Outcome.Invalid(List.of(new Problem("", o.reason())))),
+            new Codec<>(
+                    "record-in-use",
+                    Outcome.RecordInUse.class,
+                    o -> Map.of("kind", o.kind(), "name", o.name(), "jobs", o.jobs()),
+                    in -> new Outcome.RecordInUse(Json.text(in, "kind"), Json.text(in, "name"), Json.text(in, "jobs")),
+                    o -> new Outcome.AccessRefused(o.jobs())),
+            new Codec<>(
+                    "record-changed",
+                    Outcome.RecordChanged.class,
+                    o -> Map.of("kind", o.kind(), "name", o.name()),
+                    in -> new Outcome.RecordChanged(Json.text(in, "kind"), Json.text(in, "name")),
+                    o -> new Outcome.RevisionMismatch(Optional.empty())),
+            new Codec<>(
+                    "alert-not-found",
+                    Outcome.AlertNotFound.class,
+                    o -> Map.of("job", o.job().value(), "kind", o.kind()),
+                    in -> new Outcome.AlertNotFound(new JobName(Json.text(in, "job")), Json.text(in, "kind")),
+                    o -> new Outcome.NotRunning(o.job())));
+
+    private GenericOutcomes() {}
+
+    /** Empty if the outcome has a protobuf message. */
+    static Optional<Codec<?>> codec(Outcome outcome) {
+        return ALL.stream().filter(codec -> codec.type().isInstance(outcome)).findFirst();
+    }
+
+    /** Empty for an outcome of a later version. */
+    static Optional<Outcome> read(ForwardGeneric message) {
+        return ALL.stream()
+                .filter(codec -> codec.name().equals(message.getType()))
+                .findFirst()
+                .map(codec ->
+                        codec.reader().apply(Json.readObject(message.getJson().toByteArray())));
+    }
+
+    /** What an outcome means as the response to this command. An older leader sends only the fallbacks. */
+    static Outcome meaning(Event.Command command, Outcome outcome) {
+        if (command instanceof Event.AcknowledgeAlert alert && outcome instanceof Outcome.NotRunning) {
+            return new Outcome.AlertNotFound(alert.job(), alert.kind().text());
+        }
+        if (command instanceof Event.ChangeRecord record && record.change().kind() == StoredKinds.CALENDARS) {
+            String kind = record.change().kind().name();
+            if (outcome instanceof Outcome.AccessRefused used) {
+                return new Outcome.RecordInUse(kind, record.change().name(), used.reason());
+            }
+            if (outcome instanceof Outcome.RevisionMismatch) {
+                return new Outcome.RecordChanged(kind, record.change().name());
+            }
+        }
+        return outcome;
+    }
+}

@@ -1,0 +1,28 @@
+package io.dkron.server.service;
+
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
+import io.dkron.core.kind.RecordCache;
+import io.dkron.core.kind.RecordChange;
+import io.dkron.core.kind.StoredKind;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionStage;
+
+/** Reads the records of any cached kind on this server, and changes those of managed kinds at the leader. Thread-safe. */
+public record RecordService(RecordCache cache, LeaderRoute leader) {
+    /** By name. */
+    public <T> SortedMap<String, T> all(StoredKind<T> kind) {
+        return cache.all(kind);
+    }
+
+    public <T> Optional<T> find(StoredKind<T> kind, String name) {
+        return cache.find(kind, name);
+    }
+
+    /** See {@link Event.ChangeRecord} for the outcomes. */
+    public CompletionStage<Outcome> change(Request request, RecordChange<?> change) {
+        return leader.ask(request, now -> new Event.ChangeRecord(now, request, change));
+    }
+}
