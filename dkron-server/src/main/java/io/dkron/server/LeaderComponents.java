@@ -106,6 +106,7 @@ final class LeaderComponents {
                 new EnvironmentProxies(System.getenv()),
                 node,
                 layout.executions(guard),
+                name -> model.jobs().find(name).map(found -> found.job().definition()),
                 parts.threads(),
                 parts.later(),
                 metrics,

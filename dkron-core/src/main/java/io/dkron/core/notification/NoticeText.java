@@ -2,6 +2,8 @@ package io.dkron.core.notification;
 
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.notification.Notice.Line;
 import io.dkron.core.notification.Notice.Subject;
@@ -12,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The content of notifications: fields for templates, and the default text. Stateless. */
 public final class NoticeText {
@@ -29,16 +32,18 @@ public final class NoticeText {
                 Optional.of(Instant.EPOCH),
                 List.of(new Line("node", Instant.EPOCH, Optional.of(Instant.EPOCH), true)),
                 0);
-        return fields(subject, "node", "output");
+        return fields(subject, Optional.empty(), "node", "output");
     }
 
     /**
      * The fields for templates.
      *
+     * @param job its current definition; empty if it was deleted
      * @param reporter name of the node that sends the notification
      * @param output the stored output
      */
-    public static Map<String, Object> fields(Subject subject, String reporter, String output) {
+    public static Map<String, Object> fields(
+            Subject subject, Optional<JobDefinition> job, String reporter, String output) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("Report", report(subject, reporter, output));
         fields.put("JobName", subject.job().value());
@@ -49,7 +54,18 @@ public final class NoticeText {
         fields.put("NodeName", subject.node());
         fields.put("Output", output);
         fields.put("Headline", subject.headline());
+        fields.put(
+                "Description",
+                job.map(known -> known.get(JobFields.DESCRIPTION)).orElse(""));
+        fields.put("Links", job.map(NoticeText::links).orElse(""));
         return fields;
+    }
+
+    /** One line for each link, since templates have no loops. */
+    private static String links(JobDefinition job) {
+        return job.get(JobFields.LINKS).stream()
+                .map(link -> link.title() + ": " + link.url())
+                .collect(Collectors.joining("\n"));
     }
 
     /** The subject of a mail. */

@@ -126,7 +126,7 @@ public final class ChannelTester {
                 .saying(text);
         Notice notice = new Notice(
                 target.channel(), start ? Moment.START : Moment.END, subject, target.recipient(), 0, now, false);
-        return new Message(notice, node, text, Optional.empty());
+        return new Message(notice, Optional.empty(), node, text, Optional.empty());
     }
 
     private CompletableFuture<Result> start(Target target, Message message) {

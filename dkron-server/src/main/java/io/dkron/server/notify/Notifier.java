@@ -11,6 +11,8 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.Notification.Channel;
 import io.dkron.core.execution.Notification.Moment;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.store.ExecutionRepository;
 import io.dkron.core.store.StoreException;
@@ -51,6 +53,7 @@ public final class Notifier {
      * @param proxies proxies for webhooks and Cronitor
      * @param node the name of this node
      * @param executions source of the outputs
+     * @param jobs source of descriptions and links, which are too large to be stored with each notification
      * @param threads creates the notifier's threads
      * @param engine receives events; never refuses one
      */
@@ -59,6 +62,7 @@ public final class Notifier {
             EnvironmentProxies proxies,
             String node,
             ExecutionRepository executions,
+            Function<JobName, Optional<JobDefinition>> jobs,
             ThreadFactory threads,
             ScheduledExecutorService later,
             ServerMetrics metrics,
@@ -69,6 +73,7 @@ public final class Notifier {
             Objects.requireNonNull(proxies, "proxies");
             Objects.requireNonNull(node, "node");
             Objects.requireNonNull(executions, "executions");
+            Objects.requireNonNull(jobs, "jobs");
             Objects.requireNonNull(threads, "threads");
             Objects.requireNonNull(later, "later");
             Objects.requireNonNull(metrics, "metrics");
@@ -150,7 +155,8 @@ public final class Notifier {
                 throw new NotDeliveredException(
                         "channel " + notice.channel().text() + " is not set up on node " + parts.node());
             }
-            remark = sender.send(new Message(notice, parts.node(), output(notice), span))
+            Optional<JobDefinition> job = parts.jobs().apply(notice.subject().job());
+            remark = sender.send(new Message(notice, job, parts.node(), output(notice), span))
                     .remark();
             error = Optional.empty();
         } catch (NotDeliveredException e) {

@@ -20,6 +20,9 @@ import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobLink;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.notification.Notice;
@@ -48,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -79,6 +83,8 @@ class NotifierTest {
     private Receiver receiver;
     private int keys;
 
+    private final Map<JobName, JobDefinition> jobs = new ConcurrentHashMap<>();
+
     @BeforeEach
     void open() throws IOException {
         receiver = new Receiver();
@@ -104,6 +110,7 @@ class NotifierTest {
                         new EnvironmentProxies(environment),
                         "s1",
                         layout.executions(store),
+                        name -> Optional.ofNullable(jobs.get(name)),
                         Thread::new,
                         later,
                         metrics,
@@ -185,6 +192,34 @@ class NotifierTest {
         Map<String, Object> body = Json.readObject(got.body().getBytes(StandardCharsets.UTF_8));
         assertThat(body).containsEntry("text", OUTPUT).containsEntry("ok", false);
         assertThat(body.get("report").toString()).startsWith("Executed: nächtlich\nReporting node: s1\n");
+    }
+
+    @Test
+    void aTemplateGetsTheDescriptionAndLinksWhileTheJobExists() throws Exception {
+        JobDefinition job = JobDefinition.named("nächtlich")
+                .set(JobFields.DESCRIPTION, "Ask \"Anna\"\n{{.Output}}")
+                .set(
+                        JobFields.LINKS,
+                        List.of(new JobLink("Runbook", "https://wiki.example/a"), new JobLink("Logs", "http://logs")))
+                .build();
+        jobs.put(job.name(), job);
+        Notifier notifier = notifier(
+                "webhook-url",
+                "http://" + receiver.address() + "/",
+                "webhook-payload",
+                "{\"about\": \"{{.Description}}\", \"links\": \"{{.Links}}\"}");
+        assertThat(tell(notifier, notice(Channel.WEBHOOK, Moment.END, ""))).isEmpty();
+        jobs.clear();
+        assertThat(tell(notifier, notice(Channel.WEBHOOK, Moment.END, ""))).isEmpty();
+        assertThat(receiver.got)
+                .extracting(got -> Json.read(got.body()))
+                .containsExactly(
+                        Map.of(
+                                "about",
+                                "Ask \"Anna\"\n{{.Output}}",
+                                "links",
+                                "Runbook: https://wiki.example/a\nLogs: http://logs"),
+                        Map.of("about", "", "links", ""));
     }
 
     @Test
