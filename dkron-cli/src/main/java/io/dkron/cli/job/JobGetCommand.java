@@ -10,6 +10,8 @@ import io.dkron.cli.print.YamlText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -20,6 +22,8 @@ import picocli.CommandLine.Parameters;
         description = {"Show a job.", "-o yaml prints it in the format that dkron apply reads."})
 final class JobGetCommand extends ApiCommand {
     private static final int FIRINGS = 3;
+    private static final String DESCRIPTION = "Description";
+    private static final String LINKS = "Links";
 
     @Parameters(paramLabel = "<job>")
     private String name;
@@ -52,6 +56,8 @@ final class JobGetCommand extends ApiCommand {
         JobText text = new JobText(when());
         lines.put("Name", Fields.text(job, "name"));
         lines.put("Display name", Fields.text(job, "displayname"));
+        lines.put(DESCRIPTION, Fields.text(job, "description"));
+        lines.put(LINKS, links(job));
         lines.put("Owner", (Fields.text(job, "owner") + " " + Fields.text(job, "owner_email")).strip());
         lines.put("Schedule", schedule(job, schedule));
         lines.put("Next", next(job, schedule, text));
@@ -71,9 +77,21 @@ final class JobGetCommand extends ApiCommand {
         int width = lines.keySet().stream().mapToInt(String::length).max().orElse(0) + 2;
         lines.forEach((key, value) -> {
             if (!value.isBlank()) {
-                out().println(key + " ".repeat(width - key.length()) + Safe.text(value.strip()));
+                out().println(key + " ".repeat(width - key.length()) + shown(key, value.strip(), width));
             }
         });
+    }
+
+    /** Further lines are indented, so that a user's text cannot look like another field. */
+    private static String shown(String key, String value, int indent) {
+        Stream<String> lines = key.equals(DESCRIPTION) || key.equals(LINKS) ? value.lines() : Stream.of(value);
+        return lines.map(Safe::text).collect(Collectors.joining(System.lineSeparator() + " ".repeat(indent)));
+    }
+
+    private static String links(Map<String, Object> job) {
+        return Fields.objects(Fields.list(job, "links")).stream()
+                .map(link -> Fields.text(link, "title") + ": " + Fields.text(link, "url"))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Adds the other fields that are not at their default, under their names in the API. */
@@ -81,7 +99,8 @@ final class JobGetCommand extends ApiCommand {
         Map<String, Object> said = Definition.of(job).brief();
         List.of("name", "displayname", "owner", "owner_email", "schedule", "timezone", "parent_job", "disabled")
                 .forEach(said::remove);
-        List.of("tags", "metadata", "executor", "executor_config").forEach(said::remove);
+        List.of("tags", "metadata", "executor", "executor_config", "description", "links")
+                .forEach(said::remove);
         said.forEach((field, value) -> lines.put(field, String.valueOf(value)));
     }
 

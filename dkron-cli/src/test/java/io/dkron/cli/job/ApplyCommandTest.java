@@ -3,6 +3,8 @@ package io.dkron.cli.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.cli.print.Terminal;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobLink;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,24 @@ class ApplyCommandTest extends CommandTest {
         assertThat(server.job("other").retry().retries()).isEqualTo(1);
         assertThat(dkron("apply", "-f", file).ends(0).out().lines())
                 .containsExactly("new unchanged", "same unchanged", "other unchanged");
+    }
+
+    @Test
+    void descriptionAndLinksAreAppliedExportedAndRemoved() {
+        String about =
+                "description: |\n  Pays.\n  Ask Anna.\nlinks:\n  - title: Runbook\n    url: https://wiki.example/pay\n";
+        dkron("apply", "-f", file("a.yaml", "name: a\n" + HOURLY + about)).ends(0);
+        assertThat(server.job("a").get(JobFields.DESCRIPTION)).isEqualTo("Pays.\nAsk Anna.\n");
+        assertThat(server.job("a").get(JobFields.LINKS))
+                .containsExactly(new JobLink("Runbook", "https://wiki.example/pay"));
+        String exported = dkron("job", "get", "a", "-o", "yaml").ends(0).out();
+        assertThat(dkron("apply", "-f", file("a.yaml", exported)).ends(0).out()).contains("a unchanged");
+        assertThat(dkron("apply", "-f", file("a.yaml", "name: a\n" + HOURLY + about.replace("https:", "ftp:")))
+                        .ends(1)
+                        .err())
+                .containsPattern("a.yaml:\\d+: job a: links\\[0].url: must be an http or https URL");
+        dkron("apply", "-f", file("a.yaml", "name: a\n" + HOURLY)).ends(0);
+        assertThat(server.job("a").get(JobFields.LINKS)).isEmpty();
     }
 
     @Test

@@ -85,6 +85,21 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
+    void getShowsTheDescriptionAndLinksAsIndentedText() {
+        server.store("""
+                {"name":"pay","schedule":"@daily","description":"Pays.\\r\\nStatus \\u001b[2Jgood",
+                 "links":[{"title":"Runbook","url":"https://wiki.example/pay"},{"title":"Bank","url":"http://bank"}]}""");
+        String out = dkron("job", "get", "pay").ends(0).out();
+        assertThat(out).doesNotContain("\u001b", "title");
+        assertThat(out.lines())
+                .containsSubsequence(
+                        "Description   Pays.",
+                        "Links         Runbook: https://wiki.example/pay",
+                        "              Bank: http://bank")
+                .anyMatch(line -> line.matches(" {14}Status .*good"));
+    }
+
+    @Test
     void runWaitsAndTellsEachNode() {
         server.recent("backup", "{\"group\":\"7\",\"status\":\"partially_failed\"}")
                 .executions(
