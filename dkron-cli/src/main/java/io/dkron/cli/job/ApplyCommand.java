@@ -6,7 +6,7 @@ import io.dkron.cli.apply.CalendarPlanner;
 import io.dkron.cli.apply.Change;
 import io.dkron.cli.apply.Checked;
 import io.dkron.cli.apply.Checker;
-import io.dkron.cli.apply.Difference;
+import io.dkron.cli.apply.DifferenceRenderer;
 import io.dkron.cli.apply.DuplicateFinder;
 import io.dkron.cli.apply.Planner;
 import io.dkron.cli.client.ApiClient;
@@ -167,7 +167,7 @@ public final class ApplyCommand extends ApiCommand {
                     change.kind(),
                     "calendar " + change.source().name() + "  ("
                             + change.source().place() + ")");
-            new Difference(surroundings().terminal()).of(change).forEach(out()::println);
+            new DifferenceRenderer(surroundings().terminal()).of(change).forEach(out()::println);
         }
     }
 
@@ -182,7 +182,7 @@ public final class ApplyCommand extends ApiCommand {
         String from =
                 change.wanted().map(job -> "  (" + job.source().place() + ")").orElse("");
         heading(change.kind(), change.name() + from);
-        new Difference(surroundings().terminal()).of(change).forEach(out()::println);
+        new DifferenceRenderer(surroundings().terminal()).of(change).forEach(out()::println);
     }
 
     private static String summary(Stream<Change.Kind> kinds, String prefix) {

@@ -1,12 +1,12 @@
 package io.dkron.cli.job;
 
+import io.dkron.agent.yaml.YamlWriter;
 import io.dkron.cli.apply.Definition;
 import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
-import io.dkron.cli.print.YamlText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +40,8 @@ final class JobGetCommand extends ApiCommand {
         Answer answer = api.ask(Call.get(Call.job(name, "")));
         switch (output.form()) {
             case json -> json(answer.body());
-            case yaml -> out().print(YamlText.of(Definition.of(answer.object()).brief()));
+            case yaml ->
+                out().print(YamlWriter.write(Definition.of(answer.object()).brief()));
             case name -> out().println(Fields.text(answer.object(), "name"));
             case table -> {
                 Answer schedule = api.ask(Call.get(Call.job(name, "/schedule?count=" + FIRINGS)));

@@ -1,12 +1,12 @@
 package io.dkron.cli.job;
 
+import io.dkron.agent.yaml.YamlWriter;
 import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.TextTable;
-import io.dkron.cli.print.YamlText;
 import io.dkron.core.access.Origin;
 import io.dkron.core.json.Json;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class JobHistoryCommand extends ApiCommand {
         Answer answer = api.ask(Call.get(Call.job(name, rows)));
         switch (output.form()) {
             case json -> json(answer.body());
-            case yaml -> out().print(YamlText.of(Json.read(answer.body())));
+            case yaml -> out().print(YamlWriter.write(Json.read(answer.body())));
             case name -> answer.objects().forEach(run -> out().println(Runs.id(run)));
             case table -> table(answer.objects());
         }
@@ -64,7 +64,7 @@ final class JobHistoryCommand extends ApiCommand {
         Answer answer = api.ask(Call.get(Call.job(name, "/revisions?_end=" + limit)));
         switch (output.form()) {
             case json -> json(answer.body());
-            case yaml -> out().print(YamlText.of(Json.read(answer.body())));
+            case yaml -> out().print(YamlWriter.write(Json.read(answer.body())));
             case name -> answer.objects().forEach(revision -> out().println(Fields.text(revision, "id")));
             case table ->
                 new RevisionText(when(), surroundings().terminal())

@@ -1,12 +1,12 @@
 package io.dkron.cli.job;
 
+import io.dkron.agent.yaml.YamlWriter;
 import io.dkron.cli.apply.Definition;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.TextTable;
-import io.dkron.cli.print.YamlText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -74,8 +74,8 @@ final class JobListCommand extends ApiCommand {
             case yaml ->
                 api.each(
                         call,
-                        job -> out().print(
-                                        "---\n" + YamlText.of(Definition.of(job).brief())));
+                        job -> out().print("---\n"
+                                + YamlWriter.write(Definition.of(job).brief())));
             case name -> api.each(call, job -> out().println(Fields.text(job, "name")));
             case table -> table(api, call);
         }

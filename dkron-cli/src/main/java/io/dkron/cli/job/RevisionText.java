@@ -1,6 +1,6 @@
 package io.dkron.cli.job;
 
-import io.dkron.cli.apply.Difference;
+import io.dkron.cli.apply.DifferenceRenderer;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.Terminal;
@@ -16,11 +16,11 @@ import java.util.stream.Stream;
 /** Shows a job's revisions: a line with who made each and when, then the fields that it changed. */
 final class RevisionText {
     private final When when;
-    private final Difference difference;
+    private final DifferenceRenderer difference;
 
     RevisionText(When when, Terminal terminal) {
         this.when = when;
-        this.difference = new Difference(terminal);
+        this.difference = new DifferenceRenderer(terminal);
     }
 
     List<String> lines(List<Map<String, Object>> revisions) {

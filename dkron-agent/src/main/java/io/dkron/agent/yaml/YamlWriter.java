@@ -1,4 +1,4 @@
-package io.dkron.cli.print;
+package io.dkron.agent.yaml;
 
 import io.dkron.core.json.Json;
 import java.util.List;
@@ -16,14 +16,14 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Writes JSON values as YAML 1.2. Stateless. */
-public final class YamlText {
+public final class YamlWriter {
     /** Strings that parsers of YAML 1.1 do not read as strings, so we quote them. */
     private static final Pattern AMBIGUOUS = Pattern.compile("(?i)y|n|yes|no|on|off|~|[-+.0-9].*|=|<<");
 
-    private YamlText() {}
+    private YamlWriter() {}
 
     /** A document, without the line {@code ---}. Numbers are written as they were sent. */
-    public static String of(Object value) {
+    public static String write(Object value) {
         DumpSettings settings = DumpSettings.builder()
                 .setDefaultFlowStyle(FlowStyle.BLOCK)
                 .setWidth(10_000) // commands stay on one line
@@ -46,7 +46,7 @@ public final class YamlText {
 
     /** Escapes special characters, which the library writes unchanged. They are always within double quotes. */
     private static String escaped(String yaml) {
-        if (yaml.codePoints().noneMatch(YamlText::isSpecial)) {
+        if (yaml.codePoints().noneMatch(YamlWriter::isSpecial)) {
             return yaml;
         }
         StringBuilder out = new StringBuilder(yaml.length() + 16);
@@ -70,7 +70,7 @@ public final class YamlText {
         if (value instanceof List<?> list) {
             return new SequenceNode(
                     Tag.SEQ,
-                    list.stream().map(YamlText::node).toList(),
+                    list.stream().map(YamlWriter::node).toList(),
                     list.isEmpty() ? FlowStyle.FLOW : FlowStyle.BLOCK);
         }
         if (value instanceof String text) {
@@ -85,7 +85,7 @@ public final class YamlText {
     }
 
     private static ScalarStyle style(String text) {
-        if (text.codePoints().anyMatch(YamlText::isSpecial)
+        if (text.codePoints().anyMatch(YamlWriter::isSpecial)
                 || AMBIGUOUS.matcher(text).matches()) {
             return ScalarStyle.DOUBLE_QUOTED;
         }

@@ -1,4 +1,4 @@
-package io.dkron.cli.print;
+package io.dkron.agent.yaml;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-class YamlTextTest {
+class YamlWriterTest {
     @Test
     void everyCharacterComesBackWhereverItStands() {
         List<String> lost = new ArrayList<>();
@@ -30,7 +30,7 @@ class YamlTextTest {
     /** U+0085, U+2028 and U+2029 end lines for readers of YAML 1.1, and U+FEFF is no character of a text for others. */
     @Test
     void whatReadersDisagreeAboutIsWrittenAsAnEscape() {
-        assertThat(YamlText.of(Map.of("a", "x\u0085y\u2028z\u2029\ufeff\nb")))
+        assertThat(YamlWriter.write(Map.of("a", "x\u0085y\u2028z\u2029\ufeff\nb")))
                 .isEqualTo("a: \"x\\Ny\\u2028z\\u2029\\ufeff\\nb\"\n");
     }
 
@@ -42,7 +42,7 @@ class YamlTextTest {
 
     private static Object readBack(String text) {
         try {
-            Object read = new Load(LoadSettings.builder().build()).loadFromString(YamlText.of(Map.of("a", text)));
+            Object read = new Load(LoadSettings.builder().build()).loadFromString(YamlWriter.write(Map.of("a", text)));
             return ((Map<?, ?>) read).get("a");
         } catch (RuntimeException e) { // as wrong as another text
             return e;

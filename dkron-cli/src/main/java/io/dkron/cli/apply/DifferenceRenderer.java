@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Shows a change field by field: {@code -} before, {@code +} after. Immutable. */
-public final class Difference {
+public final class DifferenceRenderer {
     private static final int CONTEXT = 2;
 
     private final Terminal terminal;
 
-    public Difference(Terminal terminal) {
+    public DifferenceRenderer(Terminal terminal) {
         this.terminal = terminal;
     }
 
