@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.api;
 
+import io.dkron.agent.yaml.YamlWriter;
 import io.dkron.core.access.Role;
 import io.dkron.core.config.PathPrefix;
 import io.dkron.core.json.Json;
@@ -35,7 +36,7 @@ public class OpenApiResource {
         if (Call.of(http).header("Accept").orElse("").contains("json")) {
             return json(Call.of(http));
         }
-        return Response.ok(Yaml.write(description(Call.of(http))).getBytes(StandardCharsets.UTF_8))
+        return Response.ok(YamlWriter.write(description(Call.of(http))).getBytes(StandardCharsets.UTF_8))
                 .header("Content-Type", "application/yaml; charset=utf-8")
                 .build();
     }

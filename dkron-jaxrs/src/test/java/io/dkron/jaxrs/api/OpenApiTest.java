@@ -2,6 +2,7 @@ package io.dkron.jaxrs.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.agent.yaml.YamlWriter;
 import io.dkron.core.access.Role;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberJson;
@@ -38,6 +39,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Paths;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,6 +49,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The description says exactly what is served. */
 class OpenApiTest {
@@ -119,16 +123,20 @@ class OpenApiTest {
 
     @Test
     void yamlSaysTheSame() {
-        assertThat(Yaml.write(Json.read("{\"a\":{\"b\":[1,{\"c\":\"x: \\\"y\\\"\"}],\"d\":{}},\"e\":null}".getBytes())))
-                .isEqualTo("""
-                        "a":
-                          "b":
-                            - 1
-                            -
-                              "c": "x: \\"y\\""
-                          "d": {}
-                        "e": null
-                        """);
+        Object read = new Load(LoadSettings.builder().build()).loadFromString(YamlWriter.write(DOCUMENT));
+        assertThat(Json.write(withJsonNulls(read))).isEqualTo(Json.write(DOCUMENT));
+    }
+
+    private static Object withJsonNulls(Object yaml) {
+        if (yaml instanceof Map<?, ?> map) {
+            Map<String, Object> object = new LinkedHashMap<>();
+            map.forEach((key, value) -> object.put((String) key, withJsonNulls(value))); // "200" must stay a string
+            return object;
+        }
+        if (yaml instanceof List<?> list) {
+            return list.stream().map(OpenApiTest::withJsonNulls).toList();
+        }
+        return yaml == null ? Json.NULL : yaml;
     }
 
     private static List<String> fields(String schema) {
