@@ -63,28 +63,6 @@ public final class Definition {
         return all;
     }
 
-    /** All single values by dotted path; {@code null} and empty objects are left out. */
-    Map<String, Object> leaves() {
-        return leaves(fields());
-    }
-
-    static Map<String, Object> leaves(Map<String, Object> fields) {
-        Map<String, Object> leaves = new LinkedHashMap<>();
-        leaves("", fields, leaves);
-        return leaves;
-    }
-
-    private static void leaves(String path, Map<String, Object> object, Map<String, Object> leaves) {
-        object.forEach((name, value) -> {
-            String at = path.isEmpty() ? name : path + "." + name;
-            if (value instanceof Map) {
-                leaves(at, Json.object(value), leaves);
-            } else if (value != Json.NULL) {
-                leaves.put(at, value);
-            }
-        });
-    }
-
     @Override
     public boolean equals(Object other) {
         return other instanceof Definition definition && brief.equals(definition.brief);

@@ -2,6 +2,7 @@ package io.dkron.cli.apply;
 
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.Terminal;
+import io.dkron.core.history.Difference;
 import io.dkron.core.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Shows a change field by field: {@code -} before, {@code +} after. Immutable. */
@@ -28,20 +28,11 @@ public final class DifferenceRenderer {
             return List.of();
         }
         Definition wanted = change.wanted().get().definition();
-        Map<String, Object> before = change.stored().map(Definition::leaves).orElseGet(Map::of);
-        Map<String, Object> after =
-                change.stored().isPresent() ? wanted.leaves() : Definition.leaves(withoutName(wanted.brief()));
-        Set<String> paths = new LinkedHashSet<>(after.keySet());
-        before.keySet().stream().filter(path -> !after.containsKey(path)).forEach(paths::add);
-        List<String> lines = new ArrayList<>();
-        for (String path : paths) {
-            Object old = before.get(path);
-            Object now = after.get(path);
-            if (old == null || !old.equals(now)) {
-                lines.addAll(field(path, old, now));
-            }
-        }
-        return lines;
+        Map<String, Object> before = change.stored().map(Definition::fields).orElseGet(Map::of);
+        Map<String, Object> after = change.stored().isPresent() ? wanted.fields() : withoutName(wanted.brief());
+        return Difference.between(before, after).stream()
+                .flatMap(difference -> of(difference).stream())
+                .toList();
     }
 
     /** The lines for all fields of a calendar that change. Of a list, only the items that come or go are shown. */
@@ -74,8 +65,12 @@ public final class DifferenceRenderer {
     }
 
     /** The lines for one field. */
-    public List<String> of(String path, Optional<Object> before, Optional<Object> after) {
-        return field(path, before.orElse(null), after.orElse(null));
+    public List<String> of(Difference difference) {
+        return field(difference.field(), orNull(difference.before()), orNull(difference.after()));
+    }
+
+    private static Object orNull(Object value) {
+        return value == Json.NULL ? null : value;
     }
 
     private static Map<String, Object> withoutName(Map<String, Object> fields) {

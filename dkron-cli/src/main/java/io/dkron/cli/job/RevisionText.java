@@ -5,6 +5,7 @@ import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.Terminal;
 import io.dkron.cli.print.When;
+import io.dkron.core.history.Difference;
 import io.dkron.core.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,11 +17,11 @@ import java.util.stream.Stream;
 /** Shows a job's revisions: a line with who made each and when, then the fields that it changed. */
 final class RevisionText {
     private final When when;
-    private final DifferenceRenderer difference;
+    private final DifferenceRenderer renderer;
 
     RevisionText(When when, Terminal terminal) {
         this.when = when;
-        this.difference = new DifferenceRenderer(terminal);
+        this.renderer = new DifferenceRenderer(terminal);
     }
 
     List<String> lines(List<Map<String, Object>> revisions) {
@@ -28,8 +29,10 @@ final class RevisionText {
         for (Map<String, Object> revision : revisions) {
             lines.add(Fields.text(revision, "id") + "  " + made(revision));
             for (Map<String, Object> change : Fields.objects(Fields.list(revision, "changes"))) {
-                lines.addAll(difference.of(
-                        Fields.text(change, "field"), value(change.get("before")), value(change.get("after"))));
+                lines.addAll(renderer.of(new Difference(
+                        Fields.text(change, "field"),
+                        change.getOrDefault("before", Json.NULL),
+                        change.getOrDefault("after", Json.NULL))));
             }
         }
         return lines;
@@ -47,9 +50,5 @@ final class RevisionText {
         return at.get() + "  "
                 + Safe.text(Fields.text(revision, "action") + " by " + Fields.text(revision, "caller")
                         + (how.isEmpty() ? "" : " (" + how + ")"));
-    }
-
-    private static Optional<Object> value(Object value) {
-        return Optional.ofNullable(value).filter(some -> some != Json.NULL);
     }
 }
