@@ -25,6 +25,7 @@ import io.dkron.core.kind.StoredKind.Limit;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeJson;
 import io.dkron.core.report.ClosedDays;
+import io.dkron.core.report.ClosedHours;
 import io.dkron.core.report.TallyPages;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
@@ -94,6 +95,16 @@ public final class StoredKinds {
     public static final StoredKind<byte[]> TALLIES =
             register(StoredKind.of("tallies", "_dkron/tallies/", USER_DATA, Codec.of(page -> page, TallyPages::checked))
                     .ifDamaged("gives no reports for its day"));
+
+    public static final StoredKind<ClosedHours> CLOSED_HOURS = register(
+            StoredKind.of("closed-hours", "_dkron/hours", USER_DATA, Codec.of(ClosedHours::write, ClosedHours::read))
+                    .ifDamaged("gives no hourly totals")
+                    .readAtTakeover());
+
+    /** As {@link #TALLIES}, with only the counters of results. */
+    public static final StoredKind<byte[]> HOURLY_TOTALS = register(
+            StoredKind.of("hourly-totals", "_dkron/hourly/", USER_DATA, Codec.of(page -> page, TallyPages::checked))
+                    .ifDamaged("gives no totals for its hour"));
 
     public static final StoredKind<Change> HISTORY = register(StoredKind.of(
             "change",

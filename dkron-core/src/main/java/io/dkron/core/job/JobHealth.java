@@ -48,7 +48,7 @@ public final class JobHealth {
     }
 
     /** Without the runs that {@code forbid} skipped, and those that lie ahead again since the clock was set back. */
-    private static Stream<MissedFirings> misses(JobState state) {
+    public static Stream<MissedFirings> misses(JobState state) {
         return state.missed().stream()
                 .filter(miss -> miss.reason() != MissedFirings.Reason.FORBID)
                 .filter(miss -> state.lastDue().filter(miss.last()::isAfter).isEmpty());

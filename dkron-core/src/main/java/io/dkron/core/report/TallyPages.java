@@ -8,9 +8,11 @@ import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -37,15 +39,20 @@ public final class TallyPages {
     }
 
     public static List<byte[]> write(Collection<Job> jobs) {
-        long size = jobs.stream()
-                .mapToLong(job -> HEAD + job.state().tally().bytes().length)
-                .sum();
+        return write(jobs, job -> job.state().tally());
+    }
+
+    /** @param part what to store of a job's tally */
+    static List<byte[]> write(Collection<Job> jobs, Function<Job, Tally> part) {
+        List<byte[]> tallies = jobs.stream().map(job -> part.apply(job).bytes()).toList();
+        long size = tallies.stream().mapToLong(tally -> HEAD + tally.length).sum();
         List<ByteArrayOutputStream> pages = Stream.generate(ByteArrayOutputStream::new)
                 .limit(size / PAGE + 1)
                 .toList();
+        Iterator<byte[]> next = tallies.iterator();
         for (Job job : jobs) {
             long id = id(job);
-            byte[] tally = job.state().tally().bytes();
+            byte[] tally = next.next();
             pages.get(page(id, pages.size()))
                     .writeBytes(ByteBuffer.allocate(HEAD + tally.length)
                             .putLong(id)
@@ -63,7 +70,7 @@ public final class TallyPages {
      */
     public static byte[] checked(byte[] page) {
         try {
-            read(page, new HashMap<>());
+            forEach(page, (id, tally) -> {});
             return page;
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("the page is truncated", e);
@@ -72,11 +79,16 @@ public final class TallyPages {
 
     /** @throws BufferUnderflowException if the page is cut */
     static void read(byte[] page, Map<Long, Tally> into) {
+        forEach(page, into::put);
+    }
+
+    /** @throws BufferUnderflowException if the page is cut */
+    static void forEach(byte[] page, BiConsumer<Long, Tally> action) {
         for (ByteBuffer in = ByteBuffer.wrap(page); in.hasRemaining(); ) {
             long id = in.getLong();
             byte[] tally = new byte[in.getChar()];
             in.get(tally);
-            into.put(id, Tally.of(tally));
+            action.accept(id, Tally.of(tally));
         }
     }
 }

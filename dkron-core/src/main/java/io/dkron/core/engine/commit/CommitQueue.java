@@ -277,6 +277,11 @@ public final class CommitQueue implements Writes {
         return queued >= (long) BATCHES_AHEAD * settings.batchWrites();
     }
 
+    /** Whether a step waits for a batch. */
+    public boolean hasQueued() {
+        return !queue.isEmpty();
+    }
+
     /** What may be performed now: effects that wait for nothing, and the next batch if none is in flight. */
     public List<Effect> flush(long sequence, Instant now) {
         List<Effect> effects =

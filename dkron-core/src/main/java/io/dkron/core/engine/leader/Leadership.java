@@ -17,6 +17,7 @@ import io.dkron.core.engine.firing.DependentStarter;
 import io.dkron.core.engine.firing.Firing;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.job.DayClosing;
+import io.dkron.core.engine.job.HourCloser;
 import io.dkron.core.engine.job.Removal;
 import io.dkron.core.engine.job.Restoring;
 import io.dkron.core.engine.job.Saving;
@@ -83,6 +84,7 @@ final class Leadership {
     private final Requests requests;
     private final Alerts alerts;
     private final DayClosing days;
+    private final HourCloser hours;
 
     /**
      * @param uids random texts, never the same twice
@@ -129,6 +131,8 @@ final class Leadership {
         load(takeover);
         alerts = new Alerts(context, jobs, commits, notifications);
         days = new DayClosing(layout.keys(), jobs, commits, takeover.days(), context.electedAt());
+        hours = new HourCloser(
+                layout.keys(), jobs, commits, takeover.single(StoredKinds.CLOSED_HOURS), context.electedAt());
     }
 
     private Requests requests(SizeLimits sizes, ManagedRecords records, Takeover takeover) {
@@ -210,6 +214,7 @@ final class Leadership {
     /** Takes the event to the part that it concerns. What it changes is collected until {@link #flush}. */
     void handle(Event event) {
         days.elapse(event.now());
+        hours.elapse(event.now());
         if (event instanceof Event.Reported reported) {
             reported.reports().forEach(r -> {
                 runs.reports().reported(reported.node(), r, event.now());
@@ -257,6 +262,7 @@ final class Leadership {
 
     /** Handles a request; its answer is among the effects of a later {@link #flush} or {@link #committed}. */
     void ask(Event.Command asked, Instant now) {
+        hours.elapse(now);
         commits.using(asked.features(), () -> requests.handle(asked, now));
     }
 
@@ -285,6 +291,7 @@ final class Leadership {
     /** Does what is due by now, whatever the event was. */
     void elapse(Instant now) {
         days.elapse(now);
+        hours.elapse(now);
         Optional<Timers.Action> action = timers.pollDue(now);
         while (action.isPresent()) {
             action.get().at(now);
@@ -298,6 +305,9 @@ final class Leadership {
 
     /** What may be performed now, with the next batch if none is in flight. */
     List<Effect> flush(long sequence, Instant now) {
+        if (commits.hasQueued()) {
+            hours.write();
+        }
         return commits.flush(sequence, now);
     }
 
