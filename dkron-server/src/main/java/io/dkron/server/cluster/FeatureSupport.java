@@ -23,13 +23,17 @@ final class FeatureSupport {
      * @param raft the Raft group; a member that gossip does not know is listed by its Raft id
      */
     static List<String> serversWithout(String feature, Collection<Peer> peers, List<RaftOperations.Server> raft) {
-        Stream<String> known = peers.stream()
+        List<String> known = peers.stream()
                 .filter(peer -> peer.member().server() && peer.expectedBack())
                 .filter(peer -> !peer.features().names().contains(feature))
-                .map(peer -> peer.member().name());
-        Stream<String> unknown =
-                raft.stream().filter(server -> server.node().isEmpty()).map(RaftOperations.Server::id);
-        return Stream.concat(known, unknown).sorted().toList();
+                .map(peer -> peer.member().name())
+                .toList();
+        // A server that cannot read its store does not announce its Raft id, which begins with its name.
+        Stream<String> unknown = raft.stream()
+                .filter(server -> server.node().isEmpty())
+                .map(RaftOperations.Server::id)
+                .filter(id -> known.stream().noneMatch(name -> id.startsWith(name + "#")));
+        return Stream.concat(known.stream(), unknown).sorted().toList();
     }
 
     /** All features that this server has, another one announces, or the cluster uses, ordered by name. */

@@ -79,4 +79,13 @@ class FeatureSupportTest {
                         new FeatureStatus("time-travel", "", false, List.of("old", "this")),
                         new FeatureStatus("forgotten", "", true, List.of("later", "old", "this")));
     }
+
+    @Test
+    void anOldServerThatAnnouncesNoRaftIdIsNamedOnce() {
+        assertThat(FeatureSupport.serversWithout(
+                        Feature.NODE_LIMITS.text(),
+                        List.of(peer("s2", true, MemberStatus.ALIVE, Map.of())),
+                        List.of(new RaftOperations.Server("s2#b2", "", "", "failed", true))))
+                .containsExactly("s2");
+    }
 }
