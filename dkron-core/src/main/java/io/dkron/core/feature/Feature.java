@@ -6,9 +6,9 @@ import java.util.Locale;
  * A capability that may only be used once every server has it, because an older server would ignore or misread it.
  * Servers announce these names by gossip and store them, so a constant is never renamed or removed.
  *
- * <p>To add one, append a constant and return it from {@code Event.Command.features} of the commands that use it. The
- * refusal during an upgrade and the record of its first use follow (protocol P26). That first use ends a rollback, so no
- * default value and nothing that a server does by itself may need a feature.
+ * <p>To add one, append a constant and name it in the job field, stored kind or command that needs it. The refusal
+ * during an upgrade and the record of its first use follow (protocol P26). That first use ends a rollback, so no default
+ * value and nothing that a server does by itself may need a feature.
  */
 public enum Feature {
     SECRET_CALLERS("the callers of a secret"),
