@@ -40,6 +40,8 @@ public final class StoreRestorer {
             StoredKinds.ACCOUNTS,
             StoredKinds.HISTORY,
             StoredKinds.CLOSED_DAYS,
+            StoredKinds.CLOSED_HOURS,
+            StoredKinds.HOURLY_TOTALS,
             StoredKinds.TALLIES,
             StoredKinds.EXECUTIONS);
 

@@ -113,6 +113,16 @@ class StoreRestorerTest {
     }
 
     @Test
+    void theTotalsThatAnyLeaderWritesAreNoDataToRefuseARestoreFor() throws IOException {
+        add(job("restored"));
+        put("_dkron/hours", "_dkron/hourly/490000-0");
+
+        restore(false);
+
+        assertThat(content()).containsKey("jobs/restored").doesNotContainKey("_dkron/hourly/490000-0");
+    }
+
+    @Test
     void aClusterWithDataIsRefusedAndUnchangedUnlessItIsToBeReplaced() throws IOException {
         add(job("restored"));
         for (String path : List.of("jobs/a", "_dkron/calendars/a", "_dkron/secrets/a", "_dkron/later/a")) {
