@@ -35,6 +35,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Jobs and executions of the last weeks, put into the store of a server before it starts: what nobody wants to wait for.
@@ -63,6 +65,9 @@ final class Past implements AutoCloseable {
         }
 
         JobStatus status() {
+            if (attempts.stream().anyMatch(a -> !a.state().ended())) {
+                return JobStatus.RUNNING;
+            }
             long members = attempts.stream().map(Attempt::node).distinct().count();
             long good = attempts.stream()
                     .filter(a -> a.state() == ExecutionState.SUCCESS)
@@ -109,19 +114,40 @@ final class Past implements AutoCloseable {
 
     /** Writes one job with what it did, oldest first. */
     void write(JobDefinition job, List<Group> groups, List<MissedFirings> missed) {
+        write(job, groups, missed, "", UnaryOperator.identity());
+    }
+
+    /**
+     * @param caller who started its manual runs
+     * @param more completes the job's state
+     */
+    void write(
+            JobDefinition job,
+            List<Group> groups,
+            List<MissedFirings> missed,
+            String caller,
+            UnaryOperator<JobState.Builder> more) {
         Batch batch = new Batch();
-        String uid = "past-" + job.name();
+        String uid = uid(job);
         Instant made = Instant.now().minus(60, ChronoUnit.DAYS).truncatedTo(ChronoUnit.SECONDS);
         List<Execution> executions = new ArrayList<>();
         for (Group group : groups) {
             long number = nanos(group.at());
             for (Attempt attempt : group.attempts()) {
-                executions.add(execution(job, uid, nanos(group.at()), number++, group, attempt));
+                executions.add(execution(job, uid, nanos(group.at()), number++, group, attempt)
+                        .with()
+                        .startedBy(group.trigger() == Trigger.MANUAL ? caller : "")
+                        .build());
             }
         }
         executions.forEach(e -> layout.executions(store).put(batch, e));
-        layout.jobs(store).put(batch, new Job(job, state(JobState.created(uid, made), groups, executions, missed)));
+        JobState state = state(JobState.created(uid, made), groups, executions, missed);
+        layout.jobs(store).put(batch, new Job(job, more.apply(state.with()).build()));
         commit(batch);
+    }
+
+    static String uid(JobDefinition job) {
+        return "past-" + job.name();
     }
 
     /**
@@ -146,7 +172,7 @@ final class Past implements AutoCloseable {
                 .build();
         for (JobDefinition job : jobs) {
             JobState own = state.with()
-                    .uid("past-" + job.name())
+                    .uid(uid(job))
                     .next(schedule(job, made).next(now))
                     .build();
             layout.jobs(store).put(batch, new Job(job, own));
@@ -175,7 +201,7 @@ final class Past implements AutoCloseable {
                         Optional.empty(),
                         attempt.state(),
                         attempt.start(),
-                        Optional.of(attempt.end()),
+                        Optional.of(attempt.end()).filter(end -> attempt.state().ended()),
                         "past",
                         false,
                         OutputTail.whole(printed))
@@ -198,7 +224,14 @@ final class Past implements AutoCloseable {
             state.status(last.status())
                     .lastGroup(nanos(last.at()))
                     .lastNumber(executions.get(executions.size() - 1).id().number())
-                    .lastDue(last.due())
+                    .lastDue(Stream.concat(
+                                    groups.stream().flatMap(g -> g.due().stream()),
+                                    missed.stream().map(MissedFirings::last))
+                            .max(Instant::compareTo))
+                    .live(executions.stream()
+                            .filter(e -> !e.state().ended())
+                            .map(Execution::id)
+                            .toList())
                     .recent(groups.subList(Math.max(0, groups.size() - RECENT), groups.size()).stream()
                             .map(g -> new RecentGroup(
                                     nanos(g.at()), g.at(), g.status(), Duration.between(g.at(), g.end())))
