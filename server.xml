@@ -28,6 +28,12 @@
 
     <!-- Requests have this pool for themselves, by default of four threads on two cores: too few where some wait for a store. -->
     <executor coreThreads="24"/>
+    <!-- Its tasks start this server's runs and do their blocking work. Up to max of them run at a time, on threads of their
+         own; the others wait. More than 256 has no effect. With less, tasks that had to wait run in the pool above: if
+         they block for long, add max to its coreThreads. -->
+    <managedExecutorService jndiName="concurrent/dkron-runs">
+        <concurrencyPolicy max="256" maxPolicy="strict"/>
+    </managedExecutorService>
 
     <httpDispatcher enableWelcomePage="false"/>
     <webContainer disableXPoweredBy="true" decodeUrlAsUTF8="true" skipEncodedCharVerification="true"/>

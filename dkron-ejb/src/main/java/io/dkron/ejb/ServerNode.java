@@ -13,6 +13,7 @@ import io.dkron.server.service.NotLoadedException;
 import io.dkron.server.service.Readiness;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Resource;
+import jakarta.enterprise.concurrent.ManagedExecutorService;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -24,6 +25,9 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import javax.naming.InitialContext;
+import javax.naming.NameNotFoundException;
+import javax.naming.NamingException;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -33,8 +37,9 @@ import org.eclipse.microprofile.config.Config;
 @ApplicationScoped
 public class ServerNode {
     private static final Logger LOG = System.getLogger(ServerNode.class.getName());
+    private static final String RUN_EXECUTOR = "concurrent/dkron-runs";
 
-    /** Its threads come from the pool that serves requests. */
+    /** Its threads do not come from the pool that serves requests. */
     @Resource
     private ManagedThreadFactory threads;
 
@@ -100,7 +105,8 @@ public class ServerNode {
             settings.warnings().forEach(warning -> LOG.log(Level.WARNING, "{0}", warning));
         }
         try {
-            ServerFactory opened = new ServerFactory(settings, new Container(threads, stores), this::fatal);
+            ServerFactory opened =
+                    new ServerFactory(settings, new Container(threads, runExecutor(), stores), this::fatal);
             factory = Optional.of(opened);
             ServerFactory.Made made = opened.make();
             made.server().start();
@@ -108,9 +114,20 @@ public class ServerNode {
             ProcessBridge.onStop(() -> stopInOrder(made.server()));
             ProcessBridge.onReload(made.reload()::apply);
             ProcessBridge.started(made.server().cluster().readiness()::reasonsToRefuseChanges);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | NamingException | RuntimeException e) {
             LOG.log(Level.DEBUG, "node not started", e);
             failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Not injected, since the application would then not start with a server.xml that lacks it. */
+    @SuppressWarnings("BanJNDI") // both names are constants
+    private static ManagedExecutorService runExecutor() throws NamingException {
+        try {
+            return InitialContext.doLookup(RUN_EXECUTOR);
+        } catch (NameNotFoundException e) {
+            LOG.log(Level.INFO, "runs use the default managed executor, server.xml has no {0}", RUN_EXECUTOR);
+            return InitialContext.doLookup("java:comp/DefaultManagedExecutorService");
         }
     }
 

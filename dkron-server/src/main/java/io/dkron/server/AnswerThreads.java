@@ -3,7 +3,6 @@ package io.dkron.server;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The threads that write to clients after the request's own thread has returned. They never serve a request themselves:
@@ -12,14 +11,10 @@ import java.util.concurrent.TimeUnit;
  * that does not read holds one.
  */
 final class AnswerThreads {
-    private static final int LOOK_MILLIS = 500;
-
     private AnswerThreads() {}
 
     /** @param timer lets answers that wait behind slow clients get further threads */
     static Executor of(ThreadFactory container, ScheduledExecutorService timer) {
-        EngineThreads threads = new EngineThreads(container, System::nanoTime);
-        var unused = timer.scheduleWithFixedDelay(threads::admit, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
-        return threads;
+        return EngineThreads.growingBy(timer, container);
     }
 }

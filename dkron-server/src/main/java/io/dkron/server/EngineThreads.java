@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -32,6 +33,7 @@ final class EngineThreads extends EndlessExecutor {
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int IDLE_SECONDS = 10;
+    private static final int ADMIT_INTERVAL_MILLIS = 500;
 
     private record Waiting(Runnable work, long since) {}
 
@@ -51,6 +53,14 @@ final class EngineThreads extends EndlessExecutor {
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
                 work -> thread(container, work));
+    }
+
+    /** A further set, without periodic work. @param timer lets work that has waited get more threads */
+    static EngineThreads growingBy(ScheduledExecutorService timer, ThreadFactory container) {
+        EngineThreads threads = new EngineThreads(container, System::nanoTime);
+        var unused = timer.scheduleWithFixedDelay(
+                threads::admit, ADMIT_INTERVAL_MILLIS, ADMIT_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        return threads;
     }
 
     private static Thread thread(ThreadFactory container, Runnable work) {

@@ -96,6 +96,8 @@ public final class ServerFactory implements AutoCloseable {
                         cluster.peers(),
                         clients,
                         later,
+                        new ManagedRunExecutor(
+                                container.runs(), EngineThreads.growingBy(later, container.threads()), later),
                         telemetry),
                 (wanted, node, layout) ->
                         Engines.leader(wanted, node, layout, new ScheduleTimetables(ZoneId.systemDefault())),

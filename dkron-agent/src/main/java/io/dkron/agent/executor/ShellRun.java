@@ -279,7 +279,8 @@ final class ShellRun implements Run {
         }
         Instant deadline = context.clock().instant().plus(grace);
         try {
-            context.workers().execute(() -> kill(deadline, false));
+            // As a timer, since other work may have to wait for runs to end.
+            var unused = context.workers().schedule(() -> kill(deadline, false), 0, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             kill(deadline, false); // the node stops: what can be done is done here
         }

@@ -28,8 +28,8 @@ import java.util.function.Function;
  * stopped once; a server builds one too, with executors of its own. {@link #start} and {@link #stop} exclude each
  * other.
  *
- * <p>The executor given must have threads to spare: runs that work inside the node occupy one each, eight are needed
- * beside. It is not shut down here.
+ * <p>The host's executors must have threads to spare: runs that block inside the node occupy one each, and the node needs
+ * eight. They are not shut down here.
  */
 public final class AgentNode {
     /** How long a node that leaves for good waits for its last results to be acknowledged. */
@@ -52,22 +52,25 @@ public final class AgentNode {
      * @param reports the way to the leader
      * @param services offered on the RPC port beside the member's own
      * @param leave begins to leave, given the reason; returns why the node cannot
+     * @param workers for journal, reports and RPC
+     * @param runWorkers start the runs and do their executors' work
      */
     public record Host(
             ReportChannel reports,
             List<BindableService> services,
             Function<String, Optional<String>> leave,
             ScheduledExecutorService workers,
+            ScheduledExecutorService runWorkers,
             InstantSource clock,
             Traces traces) {
-        /** Without traces. */
+        /** Without traces, and with one executor for everything. */
         public Host(
                 ReportChannel reports,
                 List<BindableService> services,
                 Function<String, Optional<String>> leave,
                 ScheduledExecutorService workers,
                 InstantSource clock) {
-            this(reports, services, leave, workers, clock, Traces.NONE);
+            this(reports, services, leave, workers, workers, clock, Traces.NONE);
         }
 
         public Host {
@@ -75,6 +78,7 @@ public final class AgentNode {
             services = List.copyOf(services);
             Objects.requireNonNull(leave, "leave");
             Objects.requireNonNull(workers, "workers");
+            Objects.requireNonNull(runWorkers, "runWorkers");
             Objects.requireNonNull(clock, "clock");
         }
     }
@@ -130,6 +134,7 @@ public final class AgentNode {
                 TracedExecutor.all(plugins.executors(), host.traces()),
                 settings.runner(),
                 host.workers(),
+                host.runWorkers(),
                 host.clock(),
                 reporter::wake);
         runner.start();

@@ -84,7 +84,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
         this.telemetry = Telemetry.of(settings, name(), version);
         this.node = new AgentNode(
                 AgentSettings.from(settings, security),
-                new AgentNode.Host(this::report, List.of(), this::leave, workers, clock, telemetry.traces()));
+                new AgentNode.Host(this::report, List.of(), this::leave, workers, workers, clock, telemetry.traces()));
     }
 
     private static ScheduledThreadPoolExecutor threads() {

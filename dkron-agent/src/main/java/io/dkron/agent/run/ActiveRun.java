@@ -23,17 +23,16 @@ final class ActiveRun implements RunContext {
     private Optional<Run> run = Optional.empty();
     private Optional<Run.StopReason> stopWanted = Optional.empty();
 
-    /** @param onDisk called once the run has a directory */
     ActiveRun(
             AcceptedRun accepted,
+            BufferedOutput output,
             RunnerSettings settings,
             ScheduledExecutorService workers,
             InstantSource clock,
-            boolean outlivesNode,
-            Runnable onDisk) {
+            boolean outlivesNode) {
         this.accepted = accepted;
         this.order = accepted.order().filled();
-        this.output = new BufferedOutput(directory(settings, accepted), settings, workers, onDisk);
+        this.output = output;
         this.masked = Optional.of(order.secrets())
                 .filter(secrets -> !secrets.isNone())
                 .map(secrets -> new MaskedOutput(output, secrets));

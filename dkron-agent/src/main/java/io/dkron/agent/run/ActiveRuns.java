@@ -41,6 +41,7 @@ final class ActiveRuns {
     private final Map<String, Executor> executors;
     private final RunnerSettings settings;
     private final ScheduledExecutorService workers;
+    private final ScheduledExecutorService runWorkers;
     private final InstantSource clock;
     private final RunOutputs outputs;
     private final ResultWriter results;
@@ -55,12 +56,14 @@ final class ActiveRuns {
             Map<String, Executor> executors,
             RunnerSettings settings,
             ScheduledExecutorService workers,
+            ScheduledExecutorService runWorkers,
             InstantSource clock,
             Runnable onResults) {
         this.journal = journal;
         this.executors = Map.copyOf(executors);
         this.settings = settings;
         this.workers = workers;
+        this.runWorkers = runWorkers;
         this.clock = clock;
         this.outputs = new RunOutputs(journal, settings, workers, clock, this::files);
         this.results = new ResultWriter(journal, workers, runs::size, reports -> {
@@ -91,7 +94,9 @@ final class ActiveRuns {
     ActiveRun add(AcceptedRun accepted) {
         boolean outlivesNode =
                 executor(accepted.order()).filter(Executor::outlivesNode).isPresent();
-        ActiveRun run = new ActiveRun(accepted, settings, workers, clock, outlivesNode, outputs::begun);
+        BufferedOutput output =
+                new BufferedOutput(ActiveRun.directory(settings, accepted), settings, workers, outputs::begun);
+        ActiveRun run = new ActiveRun(accepted, output, settings, runWorkers, clock, outlivesNode);
         runs.put(accepted.order().key(), run);
         return run;
     }

@@ -38,7 +38,7 @@ public final class Runner implements Agent {
     private final Journal journal;
     private final Map<String, Executor> executors;
     private final RunnerSettings settings;
-    private final ScheduledExecutorService workers;
+    private final ScheduledExecutorService runWorkers;
     private final InstantSource clock;
     private final ActiveRuns active;
     private final RunOutputs outputs;
@@ -48,6 +48,8 @@ public final class Runner implements Agent {
     /**
      * @param executors by name; those that are AutoCloseable are closed by {@link #stop}
      * @param workers may block; at least four threads
+     * @param runWorkers start the runs and do their executors' work; may be the same. Results are written by {@code
+     *     workers}, so that runs end while these are all busy
      * @param onResults called after results were written
      */
     public Runner(
@@ -55,14 +57,15 @@ public final class Runner implements Agent {
             Map<String, Executor> executors,
             RunnerSettings settings,
             ScheduledExecutorService workers,
+            ScheduledExecutorService runWorkers,
             InstantSource clock,
             Runnable onResults) {
         this.journal = Objects.requireNonNull(journal, "journal");
         this.executors = Map.copyOf(executors);
         this.settings = Objects.requireNonNull(settings, "settings");
-        this.workers = Objects.requireNonNull(workers, "workers");
+        this.runWorkers = Objects.requireNonNull(runWorkers, "runWorkers");
         this.clock = Objects.requireNonNull(clock, "clock");
-        this.active = new ActiveRuns(journal, executors, settings, workers, clock, onResults);
+        this.active = new ActiveRuns(journal, executors, settings, workers, runWorkers, clock, onResults);
         this.outputs = active.outputs();
     }
 
@@ -112,7 +115,7 @@ public final class Runner implements Agent {
             }
         }
         if (!begin.isEmpty()) {
-            workers.execute(() -> begin.forEach(run -> active.begin(fence, run)));
+            runWorkers.execute(() -> begin.forEach(run -> active.begin(fence, run)));
         }
         return answers;
     }

@@ -55,7 +55,7 @@ public final class TestNode implements AutoCloseable {
         for (Executor executor : more) {
             executors.put(executor.name(), executor);
         }
-        runner = new Runner(journal, executors, settings, workers, clock, () -> {});
+        runner = new Runner(journal, executors, settings, workers, workers, clock, () -> {});
         runner.start();
     }
 

@@ -44,6 +44,7 @@ public final class AgentPart implements OwnAgent {
     private final Peers peers;
     private final RpcClients clients;
     private final ScheduledExecutorService workers;
+    private final ScheduledExecutorService runWorkers;
     private final RemoteCalls calls;
     private final Telemetry telemetry;
     private volatile Optional<AgentNode> node = Optional.empty();
@@ -54,6 +55,7 @@ public final class AgentPart implements OwnAgent {
      * @param peers the members of the cluster; may still be empty
      * @param clients connections to them
      * @param workers threads that may block
+     * @param runWorkers start the runs and do their executors' work
      */
     public AgentPart(
             AgentSettings settings,
@@ -61,6 +63,7 @@ public final class AgentPart implements OwnAgent {
             Peers peers,
             RpcClients clients,
             ScheduledExecutorService workers,
+            ScheduledExecutorService runWorkers,
             Telemetry telemetry) {
         this.telemetry = Objects.requireNonNull(telemetry, "telemetry");
         this.settings = Objects.requireNonNull(settings, "settings");
@@ -68,6 +71,7 @@ public final class AgentPart implements OwnAgent {
         this.peers = Objects.requireNonNull(peers, "peers");
         this.clients = Objects.requireNonNull(clients, "clients");
         this.workers = Objects.requireNonNull(workers, "workers");
+        this.runWorkers = Objects.requireNonNull(runWorkers, "runWorkers");
         calls = new RemoteCalls(name, new LocalCalls(name, this::agent), peers, clients, workers);
     }
 
@@ -87,6 +91,7 @@ public final class AgentPart implements OwnAgent {
                             return Optional.empty();
                         },
                         workers,
+                        runWorkers,
                         clock,
                         telemetry.traces()));
         made.start();

@@ -66,6 +66,7 @@ class AgentPartTest {
                 new Led(),
                 clients,
                 workers,
+                workers,
                 Telemetry.NONE);
         part.start(new Taken(), List.of(), clock);
         try {

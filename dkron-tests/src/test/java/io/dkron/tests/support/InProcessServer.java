@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /**
  * A server with the embedded store in the test's JVM: Raft, gossip, engine and executors, but no container and so no HTTP.
@@ -32,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  */
 public final class InProcessServer implements AutoCloseable {
     private final List<String> fatal = new CopyOnWriteArrayList<>();
+    private final ExecutorService runs = Executors.newCachedThreadPool(InProcessServer::daemon);
     private final ServerFactory factory;
     private final Server server;
     private StoreClient store;
@@ -50,7 +53,7 @@ public final class InProcessServer implements AutoCloseable {
         more.forEach((setting, value) -> properties.put(setting.property(), value));
         Settings settings =
                 Settings.from(key -> Optional.ofNullable(properties.get(key))).orThrow();
-        factory = new ServerFactory(settings, new Container(InProcessServer::daemon, this::connect), fatal::add);
+        factory = new ServerFactory(settings, new Container(InProcessServer::daemon, runs, this::connect), fatal::add);
         server = factory.make().server();
         server.start();
         LastWords.of(
@@ -89,6 +92,7 @@ public final class InProcessServer implements AutoCloseable {
     public void close() {
         server.stop();
         factory.close();
+        runs.shutdown();
         synchronized (this) {
             if (store != null) {
                 store.close();
