@@ -17,6 +17,8 @@
 
     <!-- The launcher puts https.xml there when the API has a certificate. -->
     <include location="${server.output.dir}/https.xml" optional="true"/>
+    <!-- The launcher puts microprofile.xml there for the setting microprofile. -->
+    <include location="${server.output.dir}/microprofile.xml" optional="true"/>
 
     <!-- No HTTP/2: this release of Liberty can be made to run out of memory by it (CVE-2026-11897, closed after 26.0.0.7). -->
     <httpEndpoint id="defaultHttpEndpoint" host="${dkron.http.host}" httpPort="${dkron.http.port}" httpsPort="${dkron.https.port}" protocolVersion="http/1.1" httpOptionsRef="dkronHttp" compressionRef="dkronCompression"/>
@@ -42,8 +44,9 @@
     <!-- Beans are where a beans.xml is. To look for them in each library too takes a sixth of a start. -->
     <cdi enableImplicitBeanArchives="false"/>
     <!-- SRVE9967W: a library names a sibling that is not there under that name. CWOWB1009W repeats the line above.
-         CWPKI0022E: a client's certificate was refused, which is no error of the server. -->
-    <logging consoleLogLevel="WARNING" maxFileSize="5" maxFiles="2" hideMessage="SRVE9967W,CWOWB1009W,CWPKI0022E"/>
+         CWPKI0022E: a client's certificate was refused, which is no error of the server.
+         CWWKS4118E: the login that mpMetrics brings along has no keys. It needs none, since no request reaches it. -->
+    <logging consoleLogLevel="WARNING" maxFileSize="5" maxFiles="2" hideMessage="SRVE9967W,CWOWB1009W,CWPKI0022E,CWWKS4118E"/>
 
     <application id="dkron" location="dkron.ear" type="ear">
         <resourceAdapter id="store"/>

@@ -99,7 +99,7 @@
                                 </exec>
                                 <mkdir dir="${dist.dir}/plugins"/>
                                 <copy todir="${dist.server}">
-                                    <fileset dir="${project.basedir}/.." includes="server.xml,https.xml,https-clients.xml"/>
+                                    <fileset dir="${project.basedir}/.." includes="server.xml,https.xml,https-clients.xml,microprofile.xml"/>
                                 </copy>
                                 <!-- Unpacked, so that the launcher shares its libraries and nothing is unpacked at a start. -->
                                 <delete dir="${app}"/>

@@ -55,6 +55,7 @@
                                 <argument>${project.build.directory}</argument>
                                 <argument>${project.basedir}/../../server.xml</argument>
                                 <argument>${project.basedir}/../../https.xml</argument>
+                                <argument>${project.basedir}/../../microprofile.xml</argument>
                             </arguments>
                         </configuration>
                     </execution>

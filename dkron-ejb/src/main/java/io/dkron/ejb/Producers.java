@@ -16,6 +16,7 @@ import io.dkron.server.service.ClientWriters;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.Consistency;
 import io.dkron.server.service.Deadlines;
+import io.dkron.server.service.EngineLiveness;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.HistoryService;
 import io.dkron.server.service.JobService;
@@ -27,6 +28,8 @@ import io.dkron.server.service.StoreService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
+import jakarta.servlet.ServletContext;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +40,14 @@ import java.util.function.Supplier;
 public class Producers {
     @Inject
     private ServerNode node;
+
+    private final CompletableFuture<ServletContext> dashboard = new CompletableFuture<>();
+
+    /** The dashboard completes it with its own context, and the API forwards requests there. */
+    @Produces
+    CompletableFuture<ServletContext> dashboard() {
+        return dashboard;
+    }
 
     @Produces
     JobService jobs() {
@@ -126,6 +137,11 @@ public class Producers {
     @Produces
     Readiness readiness() {
         return node.readiness();
+    }
+
+    @Produces
+    EngineLiveness liveness() {
+        return node::alive;
     }
 
     @Produces

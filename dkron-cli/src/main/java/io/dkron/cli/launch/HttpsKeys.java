@@ -92,12 +92,17 @@ final class HttpsKeys {
     }
 
     /**
-     * The variables of https.xml. Also keeps Liberty from changing how everything else in this process calls HTTPS: it
-     * would trust other authorities, and accept certificates for any name.
+     * Keeps Liberty's TLS feature from changing how everything else in this process calls HTTPS: it would trust other
+     * authorities, and accept certificates for any name.
      */
-    Map<String, String> variables() {
+    static void keepJdkDefaults() {
         System.setProperty("com.ibm.ssl.performURLHostNameVerification", "true");
         HttpsURLConnection.getDefaultSSLSocketFactory(); // the JDK keeps the first one
+    }
+
+    /** The variables of https.xml. Also calls {@link #keepJdkDefaults}. */
+    Map<String, String> variables() {
+        keepJdkDefaults();
         Map<String, String> variables = new HashMap<>(Map.of(
                 "dkron.https.keys",
                 store.toString(),

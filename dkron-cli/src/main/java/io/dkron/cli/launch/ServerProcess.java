@@ -82,6 +82,7 @@ final class ServerProcess {
         Path output = LibertyOutput.prepare(data.path(), server, home.resolve("cache"));
         Optional<HttpsKeys> https = HttpsKeys.of(settings, server, output.resolve(NAME));
         https.ifPresent(keys -> endpoints.secure(keys.variables()));
+        MicroProfileConfiguration.apply(settings, server, output.resolve(NAME));
         LibertyLines.capture(console, this::notStarted);
         putProperties(data.path(), home);
         https.ifPresent(keys -> System.setProperty(

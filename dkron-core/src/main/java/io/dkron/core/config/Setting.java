@@ -99,6 +99,11 @@ public enum Setting {
     RUN_WAIT("run-wait", SettingType.DURATION, "10s", "how long a manual run waits for the result"),
     UI("ui", SettingType.BOOL, "true", "serve the dashboard"),
     ENABLE_PROMETHEUS("enable-prometheus", SettingType.BOOL, "true", "serve metrics for Prometheus at /metrics"),
+    MICROPROFILE(
+            "microprofile",
+            SettingType.BOOL,
+            "false",
+            "on a server, let Open Liberty's mpHealth and mpMetrics answer /health and /metrics"),
 
     // Running and stopping.
     STOP_JOBS(

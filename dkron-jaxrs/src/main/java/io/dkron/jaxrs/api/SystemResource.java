@@ -12,6 +12,7 @@ import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.microprofile.InternalHost;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.metrics.ServerMetrics;
@@ -40,8 +41,8 @@ import org.eclipse.microprofile.health.Readiness;
 import org.eclipse.microprofile.health.Startup;
 
 /**
- * Requests about the process: health, metrics, redirects to the dashboard. The container's own applications for health
- * and metrics are not used, since {@code /health} must answer as in Dkron.
+ * Requests about the process: health, metrics, redirects to the dashboard. With the setting {@code microprofile}, the
+ * container's mpHealth and mpMetrics write the responses.
  */
 @Path("/")
 @ApplicationScoped
@@ -61,6 +62,9 @@ public class SystemResource {
 
     @Inject
     private Supplier<HealthStatus> health;
+
+    @Inject
+    private InternalHost container;
 
     /**
      * Redirects browsers to the dashboard. They may have cached the permanent redirect of Dkron 1.x to /dashboard/;
@@ -96,6 +100,9 @@ public class SystemResource {
     @Everybody
     @Path("health")
     public Response health(@Context HttpServletRequest http) {
+        if (settings.bool(Setting.MICROPROFILE)) {
+            return container.health("", http);
+        }
         HealthStatus status = health.get();
         return Call.of(http)
                 .answer(status.httpStatus(), Rendered.json(status::write))
@@ -106,21 +113,21 @@ public class SystemResource {
     @Everybody
     @Path("health/live")
     public Response live(@Context HttpServletRequest http) {
-        return checked(Call.of(http), Liveness.Literal.INSTANCE);
+        return checked("/live", Liveness.Literal.INSTANCE, http);
     }
 
     @GET
     @Everybody
     @Path("health/ready")
     public Response ready(@Context HttpServletRequest http) {
-        return checked(Call.of(http), Readiness.Literal.INSTANCE);
+        return checked("/ready", Readiness.Literal.INSTANCE, http);
     }
 
     @GET
     @Everybody
     @Path("health/started")
     public Response started(@Context HttpServletRequest http) {
-        return checked(Call.of(http), Startup.Literal.INSTANCE);
+        return checked("/started", Startup.Literal.INSTANCE, http);
     }
 
     @GET
@@ -130,8 +137,11 @@ public class SystemResource {
         if (!settings.bool(Setting.ENABLE_PROMETHEUS)) {
             throw ApiProblem.of(ProblemType.NOT_FOUND, "404 page not found");
         }
-        return Response.ok(metrics.collect(JobVisibility.of(Call.of(http), jobs)::has)
-                        .toString())
+        JobVisibility visible = JobVisibility.of(Call.of(http), jobs);
+        if (settings.bool(Setting.MICROPROFILE) && visible.all()) { // all clients share the one registry
+            return container.metrics(() -> metrics.collect(visible::has), http);
+        }
+        return Response.ok(metrics.collect(visible::has).toString())
                 .header("Content-Type", MetricSet.MEDIA_TYPE)
                 .build();
     }
@@ -153,7 +163,11 @@ public class SystemResource {
                 .build();
     }
 
-    private Response checked(Call call, Annotation kind) {
+    private Response checked(String path, Annotation kind, HttpServletRequest http) {
+        if (settings.bool(Setting.MICROPROFILE)) {
+            return container.health(path, http);
+        }
+        Call call = Call.of(http);
         List<HealthCheckResponse> answers =
                 checks.select(kind).stream().map(HealthCheck::call).toList();
         boolean up = answers.stream().allMatch(a -> a.getStatus() == HealthCheckResponse.Status.UP);

@@ -11,6 +11,7 @@ import io.dkron.jaxrs.message.BodyPlaces;
 import io.dkron.jaxrs.message.BodyReceiver;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Held;
+import io.dkron.jaxrs.microprofile.InternalHost;
 import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.access.AccessService;
@@ -76,6 +77,9 @@ public class EdgeFilter implements Filter {
     @Inject
     private LoginRecorder logins;
 
+    @Inject
+    private InternalHost internalHost;
+
     private volatile Optional<Edge> edge = Optional.empty();
 
     /** Values that are constant once the server is up. */
@@ -139,6 +143,11 @@ public class EdgeFilter implements Filter {
         response.setHeader("X-Content-Type-Options", "nosniff");
         Edge edge;
         try {
+            // With microprofile the dashboard has no port. It is served before the server has started.
+            if (isForDashboard(request) && settings.get().bool(Setting.MICROPROFILE)) {
+                dashboard().orElseThrow(NotLoadedException::new).forward(request, response);
+                return;
+            }
             edge = edge();
         } catch (NotLoadedException e) { // exception mappers do not see what a filter throws
             refuse(
@@ -148,10 +157,12 @@ public class EdgeFilter implements Filter {
                     e.getMessage());
             return;
         }
+        InternalHost.attach(request, response);
         Optional<HttpServletRequest> stripped = edge.prefix()
                 .flatMap(prefix -> prefix.strip(request.getRequestURI()))
                 .map(path -> new StrippedRequest(request, path));
-        Optional<RequestDispatcher> dashboard = stripped.flatMap(EdgeFilter::dashboard);
+        Optional<RequestDispatcher> dashboard =
+                stripped.filter(EdgeFilter::isForDashboard).flatMap(page -> dashboard());
         if (dashboard.isPresent()) {
             dashboard.get().forward(stripped.get(), response);
         } else {
@@ -159,12 +170,13 @@ public class EdgeFilter implements Filter {
         }
     }
 
-    /** The dashboard's module, if the request is for it. A dispatch by name lets no path select a file there. */
-    private static Optional<RequestDispatcher> dashboard(HttpServletRequest request) {
-        return DASHBOARD
-                .strip(request.getRequestURI())
-                .map(page -> request.getServletContext().getContext(DASHBOARD.path()))
-                .map(module -> module.getNamedDispatcher("prefixed"));
+    private static boolean isForDashboard(HttpServletRequest request) {
+        return DASHBOARD.strip(request.getRequestURI()).isPresent();
+    }
+
+    /** The dashboard's module, once it has started. A dispatch by name lets no path select a file there. */
+    private Optional<RequestDispatcher> dashboard() {
+        return internalHost.dashboard().map(module -> module.getNamedDispatcher("prefixed"));
     }
 
     private void recordFailedLogin(Call call, HttpServletRequest request) {

@@ -131,10 +131,16 @@ final class Servers {
     }
 
     static ServerProcess prometheus(String target) {
+        return prometheus(target, "");
+    }
+
+    /** @param options further keys of the scrape configuration, each followed by a comma */
+    static ServerProcess prometheus(String target, String options) {
         return started("prometheus", "ready to receive", """
-    echo '{rule_files: ["%s"], scrape_configs: [{job_name: dkron, scrape_interval: 2s, static_configs: [{targets: ["%s"]}]}]}' > conf
+    echo '{rule_files: ["%s"], scrape_configs: [{job_name: dkron, scrape_interval: 2s, %s static_configs: [{targets: ["%s"]}]}]}' > conf
     exec %s --config.file=conf --storage.tsdb.path=data --web.listen-address=127.0.0.1:$PORT""".formatted(
                         Distribution.root().resolve("contrib/prometheus/alerts.yml"),
+                        options,
                         target,
                         unpacked("prometheus/usr/bin/prometheus")));
     }

@@ -9,7 +9,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 
 /**
- * Serves the dashboard to requests that still have {@code http-path-prefix} in their path. The container gives those to the
+ * Serves the dashboard to requests that still have {@code http-path-prefix} in their path, and to all with {@code
+ * microprofile}. The container gives those to the
  * API's module, which forwards them here by name, without the prefix. Its own URL is never reached: {@link RoutingFilter}
  * answers first.
  */

@@ -1,6 +1,8 @@
-package io.dkron.ejb;
+package io.dkron.jaxrs.microprofile;
 
+import io.dkron.server.service.Readiness;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import java.util.Map;
 import org.eclipse.microprofile.health.HealthCheck;
@@ -12,10 +14,10 @@ import org.eclipse.microprofile.health.Startup;
 @ApplicationScoped
 public class StartedCheck implements HealthCheck {
     @Inject
-    private ServerNode node;
+    private Instance<Readiness> node;
 
     @Override
     public HealthCheckResponse call() {
-        return Checked.answer("dkron-started", node.readiness().started(), Map.of());
+        return HealthResponses.of("dkron-started", node.get().started(), Map.of());
     }
 }

@@ -1,7 +1,8 @@
-package io.dkron.ejb;
+package io.dkron.jaxrs.microprofile;
 
 import io.dkron.server.service.Readiness;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,11 +15,11 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 @ApplicationScoped
 public class ReadyCheck implements HealthCheck {
     @Inject
-    private ServerNode node;
+    private Instance<Readiness> node;
 
     @Override
     public HealthCheckResponse call() {
-        Readiness readiness = node.readiness();
+        Readiness readiness = node.get();
         List<String> reasons = readiness.reasons();
         Map<String, Object> data = new LinkedHashMap<>();
         if (!reasons.isEmpty()) {
@@ -27,6 +28,6 @@ public class ReadyCheck implements HealthCheck {
         if (!readiness.notices().isEmpty()) {
             data.put("notice", String.join("; ", readiness.notices()));
         }
-        return Checked.answer("dkron-ready", reasons.isEmpty(), data);
+        return HealthResponses.of("dkron-ready", reasons.isEmpty(), data);
     }
 }

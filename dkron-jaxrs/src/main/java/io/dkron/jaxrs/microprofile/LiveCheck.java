@@ -1,5 +1,6 @@
-package io.dkron.ejb;
+package io.dkron.jaxrs.microprofile;
 
+import io.dkron.server.service.EngineLiveness;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.Map;
@@ -12,10 +13,10 @@ import org.eclipse.microprofile.health.Liveness;
 @ApplicationScoped
 public class LiveCheck implements HealthCheck {
     @Inject
-    private ServerNode node;
+    private EngineLiveness engine;
 
     @Override
     public HealthCheckResponse call() {
-        return Checked.answer("dkron-live", node.alive(), Map.of());
+        return HealthResponses.of("dkron-live", engine.alive(), Map.of());
     }
 }

@@ -1,4 +1,4 @@
-package io.dkron.ejb;
+package io.dkron.jaxrs.microprofile;
 
 import java.util.Map;
 import java.util.Optional;
@@ -6,13 +6,13 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponse.Status;
 
 /**
- * Creates answers of health checks without their builder, which would need a feature of the application server.
+ * Creates responses of health checks without their builder, which would need a feature of the application server.
  * Stateless.
  */
-final class Checked {
-    private Checked() {}
+final class HealthResponses {
+    private HealthResponses() {}
 
-    static HealthCheckResponse answer(String name, boolean up, Map<String, Object> data) {
+    static HealthCheckResponse of(String name, boolean up, Map<String, Object> data) {
         return new HealthCheckResponse(
                 name, up ? Status.UP : Status.DOWN, Optional.of(data).filter(all -> !all.isEmpty()));
     }
