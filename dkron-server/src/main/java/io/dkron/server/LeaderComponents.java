@@ -3,6 +3,7 @@ package io.dkron.server;
 import io.dkron.agent.executor.http.EnvironmentProxies;
 import io.dkron.agent.gossip.LeaderClaim;
 import io.dkron.agent.gossip.SelfMember;
+import io.dkron.agent.node.LifeCycle;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Trust;

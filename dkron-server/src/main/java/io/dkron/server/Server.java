@@ -2,6 +2,7 @@ package io.dkron.server;
 
 import io.dkron.agent.gossip.Peers;
 import io.dkron.agent.gossip.SelfMember;
+import io.dkron.agent.node.LifeCycle;
 import io.dkron.agent.process.ProcessBridge;
 import io.dkron.agent.time.ClockService;
 import io.dkron.agent.web.HealthStatus;

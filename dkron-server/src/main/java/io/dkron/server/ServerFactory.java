@@ -3,9 +3,9 @@ package io.dkron.server;
 import io.dkron.agent.gossip.GossipConfig;
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.AgentSettings;
+import io.dkron.agent.node.LifeCycle;
 import io.dkron.agent.node.NodeData;
 import io.dkron.agent.node.Reload;
-import io.dkron.agent.node.StartedParts;
 import io.dkron.agent.process.ProcessBridge;
 import io.dkron.agent.rpc.RpcClients;
 import io.dkron.agent.rpc.RpcSecurity;
@@ -55,7 +55,7 @@ public final class ServerFactory implements AutoCloseable {
     private final Settings settings;
     private final Container container;
     private final Consumer<String> fatal;
-    private final StartedParts opened = new StartedParts();
+    private final LifeCycle opened = new LifeCycle("server resources");
 
     /** @param fatal ends the process: the node cannot be a member, for the reason given */
     public ServerFactory(Settings settings, Container container, Consumer<String> fatal) {
@@ -178,6 +178,6 @@ public final class ServerFactory implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        opened.close();
+        opened.stop();
     }
 }

@@ -1,6 +1,7 @@
 package io.dkron.server;
 
 import io.dkron.agent.gossip.Peer;
+import io.dkron.agent.node.LifeCycle;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.TargetSelector;

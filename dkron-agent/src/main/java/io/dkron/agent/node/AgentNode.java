@@ -37,15 +37,6 @@ public final class AgentNode {
 
     private static final long LOOK_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** Where the node stands. */
-    public enum State {
-        NEW,
-        STARTING,
-        RUNNING,
-        STOPPING,
-        STOPPED
-    }
-
     /**
      * What the host brings.
      *
@@ -88,9 +79,8 @@ public final class AgentNode {
 
     private final AgentSettings settings;
     private final Host host;
-    private final StartedParts started = new StartedParts();
+    private final LifeCycle life = new LifeCycle("node");
     private Optional<Parts> parts = Optional.empty();
-    private volatile State state = State.NEW;
     private boolean drained;
     private boolean killed;
 
@@ -99,8 +89,8 @@ public final class AgentNode {
         this.host = Objects.requireNonNull(host, "host");
     }
 
-    public State state() {
-        return state;
+    public LifeCycle.State state() {
+        return life.state();
     }
 
     /**
@@ -109,26 +99,23 @@ public final class AgentNode {
      * @throws RuntimeException when a part does not start; those before it are stopped then
      */
     public synchronized void start() {
-        if (state != State.NEW) {
-            throw new IllegalStateException("node cannot start while " + state);
-        }
-        state = State.STARTING;
+        life.begin();
         try {
             parts = Optional.of(build());
-            state = State.RUNNING;
+            life.running();
         } catch (RuntimeException e) {
-            stopAll();
+            life.stop();
             throw e;
         }
     }
 
     private Parts build() {
         Plugins plugins = PluginLoader.load(settings.plugins(), settings.furtherPlugins());
-        started.add("plug-ins", plugins);
+        life.add("plug-ins", plugins);
         Journal journal = Journal.open(settings.journal(), host.clock());
-        started.add("journal", journal);
+        life.add("journal", journal);
         Reporter reporter = new Reporter(journal, host.reports(), host.workers(), host.clock());
-        started.add("reports", reporter::stop);
+        life.add("reports", reporter::stop);
         Runner runner = new Runner(
                 journal,
                 TracedExecutor.all(plugins.executors(), host.traces()),
@@ -143,7 +130,7 @@ public final class AgentNode {
         services.add(new MemberService(runner, host.leave()));
         services.add(new ClockService(InstantSource.system(), host.clock()));
         RpcServer rpc = RpcServer.start(settings.rpc(), services, host.workers(), settings.security());
-        started.add("RPC", rpc);
+        life.add("RPC", rpc);
         return new Parts(plugins, journal, runner, reporter, rpc);
     }
 
@@ -178,7 +165,7 @@ public final class AgentNode {
     }
 
     private Parts running() {
-        return parts.orElseThrow(() -> new IllegalStateException("node is " + state));
+        return parts.orElseThrow(() -> new IllegalStateException("node is " + state()));
     }
 
     /** Stops as the settings say. @return whether a run was killed */
@@ -225,22 +212,10 @@ public final class AgentNode {
      * @return whether a run was killed
      */
     public synchronized boolean stop(Runner.StopMode mode) {
-        if (state == State.NEW) {
-            state = State.STOPPED;
-        }
-        if (state == State.STOPPED) {
-            return killed;
-        }
-        state = State.STOPPING;
         if (parts.isPresent()) {
-            drain(mode);
+            life.add("runs", () -> drain(mode)); // the last part stops first
         }
-        stopAll();
+        life.stop();
         return killed;
-    }
-
-    private void stopAll() {
-        started.close();
-        state = State.STOPPED;
     }
 }

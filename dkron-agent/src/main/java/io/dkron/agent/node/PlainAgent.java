@@ -60,7 +60,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
     private final RpcClients clients;
     private final Telemetry telemetry;
     private final AgentNode node;
-    private final StartedParts started = new StartedParts();
+    private final LifeCycle life = new LifeCycle("agent");
     private volatile Optional<Gossip> gossip = Optional.empty();
     private volatile Optional<LeaderReports> reports = Optional.empty();
     private volatile Optional<ClockOffsets> offsets = Optional.empty();
@@ -103,18 +103,18 @@ public final class PlainAgent implements AgentView, AutoCloseable {
      */
     public void start() {
         try {
-            started.add("threads", workers::shutdownNow);
-            started.add("RPC connections", clients);
-            started.add("telemetry", telemetry);
+            life.add("threads", workers::shutdownNow);
+            life.add("RPC connections", clients);
+            life.add("telemetry", telemetry);
             node.start();
-            started.add("node", node::stop);
+            life.add("node", node::stop);
             join();
             follow();
             telemetry.start(this::metrics);
             if (settings.isGiven(Setting.HTTP_ADDR) || settings.isGiven(Setting.HTTP_PORT)) {
                 AgentWeb listening = AgentWeb.start(settings, name(), this);
                 web = Optional.of(listening);
-                started.add("HTTP", listening);
+                life.add("HTTP", listening);
             }
         } catch (IOException e) {
             close();
@@ -128,7 +128,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
     private void join() throws IOException {
         Gossip joined = Gossip.start(GossipConfig.from(settings), known(), new Ending());
         gossip = Optional.of(joined);
-        started.add("gossip", joined);
+        life.add("gossip", joined);
         clients.onDisproved(joined::judgeAgain);
     }
 
@@ -143,7 +143,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
 
     private void follow() {
         Gossip peers = gossip.orElseThrow();
-        started.add("RPC addresses", peers.onChange(() -> clients.follow(peers)));
+        life.add("RPC addresses", peers.onChange(() -> clients.follow(peers)));
         LeaderReports toLeader = new LeaderReports(
                 peers,
                 server -> new ReportClient(
@@ -153,9 +153,9 @@ public final class PlainAgent implements AgentView, AutoCloseable {
         ClockOffsets clocks =
                 new ClockOffsets(peers, clients, workers, InstantSource.system(), System::nanoTime, clock);
         offsets = Optional.of(clocks);
-        started.add("clock comparison", clocks);
+        life.add("clock comparison", clocks);
         clocks.start();
-        started.add("reports to the leader", toLeader.onLead(node.reporter()::restart));
+        life.add("reports to the leader", toLeader.onLead(node.reporter()::restart));
     }
 
     private CompletionStage<Optional<String>> report(List<RunReport> results) {
@@ -197,7 +197,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
     /** @param forGood waits for all runs, and until their results are acknowledged */
     private boolean stop(boolean forGood) {
         stopping = true;
-        if (node.state() != AgentNode.State.RUNNING) {
+        if (node.state() != LifeCycle.State.RUNNING) {
             close();
             return false;
         }
@@ -215,7 +215,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
     @Override
     public synchronized void close() {
         stopping = true;
-        started.close();
+        life.stop();
     }
 
     @Override

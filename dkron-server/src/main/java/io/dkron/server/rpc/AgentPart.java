@@ -4,6 +4,7 @@ import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.gossip.Peers;
 import io.dkron.agent.node.AgentNode;
 import io.dkron.agent.node.AgentSettings;
+import io.dkron.agent.node.LifeCycle;
 import io.dkron.agent.report.LeaderReports;
 import io.dkron.agent.rpc.ReportClient;
 import io.dkron.agent.rpc.ReportService;
@@ -121,7 +122,7 @@ public final class AgentPart implements OwnAgent {
 
     @Override
     public Optional<Fence> fence() {
-        return node.filter(n -> n.state() == AgentNode.State.RUNNING).flatMap(AgentNode::fence);
+        return node.filter(n -> n.state() == LifeCycle.State.RUNNING).flatMap(AgentNode::fence);
     }
 
     @Override
@@ -180,7 +181,7 @@ public final class AgentPart implements OwnAgent {
 
     /** Waits until a leader has the results of all runs, since this node leaves for good. */
     private static boolean leave(AgentNode leaving) {
-        if (leaving.state() == AgentNode.State.RUNNING) {
+        if (leaving.state() == LifeCycle.State.RUNNING) {
             leaving.drain(Runner.StopMode.WAIT);
             if (!leaving.awaitAcknowledged(AgentNode.LAST_REPORTS)) {
                 LOG.log(

@@ -1,8 +1,11 @@
-package io.dkron.server;
+package io.dkron.agent.node;
 
-import io.dkron.agent.node.StartedParts;
 import io.dkron.agent.process.RepeatedTask;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -15,6 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * Starting and stopping never happen at the same time.
  */
 public final class LifeCycle {
+    private static final Logger LOG = System.getLogger(LifeCycle.class.getName());
+
     /** The state of a life cycle. */
     public enum State {
         NEW,
@@ -30,8 +35,10 @@ public final class LifeCycle {
         void run() throws Exception;
     }
 
+    private record Part(String name, AutoCloseable stop) {}
+
     private final String name;
-    private final StartedParts started = new StartedParts();
+    private final Deque<Part> started = new ArrayDeque<>();
     private volatile State state = State.NEW;
 
     public LifeCycle(String name) {
@@ -65,7 +72,18 @@ public final class LifeCycle {
             stopAll();
             throw new IllegalStateException(name + ": " + part + " did not start: " + e.getMessage(), e);
         }
-        started.add(part, stop::run);
+        add(part, stop::run);
+    }
+
+    /**
+     * Remembers how to stop a part that the caller has started. If the life cycle has stopped meanwhile, the part is
+     * stopped at once.
+     */
+    public synchronized void add(String part, AutoCloseable stop) {
+        started.push(new Part(Objects.requireNonNull(part, "part"), Objects.requireNonNull(stop, "stop")));
+        if (state == State.STOPPED) {
+            stopParts();
+        }
     }
 
     /**
@@ -73,7 +91,7 @@ public final class LifeCycle {
      *
      * @param end follows the last turn
      */
-    void repeat(String part, ScheduledExecutorService later, Duration each, Runnable work, Runnable end) {
+    public void repeat(String part, ScheduledExecutorService later, Duration each, Runnable work, Runnable end) {
         AtomicReference<ScheduledFuture<?>> working = new AtomicReference<>();
         start(
                 part,
@@ -99,8 +117,22 @@ public final class LifeCycle {
 
     private void stopAll() {
         state = State.STOPPING;
-        started.close();
+        stopParts();
         state = State.STOPPED;
+    }
+
+    private void stopParts() {
+        while (!started.isEmpty()) {
+            Part part = started.pop();
+            try {
+                part.stop().close();
+            } catch (Exception e) { // declared so by AutoCloseable
+                if (e instanceof InterruptedException) {
+                    Thread.currentThread().interrupt();
+                }
+                LOG.log(Level.WARNING, "part did not stop name=" + part.name(), e);
+            }
+        }
     }
 
     private void move(State from, State to) {

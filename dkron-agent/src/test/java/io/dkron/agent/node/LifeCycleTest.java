@@ -1,4 +1,4 @@
-package io.dkron.server;
+package io.dkron.agent.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -49,6 +49,15 @@ class LifeCycleTest {
         life.running();
         life.stop();
         assertThat(seen).containsExactly("+a", "-a");
+    }
+
+    @Test
+    void aPartThatIsAddedAfterTheStopIsStoppedAtOnce() {
+        life.add("a", () -> seen.add("-a"));
+        life.stop();
+        life.add("late", () -> seen.add("-late"));
+        assertThat(seen).containsExactly("-a", "-late");
+        assertThat(life.state()).isEqualTo(LifeCycle.State.STOPPED);
     }
 
     private void part(String name) {
