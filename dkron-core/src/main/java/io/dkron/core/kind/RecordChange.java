@@ -1,6 +1,7 @@
 package io.dkron.core.kind;
 
 import io.dkron.core.feature.Feature;
+import io.dkron.core.store.Keys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ public record RecordChange<T>(
         if (!kind.isName(name) || value.filter(v -> !kind.belongsTo(v, name)).isPresent()) {
             throw new IllegalArgumentException("\"" + name + "\" is not the name of this " + kind);
         }
+        Keys.check(kind.path() + name); // else the engine would fail on the whole batch
     }
 
     /** A change without a condition; an empty value deletes the record. */

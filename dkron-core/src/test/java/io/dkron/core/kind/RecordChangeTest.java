@@ -45,9 +45,10 @@ class RecordChangeTest {
     }
 
     @Test
-    void aValueCannotBeStoredUnderAnotherNameOrNone() {
+    void aNameMustBeThatOfTheValueAndFitAKey() {
         assertThatIllegalArgumentException().isThrownBy(() -> RecordChange.of(NOTES, "b", Optional.of("a")));
         assertThatIllegalArgumentException().isThrownBy(() -> RecordChange.of(NOTES, "", Optional.empty()));
+        assertThatIllegalArgumentException().isThrownBy(() -> RecordChange.of(NOTES, "a\0", Optional.empty()));
     }
 
     private static RecordChange<String> put(String value) {

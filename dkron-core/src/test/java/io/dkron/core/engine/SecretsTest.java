@@ -11,6 +11,7 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.secret.Secret;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SecretRequestsTest {
+class SecretsTest {
     private final Bench bench = Bench.led();
 
     private Outcome set(String name, String... jobs) {
@@ -71,6 +72,25 @@ class SecretRequestsTest {
         assertThat(save("backup", "other")).isInstanceOf(Outcome.Saved.class);
         assertThat(change("db", Optional.empty())).isEqualTo(new Outcome.AccessChanged());
         assertThat(change("db", Optional.empty())).isEqualTo(new Outcome.AccessRefused("there is no secret db"));
+    }
+
+    @Test
+    void aRecordThatTheStoreCannotTakeIsRefusedBeforeItsCommit() {
+        Bench small = Bench.led(SimulationTest.SMALLEST);
+        Secret large =
+                new Secret("db", "c2VhbGVk", "k1", Collections.nCopies(20_000, "billing-*"), Bench.START, "anna");
+        Request request = small.request();
+
+        small.step(EngineSamples.changeSecret(small.now, request, "db", Optional.of(large), Optional.empty()));
+
+        assertThat(small.answer(request))
+                .isInstanceOfSatisfying(
+                        Outcome.CapacityExceeded.class,
+                        refusal -> assertThat(refusal.reason())
+                                .startsWith("The secret db takes")
+                                .endsWith("too large for the store."));
+        assertThat(small.store.get(StoredKinds.SECRETS.key(small.layout.keys(), "db")))
+                .isEmpty();
     }
 
     @Test
