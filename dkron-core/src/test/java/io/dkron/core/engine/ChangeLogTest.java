@@ -327,6 +327,12 @@ class ChangeLogTest {
                         .newest(new Filter(any, Optional.empty(), nobody, Optional.of(later), ever), 0, 9)
                         .total())
                 .isEqualTo(1);
+        Optional<Instant> first = Optional.of(Instant.parse("0002-01-01T00:00:00Z"));
+        Optional<Instant> last = Optional.of(Instant.parse("9999-01-01T00:00:00Z"));
+        assertThat(history()
+                        .newest(new Filter(any, Optional.empty(), nobody, first, last), 0, 9)
+                        .total())
+                .isEqualTo(2);
         ChangeRepository.Part second = history().newest(ALL, 1, 2);
         assertThat(second.total()).isEqualTo(2);
         assertThat(second.changes()).extracting(c -> c.what().name()).containsExactly("a");
