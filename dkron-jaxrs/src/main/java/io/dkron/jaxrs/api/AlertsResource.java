@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.api;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
@@ -7,6 +8,7 @@ import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
+import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.Problems;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -33,7 +35,6 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.io.InputStream;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -50,45 +51,41 @@ public class AlertsResource {
     @Inject
     private Settings settings;
 
-    /** Those that nobody sees to come first, then the newest. */
+    /** Unacknowledged alerts come first, then the other open ones, then the closed ones. */
     @GET
     @Needs(Role.READ)
     public Response list(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         Parameters in = new Parameters(call.query());
         Parameters.Rows rows = in.rows();
+        AlertQuery query = new AlertQuery(
+                call.query().value("job"),
+                in.choice("kind", Alert.Kind::named, "start_within, done_by, longest, unusual"),
+                AlertQuery.states(
+                        in.choice("state", AlertQuery.State::named, "unacknowledged, acknowledged, closed"),
+                        call.query().flag("open")));
         in.check();
-        boolean onlyOpen = call.query().flag("open");
-        Instant now = Instant.now();
-        Comparator<Alert> order = Comparator.comparing(Alert::isOpen)
-                .thenComparing(alert -> alert.acknowledged()
-                        .filter(seen -> seen.until().map(now::isBefore).orElse(true))
-                        .isEmpty())
-                .thenComparing(Alert::opened)
-                .reversed();
-        List<Map.Entry<JobName, Alert>> all =
-                jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
-                        .map(CatalogJob::job)
-                        .filter(job -> !job.state().watch().alerts().isEmpty())
-                        .flatMap(job -> job.state().watch().alerts().stream()
-                                .filter(alert -> alert.isOpen() || !onlyOpen)
-                                .map(alert -> Map.entry(job.name(), alert)))
-                        .sorted(Map.Entry.comparingByValue(order))
-                        .toList();
-        return Rendered.counted(
-                        Rendered.sent(call, json -> {
-                            json.startArray();
-                            rows.of(all)
-                                    .forEach(each -> each.getValue()
-                                            .write(json.startObject()
-                                                    .text("job", each.getKey().value()))
-                                            .endObject());
-                            json.endArray();
-                        }),
-                        call,
-                        all.size(),
-                        rows)
-                .build();
+        JobQuery wanted = JobQuery.searching(call.query().value("search").orElse(""));
+        List<AlertQuery.Row> all = query.select(
+                jobs.list(JobVisibility.of(call, jobs).within(wanted)).jobs().stream()
+                        .map(CatalogJob::job),
+                Instant.now());
+        Response.ResponseBuilder response = Rendered.sent(call, json -> {
+            json.startArray();
+            rows.of(all).forEach(row -> write(json, row, call.caller()));
+            json.endArray();
+        });
+        return Rendered.counted(response, call, all.size(), rows).build();
+    }
+
+    private static void write(JsonOut json, AlertQuery.Row row, Caller caller) {
+        json.startObject()
+                .text("job", row.job().name().value())
+                .text("owner", row.job().owner());
+        row.alert()
+                .write(json)
+                .bool("may_acknowledge", row.alert().isOpen() && caller.may(Role.RUN, row.job()))
+                .endObject();
     }
 
     @POST

@@ -81,6 +81,21 @@ public record JobQuery(
         }
     }
 
+    /** The jobs with this text in their name, display name or owner. */
+    public static JobQuery searching(String search) {
+        return new JobQuery(
+                Map.of(),
+                Map.of(),
+                Optional.empty(),
+                "",
+                search,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                Integer.MAX_VALUE);
+    }
+
     /** The same query for another part of the list. */
     public JobQuery rows(int first, int afterLast) {
         return new JobQuery(metadata, tags, owner, text, search, status, disabled, visible, order, first, afterLast);
