@@ -1,6 +1,7 @@
 package io.dkron.cli.command;
 
 import io.dkron.cli.access.AccessCommand;
+import io.dkron.cli.access.AuditCommand;
 import io.dkron.cli.access.LoginCommands;
 import io.dkron.cli.access.SecretCommand;
 import io.dkron.cli.access.TokenCommand;
@@ -57,6 +58,7 @@ public final class DkronCommand implements Callable<Integer> {
             "user",
             "token",
             "secret",
+            "audit",
             "import",
             "calendar",
             "alerts",
@@ -142,6 +144,7 @@ public final class DkronCommand implements Callable<Integer> {
         commands.put("secret", SecretCommand.class);
         commands.put("backup", BackupCommand.class);
         commands.put("restore", RestoreCommand.class);
+        commands.put("audit", AuditCommand.class);
         commands.put("version", VersionCommand.class);
         commands.put("keygen", KeygenCommand.class);
         commands.put("leave", LeaveCommand.class);

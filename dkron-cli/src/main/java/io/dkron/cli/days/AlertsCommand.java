@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code dkron alerts}. */
-@Command(name = "alerts", description = "List the open alerts. Exits with 1 while there is one.")
+@Command(
+        name = "alerts",
+        description = "List the open alerts. Exits with 1 while there is one.",
+        subcommands = AcknowledgeCommand.class)
 public final class AlertsCommand extends ApiCommand {
     @Option(names = "--all", description = "also the last closed ones of each job")
     private boolean all;
@@ -29,10 +32,11 @@ public final class AlertsCommand extends ApiCommand {
         List<Map<String, Object>> alerts =
                 api.ask(Call.get("/v1/alerts" + (all ? "" : "?open"))).objects();
         List<List<String>> rows = new ArrayList<>(
-                List.of(alerts.isEmpty() ? List.of("No alerts.") : List.of("JOB", "SINCE", "STATE", "WHAT")));
+                List.of(alerts.isEmpty() ? List.of("No alerts.") : List.of("JOB", "KIND", "SINCE", "STATE", "WHAT")));
         alerts.forEach(alert -> rows.add(Stream.of(
                         Fields.text(alert, "job"),
-                        Fields.time(alert, "opened_at").map(when()::local).orElse("-"),
+                        Fields.text(alert, "kind"),
+                        Fields.time(alert, "opened_at").map(when()::zoned).orElse("-"),
                         state(alert),
                         Fields.text(alert, "text"))
                 .map(Safe::text)
@@ -45,8 +49,14 @@ public final class AlertsCommand extends ApiCommand {
         return Fields.time(alert, "closed_at").isPresent();
     }
 
-    private static String state(Map<String, Object> alert) {
-        String by = Fields.text(Fields.object(alert, "acknowledged"), "by");
-        return isClosed(alert) ? "closed" : by.isEmpty() ? "open" : "acknowledged by " + by;
+    private String state(Map<String, Object> alert) {
+        if (isClosed(alert)) {
+            return "closed";
+        }
+        Map<String, Object> acknowledgement = Fields.object(alert, "acknowledged");
+        boolean expired = Fields.time(acknowledgement, "until")
+                .filter(surroundings().clock().instant()::isAfter)
+                .isPresent();
+        return acknowledgement.isEmpty() || expired ? "open" : "acknowledged by " + Fields.text(acknowledgement, "by");
     }
 }

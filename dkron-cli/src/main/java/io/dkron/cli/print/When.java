@@ -10,6 +10,7 @@ import java.util.Locale;
 /** Formats instants and durations for people. Immutable. */
 public final class When {
     private static final DateTimeFormatter LOCAL = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
+    private static final DateTimeFormatter ZONED = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss z", Locale.US);
     private static final long MINUTE = 60;
     private static final long HOUR = 60 * MINUTE;
     private static final long DAY = 24 * HOUR;
@@ -24,6 +25,11 @@ public final class When {
     /** The local time, such as {@code 2026-11-29 03:00:00}. */
     public String local(Instant time) {
         return LOCAL.format(time.atZone(clock.getZone()));
+    }
+
+    /** The local time with its zone, such as {@code 2026-11-29 03:00:00 CET}. */
+    public String zoned(Instant time) {
+        return ZONED.format(time.atZone(clock.getZone()));
     }
 
     /** The local and the relative time, such as {@code 2026-11-29 03:00:00 (in 3h)}. */
