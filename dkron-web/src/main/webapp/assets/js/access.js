@@ -1,13 +1,17 @@
 // The page of users and tokens.
 
-import { account } from './account.js';
-import { doing } from './actions.js';
-import { ApiError, get, request } from './api.js';
+import { account, refreshAccount } from './account.js';
+import { about, doing } from './actions.js';
+import { get, request } from './api.js';
 import { needsLeader } from './cluster.js';
 import { warningsIn } from './definition.js';
 import { confirmAction, openDialog } from './dialog.js';
 import { bdi, el, timeNode } from './dom.js';
+import { formDialog } from './form-dialog.js';
+import { GrantEditor, tagsText } from './grant-editor.js';
 import { icon } from './icons.js';
+import { showForbidden } from './list-page.js';
+import { logIn } from './login-form.js';
 import { note } from './news.js';
 import { Page } from './page.js';
 import { panel, table } from './panels.js';
@@ -20,22 +24,34 @@ const COLUMNS = {
 const KINDS = Object.keys(COLUMNS);
 const LABELLED = ['creator', 'expires', 'used']; // where a narrow screen shows cards
 
-/** The tags in a text such as "team=billing env=test"; null if it is malformed. */
-function tagsIn(text) {
-    const pairs = text.split(/[\s,]+/).filter(Boolean).map((pair) => pair.split('='));
-    const tags = Object.fromEntries(pairs);
-    return pairs.every((pair) => pair.length === 2) && Object.keys(tags).length === pairs.length ? tags : null;
+function nodesOf({ nodes }) {
+    const tags = tagsText(nodes);
+    return tags ? bdi(say('access.nodes.shown', tags), { class: 'muted' }) : null;
 }
 
-function nodesOf(each) {
-    const tags = Object.entries(each.nodes ?? {}).map(([key, value]) => `${key}=${value}`);
-    return tags.length > 0 ? [el('span', { class: 'muted' }, say('access.nodes.shown', tags.join(' ')))] : [];
+function input(name, type, more = {}) {
+    return el('input', { type, name, autocomplete: type === 'password' ? 'new-password' : 'off', spellcheck: 'false', ...more });
+}
+
+function userApi(name) {
+    return `/v1/users/${encodeURIComponent(name)}`;
+}
+
+/** Sends an account, and shows the server's warnings about it. Resolves to the data of the response. */
+async function save(name, url, method, fields) {
+    const { data, response } = await request(url, { method, body: JSON.stringify(fields) });
+    warningsIn(response.headers.get('Warning')).forEach((warning) => note('failed', bdi(name), ': ', warning));
+    return data;
 }
 
 class Access extends Page {
     async read(signal) {
         const [users, tokens] = await Promise.all([get('/v1/users', { signal }), get('/v1/tokens', { signal })]);
         return { user: users, token: tokens };
+    }
+
+    gone(failure) {
+        return showForbidden(this.body, failure);
     }
 
     show(data) {
@@ -54,13 +70,15 @@ class Access extends Page {
 
     #row(kind, each) {
         const revoke = el('button', { type: 'button', class: 'icon-button', title: say('access.revoke'), 'aria-label': `${say('access.revoke')} ${each.name}`, on: { click: () => this.#revoke(kind, each.name, revoke) } }, icon('trash'));
+        const edit = kind !== 'user' ? null
+            : needsLeader(el('button', { type: 'button', class: 'icon-button', title: say('action.edit'), 'aria-label': `${say('action.edit')} ${each.name}`, on: { click: () => this.#edit(each) } }, icon('edit')), 'admin');
         const cells = {
             name: bdi(each.name, { class: 'strong' }),
             roles: el('span', {}, each.grants.map((grant) => el('span', { class: 'pair' }, bdi(grant), ' ')), nodesOf(each)),
             creator: each.created_by ? bdi(each.created_by) : '–',
             expires: each.expires_at ? timeNode(Date.parse(each.expires_at)) : say('never'),
             used: each.last_used_at ? timeNode(Date.parse(each.last_used_at)) : '–',
-            actions: needsLeader(revoke, 'admin'),
+            actions: [edit, needsLeader(revoke, 'admin')],
         };
         return el('tr', { role: 'row' }, COLUMNS[kind].map((name) => el('td', { role: 'cell', class: `c-${name}`, 'data-label': LABELLED.includes(name) ? say(`access.column.${name}`) : null }, cells[name])));
     }
@@ -73,49 +91,50 @@ class Access extends Page {
         }
     }
 
+    #edit(user) {
+        const grants = new GrantEditor(user);
+        const password = input('password', 'password');
+        const fields = [...grants.fields, [say('account.new'), password, say('access.password.keep')]];
+        const own = user.name === account.name;
+        formDialog(say('access.edit.title', user.name), own ? [el('p', { class: 'doubt' }, say('access.edit.own')), ...fields] : fields, say('access.edit.go'), async () => {
+            await save(user.name, userApi(user.name), 'PUT', { ...grants.read(), ...(password.value ? { password: password.value } : {}) });
+            note('done', about('access.edit.done', user.name));
+        }).addEventListener('close', async () => {
+            if (own) {
+                await refreshAccount();
+            }
+            this.reload();
+        });
+    }
+
     /** Asks for a new account, and shows a new token. */
     #add(kind) {
-        const field = (name, type, more = {}) => el('input', { type, name, required: true, autocomplete: 'off', spellcheck: 'false', ...more });
-        const name = field('name', 'text', { prop: { autofocus: true } });
-        const roles = field('roles', 'text', { placeholder: 'read edit:team=billing', 'aria-describedby': 'access-roles-help' });
-        const nodes = field('nodes', 'text', { required: false, placeholder: 'team=billing' });
-        const last = kind === 'user' ? field('password', 'password', { autocomplete: 'new-password' }) : field('expires', 'text', { required: false, placeholder: '8760h' });
-        const why = el('p', { class: 'fault', role: 'alert' });
-        const submit = async (event) => {
-            event.preventDefault();
-            const grants = roles.value.trim().split(/[\s,]+/);
-            const tags = tagsIn(nodes.value);
-            if (tags === null) {
-                why.replaceChildren(say('access.nodes.invalid'));
-                return;
+        const first = !account.required;
+        const name = input('name', 'text', { required: true });
+        const grants = new GrantEditor({ grants: [first ? 'admin' : 'read'] });
+        const [password, expires] = [input('password', 'password', { required: true }), input('expires', 'text', { placeholder: say('never') })];
+        const addUser = async () => {
+            if ((await get('/v1/users')).some((user) => user.name === name.value)) { // the same request would overwrite it
+                throw new Error(say('access.user.exists', name.value));
             }
-            const limit = Object.keys(tags).length > 0 ? { nodes: tags } : {};
-            try {
-                const made = kind === 'user'
-                    ? await request(`/v1/users/${encodeURIComponent(name.value)}`, { method: 'PUT', body: JSON.stringify({ password: last.value, grants, ...limit }) })
-                    : await request('/v1/tokens', { method: 'POST', body: JSON.stringify({ name: name.value, grants, ...limit, ...(last.value ? { expires_in: last.value } : {}) }) });
-                dialog.close();
-                warningsIn(made.response.headers.get('Warning')).forEach((warning) => note('failed', bdi(name.value), ': ', warning));
-                if (made.data?.token) {
-                    openDialog(say('access.token.made'), [el('p', {}, say('access.token.once')), el('div', { class: 'curl' }, el('code', { tabindex: '0' }, made.data.token))]);
-                }
-                this.reload();
-            } catch (failure) {
-                if (!(failure instanceof ApiError)) {
-                    throw failure;
-                }
-                why.replaceChildren(bdi(failure.message));
-            }
+            await save(name.value, userApi(name.value), 'PUT', { password: password.value, ...grants.read() });
+            return { name: name.value, password: password.value };
         };
-        const form = el('form', { class: 'account-form', on: { submit } },
-            el('label', { class: 'field' }, el('span', {}, say('account.name')), name),
-            el('label', { class: 'field' }, el('span', {}, say('access.column.roles')), roles),
-            el('p', { id: 'access-roles-help', class: 'muted small-print' }, say('access.roles.help')),
-            el('label', { class: 'field' }, el('span', {}, say('access.nodes')), nodes),
-            el('label', { class: 'field' }, el('span', {}, say(kind === 'user' ? 'account.password' : 'access.expires')), last),
-            why,
-            el('div', { class: 'dialog-actions' }, el('button', { type: 'submit', class: 'button primary' }, say(`access.${kind}.add`))));
-        const dialog = openDialog(say(`access.${kind}.add`), form);
+        const addToken = async () => {
+            const { token } = await save(name.value, '/v1/tokens', 'POST', { name: name.value, ...grants.read(), ...(expires.value ? { expires_in: expires.value } : {}) });
+            dialog.close();
+            openDialog(say('access.token.made'), el('div', { class: 'dialog-text stack' }, el('p', {}, say('access.token.once')), el('div', { class: 'curl' }, el('code', { tabindex: '0' }, token))));
+            return { token };
+        };
+        const second = kind === 'user' ? [say('account.password'), password] : [say('access.expires'), expires, say('access.expires.help')];
+        const dialog = formDialog(say(`access.${kind}.add`), [[say('account.name'), name], second, ...grants.fields], say(`access.${kind}.add`), async () => {
+            const credentials = await (kind === 'user' ? addUser() : addToken());
+            if (first) { // from now on everybody has to log in
+                await logIn(credentials);
+                await refreshAccount();
+            }
+            this.reload();
+        });
     }
 }
 

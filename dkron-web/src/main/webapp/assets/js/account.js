@@ -1,10 +1,14 @@
-// Who uses the dashboard, if the server requires a login: the login, the name in the top bar, and what the roles allow.
+// Who uses the dashboard, if the server requires a login: the session, the name in the top bar, and what the roles allow.
 
-import { get, request } from './api.js';
-import { companyFault, companyLogin, keepRenewing, renewed } from './company.js';
+import { ApiError, get, request } from './api.js';
+import { keepRenewing, renewed } from './company.js';
 import { openDialog } from './dialog.js';
 import { bdi, el } from './dom.js';
-import { navigate } from './prefix.js';
+import { formDialog } from './form-dialog.js';
+import { loginPage } from './login-address.js';
+import { loginForm } from './login-form.js';
+import { note } from './news.js';
+import { navigate, prefixed, unprefixed } from './prefix.js';
 import { say } from './words.js';
 
 const ROLES = ['read', 'run', 'edit', 'admin'];
@@ -12,114 +16,142 @@ const ROLES = ['read', 'run', 'edit', 'admin'];
 /** The caller; grants is null where everything is allowed. */
 export const account = { required: false, name: '', grants: null };
 
-let asking = null;
+let checking = null;
+let expired = false;
+let loginDialog = null;
+let loggingOut = false;
 
 /** Whether the caller has this role, at least for some jobs. The server decides about each job. */
 export function may(role) {
     return account.grants === null || account.grants.some((grant) => ROLES.indexOf(grant.split(/[:@]/)[0]) >= ROLES.indexOf(role));
 }
 
-/** Resolves once the caller is known. Until then the page must not start, since every request would be refused. */
+/** Asks the server who the caller is. An OIDC session that has ended is renewed, if the provider agrees. */
+export async function readAccount() {
+    try {
+        return await get('/v1/account', { cache: 'no-store' });
+    } catch (failure) {
+        if (failure.needsLogin && (await renewed())) {
+            return get('/v1/account', { cache: 'no-store' });
+        }
+        throw failure;
+    }
+}
+
+/** Resolves to whether the page may start; if not, the browser is on its way to the login page. */
 export async function startAccount() {
-    if (document.body.dataset.login !== 'true') {
+    if (document.body.dataset.login === 'true' && !(await refreshAccount())) {
+        goToLogin();
+        return false;
+    }
+    showNavigation();
+    document.addEventListener('dk-login', ({ detail }) => checkSession(Boolean(detail)));
+    window.addEventListener('focus', () => expired && checkSession(false)); // after a login in another tab
+    return true;
+}
+
+/** Reads the caller again and shows it. Resolves to false if a login is needed. */
+export async function refreshAccount() {
+    try {
+        Object.assign(account, { renew_in: 0 }, await readAccount());
+    } catch (failure) {
+        if (!(failure instanceof ApiError)) {
+            throw failure;
+        }
+        return !failure.needsLogin && !expired; // the page reports a server that is away
+    }
+    keepRenewing(account.renew_in);
+    showNavigation();
+    showChip(account.required ? chipContent() : []);
+    expired = false;
+    loginDialog?.close();
+    document.dispatchEvent(new Event('dk-account'));
+    return true;
+}
+
+/**
+ * Finds out whether the session is over after a request was refused.
+ * @param {boolean} insist whether to ask for the login again if the user has closed its dialog
+ */
+function checkSession(insist) {
+    checking ??= refreshAccount().then((valid) => {
+        if (!valid && !loggingOut && (insist || !expired)) {
+            askForLogin();
+        }
+    }).finally(() => {
+        checking = null;
+    });
+}
+
+/** Pages announce unsaved input by cancelling beforeunload. Dialogs hold input too, or a token that is shown only once. */
+function hasUnsavedInput() {
+    return document.querySelector('dialog[open]') !== null || !window.dispatchEvent(new Event('beforeunload', { cancelable: true }));
+}
+
+function askForLogin() {
+    if (!hasUnsavedInput()) {
+        goToLogin();
         return;
     }
-    document.addEventListener('dk-login', async ({ detail }) => asking ?? ((await renewed()) || askToLogIn(detail)));
-    try {
-        Object.assign(account, await get('/v1/account', { cache: 'no-store' }).catch(again));
-        document.getElementById('help').before(chip(account.name));
-        keepRenewing(account.renew_in);
-    } catch (failure) {
-        if (failure.needsLogin) {
-            await askToLogIn(failure); // never ends: the page is loaded again after the login
-        }
+    expired = true;
+    showChip([link(say('account.login'), askForLogin)]);
+    if (!loginDialog?.open) {
+        const form = loginForm({ next: '/ui/login?resume', newTab: true, done: refreshAccount });
+        form.prepend(el('p', {}, say('login.expired.text')));
+        loginDialog = openDialog(say('login.expired'), form);
     }
 }
 
-/** A session of the company's login may have ended while no page was open. */
-async function again(failure) {
-    if (failure.needsLogin && (await renewed())) {
-        return get('/v1/account', { cache: 'no-store' });
-    }
-    throw failure;
+function here() {
+    return unprefixed(location.pathname) + location.search + location.hash;
 }
 
-function chip(name) {
+function goToLogin() {
+    location.replace(prefixed(loginPage(here())));
+}
+
+function showNavigation() {
+    document.querySelectorAll('.rail [data-needs]').forEach((entry) => {
+        entry.hidden = !may(entry.dataset.needs);
+    });
+    document.body.classList.add('caller-known');
+}
+
+function link(content, click, title) {
+    return el('button', { type: 'button', class: 'link', title, on: { click } }, content);
+}
+
+function showChip(content) {
+    document.getElementById('account')?.remove();
+    if (content.length > 0) {
+        document.getElementById('help').before(el('div', { id: 'account', class: 'account' }, content));
+    }
+}
+
+function chipContent() {
+    const { name } = account;
+    const roles = say('account.roles', account.grants.join(', '));
     if (name.startsWith('cert:')) { // the browser shows its certificate again and again: nobody can log out
-        const other = el('button', { type: 'button', class: 'link', on: { click: () => askToLogIn() } }, say('account.login'));
-        return el('div', { id: 'account', class: 'account' }, bdi(name, { title: `${name}\n${say('account.roles', account.grants.join(', '))}` }), other);
+        return [bdi(name, { title: `${name}\n${roles}` }), link(say('account.login'), () => navigate(loginPage(here())))];
     }
-    const leave = el('button', { type: 'button', class: 'link', on: { click: logOut } }, say('account.logout'));
-    const own = el('button', { type: 'button', class: 'link', title: say('account.roles', account.grants.join(', ')), on: { click: changePassword } }, bdi(name));
-    return el('div', { id: 'account', class: 'account' }, own, leave);
+    return [link(bdi(name), changePassword, roles), link(say('account.logout'), logOut)];
 }
 
 /** Asks for the old and a new password. */
 function changePassword() {
-    const field = (name, complete) => el('input', { type: 'password', name, required: true, autocomplete: complete });
-    const [old, wanted] = [field('old', 'current-password'), field('new', 'new-password')];
-    const why = el('p', { class: 'fault', role: 'alert' });
-    const submit = async (event) => {
-        event.preventDefault();
-        try {
-            await request('/v1/account/password', { method: 'PUT', body: JSON.stringify({ old: old.value, new: wanted.value }) });
-            dialog.close();
-        } catch (failure) {
-            why.replaceChildren(bdi(failure.message));
-        }
-    };
-    const form = el('form', { class: 'account-form', on: { submit } },
-        el('p', {}, say('account.roles', account.grants.join(', '))),
-        el('label', { class: 'field' }, el('span', {}, say('account.old')), old),
-        el('label', { class: 'field' }, el('span', {}, say('account.new')), wanted),
-        why,
-        el('div', { class: 'dialog-actions' }, el('button', { type: 'submit', class: 'button primary' }, say('account.change'))));
-    const dialog = openDialog(say('account.change'), form);
+    const input = (name, complete) => el('input', { type: 'password', name, required: true, autocomplete: complete });
+    const [old, wanted] = [input('old', 'current-password'), input('new', 'new-password')];
+    formDialog(say('account.change'), [el('p', {}, say('account.roles', account.grants.join(', '))), [say('account.old'), old], [say('account.new'), wanted]],
+        say('account.change'), () => request('/v1/account/password', { method: 'PUT', body: JSON.stringify({ old: old.value, new: wanted.value }) }));
 }
 
 async function logOut() {
-    const { data } = await request('/v1/logout', { method: 'POST' });
-    if (data?.location) {
-        navigate(data.location); // the company's login, which leads back here
-    } else {
-        location.reload();
+    loggingOut = true; // a refused request must not lead to the login page before the provider has seen the logout
+    try {
+        const { data } = await request('/v1/logout', { method: 'POST' });
+        navigate(data?.location ?? '/ui/login');
+    } catch (failure) {
+        loggingOut = false;
+        note('failed', bdi(failure.message));
     }
-}
-
-/** Shows the login, and why a certificate was not enough. After it the page is loaded again. */
-function askToLogIn(refusal) {
-    asking ??= new Promise(() => {
-        const name = el('input', { type: 'text', name: 'name', autocomplete: 'username', spellcheck: 'false', prop: { autofocus: true } });
-        const password = el('input', { type: 'password', name: 'password', autocomplete: 'current-password', required: true });
-        const why = el('p', { class: 'fault', role: 'alert' }, companyFault() || (refusal?.kind === 'no-grant' ? bdi(refusal.message) : ''));
-        const go = el('button', { type: 'submit', class: 'button primary' }, say('account.login'));
-        const submit = async (event) => {
-            event.preventDefault();
-            go.setAttribute('aria-busy', 'true');
-            try {
-                await request('/v1/login', { method: 'POST', body: JSON.stringify(credentials(name.value, password.value)) });
-                location.reload();
-            } catch (failure) {
-                why.replaceChildren(bdi(failure.message));
-                go.removeAttribute('aria-busy');
-                password.select();
-            }
-        };
-        const form = el('form', { class: 'account-form login', on: { submit } },
-            companyLogin(),
-            el('label', { class: 'field' }, el('span', {}, say('account.name')), name),
-            el('label', { class: 'field' }, el('span', {}, say('account.password')), password),
-            why,
-            el('div', { class: 'dialog-actions' }, go));
-        const dialog = openDialog(say('account.login'), form);
-        dialog.addEventListener('close', () => {
-            asking = null;
-        });
-    });
-    return asking;
-}
-
-/** A token is enough by itself, whatever stands in the field for the name. */
-function credentials(name, password) {
-    return password.startsWith('dkron_') ? { token: password } : { name, password };
 }

@@ -1,16 +1,14 @@
-// Open alerts, above every page.
+// A line above the pages with the newest alert that nobody has acknowledged, and the dialog that acknowledges alerts.
 
-import { may } from './account.js';
 import { jobPage } from './address.js';
 import { request } from './api.js';
 import { bdi, el, setChildren } from './dom.js';
 import { formDialog } from './form-dialog.js';
 import { live } from './stream.js';
 import { eachSecond } from './ticker.js';
-import { instant, stamp } from './time.js';
+import { instant } from './time.js';
 import { say, sayCount } from './words.js';
 
-const SHOWN = 3;
 const READ = 100;
 const HOURS = [0, 1, 8, 24, 168];
 
@@ -39,32 +37,40 @@ async function read() {
     }
 }
 
+/** Whether the alert has an acknowledgement that has not expired. */
 export function isSeen({ acknowledged }) {
     return acknowledged !== null && (instant(acknowledged.until) ?? Infinity) > Date.now();
 }
 
 function draw() {
     const node = document.getElementById('alerts');
-    const first = alerts.filter((alert) => !isSeen(alert)).slice(0, SHOWN);
-    const rest = alerts.filter((alert) => !first.includes(alert));
+    const first = alerts.find((alert) => !isSeen(alert));
+    const all = (words) => el('a', { href: '/ui/alerts' }, words);
     node.hidden = total === 0;
-    node.classList.toggle('is-seen', first.length === 0);
-    setChildren(node, JSON.stringify([first, rest, total]), () => [el('ul', {}, first.map(line)), rest.length === 0 ? '' : el('details', { open: node.querySelector('details')?.open },
-        el('summary', {}, first.length === 0 ? sayCount('alerts.seen', total) : sayCount('alerts.more', total - first.length)), el('ul', {}, rest.map(line)))]);
+    node.classList.toggle('is-seen', !first);
+    setChildren(node, JSON.stringify([first, total]), () => el('p', { class: 'alert-line' }, !first ? all(sayCount('alerts.seen', total)) : [
+        el('span', {}, el('a', { href: jobPage(first.job) }, bdi(first.job)), ' ', bdi(first.text)),
+        total > 1 ? all(sayCount('alerts.more', total - 1)) : null,
+        first.may_acknowledge ? el('button', { type: 'button', class: 'button small', on: { click: () => acknowledge(first) } }, say('alerts.acknowledge')) : null,
+    ]));
 }
 
-function line(alert) {
-    const { by, note, until } = alert.acknowledged ?? {};
-    return el('li', {}, el('span', {}, el('a', { href: jobPage(alert.job) }, bdi(alert.job)), ' ', bdi(alert.text), ' \u00b7 ', say('alerts.since', stamp(instant(alert.opened_at), Date.now()))),
-        isSeen(alert) ? el('span', {}, bdi(by, { class: 'strong' }), until ? ` ${say('alerts.until', stamp(instant(until), Date.now()))}` : '', note ? ': ' : '', bdi(note))
-            : el('button', { type: 'button', class: 'button small', disabled: !may('run'), title: may('run') ? null : say('account.missing', 'run'), on: { click: () => acknowledge(alert) } },
-                say('alerts.acknowledge')));
-}
-
-export function acknowledge({ job, kind }) {
-    const note = el('input', { type: 'text', maxlength: '200' });
+/** Asks for a note and a duration, and acknowledges the alerts. Returns the dialog. */
+export function acknowledge(...chosen) {
+    const text = el('input', { type: 'text', maxlength: '200' });
     const hours = el('select', {}, HOURS.map((count) => el('option', { value: String(count) }, say(`alerts.hours.${count}`))));
-    formDialog(say('alerts.acknowledge'), [[say('alerts.note'), note], [say('alerts.long'), hours]], say('alerts.acknowledge'), () => request(
-        `/v1/alerts/${encodeURIComponent(job)}/${kind}/acknowledge`,
-        { method: 'POST', body: JSON.stringify({ note: note.value, until: hours.value === '0' ? null : new Date(Date.now() + hours.value * 3_600_000) }) }));
+    const subject = chosen.length === 1 ? [bdi(chosen[0].job, { class: 'strong' }), ' ', bdi(chosen[0].text)] : bdi(chosen.map(({ job }) => job).join(', '));
+    const pending = [...chosen];
+    const send = async () => {
+        const body = JSON.stringify({ note: text.value, until: hours.value === '0' ? null : new Date(Date.now() + hours.value * 3_600_000) });
+        for (; pending.length > 0; pending.shift()) { // after a failure, the button goes on with the rest
+            await request(`/v1/alerts/${encodeURIComponent(pending[0].job)}/${pending[0].kind}/acknowledge`, { method: 'POST', body }).catch((failure) => {
+                if (failure.status !== 404) { // 404: it has closed meanwhile
+                    throw failure;
+                }
+            });
+        }
+    };
+    return formDialog(chosen.length === 1 ? say('alerts.acknowledge.title') : sayCount('alerts.acknowledge.many', chosen.length),
+        [el('p', {}, subject), [say('alerts.note'), text], [say('alerts.long'), hours, say('alerts.long.help')]], say('alerts.acknowledge'), send);
 }

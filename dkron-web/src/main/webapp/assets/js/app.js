@@ -7,10 +7,15 @@ const { default: words } = await import(`../words/${lang}.js`);
 setWords(words, lang);
 
 const [{ startShell }, { startAccount }] = await Promise.all([import('./shell.js'), import('./account.js')]);
-await startAccount();
-startShell();
-(await import('./alert-banner.js')).startAlerts();
-
-if (document.querySelector('.page')) {
-    await import(`./${document.body.dataset.page}.js`);
+const { page } = document.body.dataset;
+if (page === 'login') {
+    await import(`./${page}.js`);
+} else if (await startAccount()) {
+    startShell();
+    if (page !== 'alerts') {
+        (await import('./alert-banner.js')).startAlerts();
+    }
+    if (document.querySelector('.page')) {
+        await import(`./${page}.js`);
+    }
 }

@@ -1,7 +1,6 @@
-// The login at the company, if the server has one: the link to it, what went wrong there, and renewing it before it ends.
+// The login at the company, if the server has one: what went wrong there, and renewing it before it ends.
 
-import { bdi, el } from './dom.js';
-import { prefixed, unprefixed } from './prefix.js';
+import { prefixed } from './prefix.js';
 import { say } from './words.js';
 
 const FAULTS = ['away', 'cancelled', 'stale', 'refused', 'role', 'overage', 'store'];
@@ -9,19 +8,7 @@ const RETRY = 20; // seconds
 
 let renewing = null;
 let over = false;
-
-/** What stands above the fields for an account of the cluster: the link that logs in there, if there is such a login. */
-export function companyLogin() {
-    const { company } = document.body.dataset;
-    if (!company) {
-        return el('p', {}, say('account.why'));
-    }
-    const page = unprefixed(location.pathname) + location.search;
-    return [
-        el('a', { class: 'button primary', href: `/v1/login/oidc?page=${encodeURIComponent(page)}` }, bdi(say('account.company', company))),
-        el('p', {}, say('account.or')),
-    ];
-}
+let timer;
 
 /** Why the last login there failed, once. */
 export function companyFault() {
@@ -35,8 +22,9 @@ export function companyFault() {
 
 /** Renews the session that often, as long as the page is open. */
 export function keepRenewing(seconds) {
+    clearTimeout(timer);
     if (seconds > 0) {
-        setTimeout(async () => keepRenewing((await renewed()) || (over ? 0 : RETRY)), seconds * 1000);
+        timer = setTimeout(async () => keepRenewing((await renewed()) || (over ? 0 : RETRY)), seconds * 1000);
     }
 }
 

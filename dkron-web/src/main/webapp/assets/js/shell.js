@@ -23,6 +23,10 @@ export function startShell() {
     live.addEventListener('state', show);
     live.addEventListener('stale', readCluster);
     live.addEventListener('batch', (event) => event.detail.some(({ type }) => type === 'cluster') && readCluster());
+    document.addEventListener('dk-account', () => { // a new session, perhaps of another caller
+        live.now();
+        live.dispatchEvent(new Event('stale'));
+    });
     setText(document.getElementById('zone'), viewerZone());
     startBanner();
     watchRollback();
@@ -82,6 +86,7 @@ function startBindings() {
     bind('g o', 'keys.overview', go('/ui/'));
     bind('g r', 'keys.runs', go('/ui/runs'));
     bind('g j', 'keys.jobs', go('/ui/jobs'));
+    bind('g a', 'keys.alerts', go('/ui/alerts'));
     bind('g c', 'keys.cluster', go('/ui/cluster'));
     bind('?', 'keys.help', showHelp);
     document.getElementById('help').addEventListener('click', showHelp);

@@ -2,7 +2,9 @@ package io.dkron.tests.browser;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import io.dkron.tests.support.LoginServer;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -25,16 +27,73 @@ class LoginIT {
         visitor.at(".login button[type=submit]").click();
     }
 
+    private void addGrant(String role, String scope) {
+        visitor.at("text=Add a grant").click();
+        visitor.at("dialog select[name=role]").last().selectOption(role);
+        visitor.at("dialog input[name=scope]").last().fill(scope);
+    }
+
+    @Test
+    void anAdminEditsTheGrantsOfAUser() {
+        LoginServer.dkron("correct horse\n", "user", "add", "ben", "--role", "run:shop-*", "--nodes", "team=shop");
+        visitor.open("/ui/access");
+        visitor.at("text=Use a token instead").click();
+        visitor.page.getByLabel("Token").fill(LoginServer.admin());
+        visitor.page.keyboard().press("Enter");
+        visitor.at("[aria-label='Edit ben']").click();
+        assertThat(visitor.at("dialog input[name=scope]")).hasValue("shop-*");
+        assertThat(visitor.at("dialog input[name=nodes]")).hasValue("team=shop");
+        addGrant("edit", "team=a b");
+        visitor.at("[aria-label='Remove this grant']").first().click();
+        visitor.at("dialog input[name=nodes]").fill("");
+        visitor.at("dialog button[type=submit]").click();
+        assertThat(visitor.at(".accounts tr:has([aria-label='Edit ben']) .c-roles"))
+                .hasText("edit:team=a b");
+
+        visitor.at("text=Add a user").click();
+        visitor.at("dialog input[name=name]").fill("ben");
+        visitor.at("dialog input[name=password]").fill("another password");
+        visitor.at("dialog button[type=submit]").click();
+        assertThat(visitor.at("dialog .fault")).containsText("already exists");
+    }
+
+    @Test
+    void anExpiredSessionKeepsWhatWasTyped() {
+        visitor.open("/ui/jobs/new");
+        logIn("", LoginServer.admin());
+        Locator name = visitor.at("dk-editor input[type=text]").first();
+        name.fill("typed-before");
+        visitor.page.evaluate("fetch('/v1/logout', {method: 'POST'}).then(response => response.status)");
+        assertThat(visitor.at("dialog")).containsText("Your session has expired");
+        visitor.findsItAccessible();
+        visitor.at("dialog input[name=password]").fill(LoginServer.admin());
+        visitor.page.keyboard().press("Enter");
+        assertThat(visitor.at("dialog")).hasCount(0);
+        assertThat(visitor.at("#cluster")).containsText("live");
+        assertThat(name).hasValue("typed-before");
+        assertThat(visitor.page).hasURL(LoginServer.get().url() + "/ui/jobs/new");
+    }
+
+    @Test
+    void theLoginLeadsOnlyToPagesOfTheDashboard() {
+        visitor.open("/ui/login?next=/v1/jobs");
+        logIn("", LoginServer.admin());
+        assertThat(visitor.page).hasURL(LoginServer.get().url() + "/ui/");
+        visitor.open("/ui/login?next=/ui/cluster");
+        assertThat(visitor.at("h1")).hasText("Cluster");
+    }
+
     @Test
     void anAdminGivesAccessAndTakesItAway() {
         visitor.open("/ui/access");
         logIn("", LoginServer.admin());
         visitor.at("text=Add a token").click();
         visitor.at("dialog input[name=name]").fill("page-made");
-        visitor.at("dialog input[name=roles]").fill("nothing");
+        visitor.at("dialog input[name=scope]").fill("=nothing");
         visitor.at("dialog button[type=submit]").click();
         assertThat(visitor.at("dialog .fault")).containsText("must be read, run, edit or admin");
-        visitor.at("dialog input[name=roles]").fill("read edit:team=billing");
+        visitor.at("dialog input[name=scope]").fill("");
+        addGrant("edit", "team=billing");
         visitor.at("dialog input[name=nodes]").fill("dc");
         visitor.at("dialog button[type=submit]").click();
         assertThat(visitor.at("dialog .fault")).containsText("key=value");
@@ -57,6 +116,7 @@ class LoginIT {
         LoginServer.dkron("", "job", "delete", "login-job", "--yes");
         visitor.open("/ui/jobs/new");
         assertThat(visitor.at(".login")).isVisible();
+        assertThat(visitor.page).hasURL(LoginServer.get().url() + "/ui/login?next=%2Fui%2Fjobs%2Fnew");
         visitor.findsItAccessible();
         visitor.photograph("login");
         logIn("ben", "wrong horse");
@@ -68,6 +128,12 @@ class LoginIT {
         assertThat(visitor.at("button.needs-leader").first())
                 .hasAttribute("title", "This needs the role edit, which you do not have.");
         visitor.photograph("logged-in");
+        assertThat(visitor.at(".rail a[href='/ui/alerts']")).isVisible();
+        for (String page : List.of("access", "secrets", "audit")) {
+            visitor.open("/ui/" + page);
+            assertThat(visitor.at(".empty")).containsText("This needs the role admin");
+            assertThat(visitor.at(".rail a[href='/ui/" + page + "']")).isHidden();
+        }
 
         LoginServer.dkron("", "user", "revoke", "ben");
         assertThat(visitor.at(".login")).isVisible(); // the session ended with its user, though nobody touched the page

@@ -3,6 +3,7 @@ package io.dkron.tests.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import io.dkron.core.testing.LoginProvider;
 import io.dkron.tests.support.Api;
@@ -123,6 +124,26 @@ class OidcLoginIT {
     }
 
     @Test
+    void afterAnExpiredSessionTheLoginUsesAnotherTabAndKeepsTheInput() {
+        provider.person("hana", "ops");
+        visitor.open("/ui/secrets");
+        logIn("go");
+        visitor.at("text=New secret").click();
+        visitor.at("dialog input[name=name]").fill("typed-before");
+        visitor.page.evaluate("fetch('/v1/logout', {method: 'POST'}).then(response => response.status)");
+        try (Page tab = visitor.page
+                .context()
+                .waitForPage(() -> visitor.at(".login a.button").click())) {
+            tab.locator("#go").click();
+            assertThat(tab.locator("main")).containsText("You are logged in");
+        }
+        visitor.page.evaluate("dispatchEvent(new Event('focus'))"); // a headless browser sends none
+        assertThat(visitor.at(".login")).hasCount(0);
+        assertThat(visitor.at("#account")).containsText("oidc:hana");
+        assertThat(visitor.at("dialog input[name=name]")).hasValue("typed-before");
+    }
+
+    @Test
     void aPrefixThatIsNoPlainPathIsRefused() {
         for (String path : List.of("/", "/ui", "/ui/", "/v1/login/oidc")) {
             for (String prefix : List.of("//example.com", "/a\"><b>")) {
@@ -180,7 +201,7 @@ class OidcLoginIT {
         logIn("go");
         assertThat(visitor.at(".login .fault")).containsText("too many groups");
         visitor.open("/v1/login/oidc/callback?code=x&state=" + "a".repeat(43));
-        assertThat(visitor.at(".login .fault")).containsText("begun too long ago");
+        assertThat(visitor.at(".login .fault")).containsText("This login has expired");
     }
 
     @Test

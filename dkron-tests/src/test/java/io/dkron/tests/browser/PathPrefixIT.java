@@ -97,6 +97,9 @@ class PathPrefixIT {
                     "reports",
                     "cluster",
                     "access",
+                    "alerts",
+                    "audit",
+                    "secrets",
                     "api",
                     "jobs")) {
                 visitor.open("/ui/" + page);

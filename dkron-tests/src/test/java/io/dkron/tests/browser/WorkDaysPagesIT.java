@@ -123,8 +123,8 @@ class WorkDaysPagesIT {
         press("Acknowledge");
         field("Note").fill(MARKUP);
         press("Acknowledge");
-        visitor.at("#alerts summary").click();
-        assertThat(visitor.at("#alerts details")).containsText(MARKUP);
+        visitor.at("#alerts >> text=1 acknowledged alert is open").click();
+        assertThat(visitor.at(".alert-list")).containsText(MARKUP);
     }
 
     private void report() {

@@ -1,8 +1,10 @@
 package io.dkron.web.page;
 
+import io.dkron.core.access.Role;
 import io.dkron.web.page.Route.Page;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An entry of the navigation. Its label is the title of its page.
@@ -27,12 +29,15 @@ public record NavigationEntry(Group group, Page page, String path, String icon) 
                     "M2.5 2.5h4.5v6h-4.5zM9 2.5h4.5v3.5h-4.5zM9 8h4.5v5.5h-4.5zM2.5 10.5h4.5v3h-4.5z"),
             new NavigationEntry(Group.MAIN, Page.RUNS, "runs", "M2.5 4h6M5.5 8h8M4 12h5"),
             new NavigationEntry(Group.MAIN, Page.JOBS, "jobs", "M5.5 4h8M5.5 8h8M5.5 12h8M2.5 4h.5M2.5 8h.5M2.5 12h.5"),
+            new NavigationEntry(
+                    Group.MAIN, Page.ALERTS, "alerts", "M4 7a4 4 0 0 1 8 0v2.5l1.5 2h-11l1.5-2zM6.8 13.8h2.4"),
             new NavigationEntry(Group.RESOURCES, Page.REPORTS, "reports", "M2.5 13.5h11M4.5 11V8M8 11V3M11.5 11V6"),
             new NavigationEntry(
                     Group.RESOURCES,
                     Page.CALENDARS,
                     "calendars",
                     "M2.5 3.5h11v10h-11zM2.5 6.5h11M5.5 2v2.5M10.5 2v2.5"),
+            new NavigationEntry(Group.RESOURCES, Page.REFERENCE, "api", "M5.5 3.5 2 8l3.5 4.5M10.5 3.5 14 8l-3.5 4.5"),
             new NavigationEntry(
                     Group.ADMINISTRATION,
                     Page.MEMBERS,
@@ -41,7 +46,14 @@ public record NavigationEntry(Group group, Page page, String path, String icon) 
             new NavigationEntry(
                     Group.ADMINISTRATION, Page.ACCESS, "access", "M3.5 7h9v6.5h-9zM5.5 7V5a2.5 2.5 0 0 1 5 0v2"),
             new NavigationEntry(
-                    Group.ADMINISTRATION, Page.REFERENCE, "api", "M5.5 3.5 2 8l3.5 4.5M10.5 3.5 14 8l-3.5 4.5"));
+                    Group.ADMINISTRATION,
+                    Page.SECRETS,
+                    "secrets",
+                    "M5.2 8a2.8 2.8 0 1 0 0 5.6 2.8 2.8 0 1 0 0-5.6M7.2 8.8 13 3M11 5l2 2"),
+            new NavigationEntry(Group.ADMINISTRATION, Page.AUDIT, "audit", "M3.5 2.5h9v11h-9zM6 5.5h4M6 8h4M6 10.5h2"));
+
+    /** Their entries come last, so that no other one moves when a script reveals them. */
+    private static final Set<Page> FOR_ADMINS = Set.of(Page.ACCESS, Page.SECRETS, Page.AUDIT);
 
     static List<NavigationEntry> in(Group group) {
         return ALL.stream().filter(entry -> entry.group == group).toList();
@@ -49,6 +61,11 @@ public record NavigationEntry(Group group, Page page, String path, String icon) 
 
     static Optional<NavigationEntry> at(String path) {
         return ALL.stream().filter(entry -> entry.path.equals(path)).findFirst();
+    }
+
+    /** The role that a caller needs to be offered this entry. */
+    public Role role() {
+        return FOR_ADMINS.contains(page) ? Role.ADMIN : Role.READ;
     }
 
     /** Whether this entry is marked as the current one while that page is shown. */

@@ -26,10 +26,14 @@ public record Route(Page page, String job, String run) {
         JOB("job"),
         RUN("run"),
         EDITOR("editor"),
+        ALERTS("alerts"),
         MEMBERS("members"),
         CALENDARS("calendars"),
         REPORTS("reports"),
         ACCESS("access"),
+        SECRETS("secrets"),
+        AUDIT("audit"),
+        LOGIN("login"),
         REFERENCE("reference"),
         NOT_FOUND("not-found");
 
@@ -68,6 +72,9 @@ public record Route(Page page, String job, String run) {
     private static Route of(List<String> segments) {
         if (segments.isEmpty()) {
             return new Route(Page.OVERVIEW, "", "");
+        }
+        if (segments.equals(List.of("login"))) {
+            return new Route(Page.LOGIN, "", "");
         }
         if (segments.size() == 1) {
             return NavigationEntry.at(segments.get(0))
