@@ -162,6 +162,10 @@ test('a list is its address', () => {
     const state = readList('?q=a%20b&status=failed&sort=-next&page=3&disabled=true');
     assert.deepEqual(readList(listPage(state).slice('/ui/jobs'.length)), state);
     assert.equal(listPage(readList('?status=nonsense&page=-1&sort=evil')), '/ui/jobs');
+    const labelled = readList(`?${new URLSearchParams({ 'metadata[team]': 'a&b', 'metadata[__proto__]': '', 'metadata[x=]y]': '1' })}`);
+    assert.deepEqual(Object.entries(labelled.metadata), [['team', 'a&b'], ['__proto__', ''], ['x=]y', '1']]);
+    assert.deepEqual(readList(listPage(labelled).slice('/ui/jobs'.length)), labelled);
+    assert.equal(new URL(listApi(labelled), 'http://x').searchParams.get('metadata[team]'), 'a&b');
     assert.equal(listApi(readList('')), '/v1/jobs?_start=0&_end=50&_sort=name&_order=ASC');
     assert.equal(listApi(readList('?page=2&q=%26')), '/v1/jobs?_start=50&_end=100&_sort=name&_order=ASC&search=%26');
 });

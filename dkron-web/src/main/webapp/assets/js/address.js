@@ -72,6 +72,7 @@ export function readList(search) {
         status: STATUSES.includes(status) ? status : '',
         disabled: disabled === 'true' || disabled === 'false' ? disabled : '',
         owner: given.get('owner') ?? '',
+        metadata: Object.fromEntries([...given].flatMap(([key, value]) => (/^metadata\[.*\]$/s.test(key) ? [[key.slice('metadata['.length, -1), value]] : []))),
         sort: SORTS.includes(name) ? name : 'name',
         down: SORTS.includes(name) && sort.startsWith('-'),
         page: page > 0 && page < 1e6 ? page : 1,
@@ -86,6 +87,7 @@ export function listPage(state) {
             query.set(key, state[key]);
         }
     }
+    setMetadata(query, state.metadata);
     if (state.sort !== 'name' || state.down) {
         query.set('sort', (state.down ? '-' : '') + state.sort);
     }
@@ -108,7 +110,12 @@ export function listApi(state, size = PAGE_SIZE) {
             query.set(key === 'q' ? 'search' : key, state[key]);
         }
     }
+    setMetadata(query, state.metadata);
     return `/v1/jobs?${query}`;
+}
+
+function setMetadata(query, metadata) {
+    Object.entries(metadata).forEach(([key, value]) => query.set(`metadata[${key}]`, value));
 }
 
 /** The page numbers to show: first, last, current and its neighbours; null for a gap. */

@@ -13,6 +13,7 @@ import { DurationChart, summary } from './duration-chart.js';
 import { exportJob } from './export.js';
 import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
+import { aboutNodes, metadataLinks } from './job-about.js';
 import { loadJobFields } from './job-fields.js';
 import { bind } from './keys.js';
 import { LogView } from './log-view.js';
@@ -180,7 +181,8 @@ class Job extends Page {
             changes: el('section', { class: 'panel', 'aria-labelledby': 'h-changes' }),
             chain: el('section', { class: 'panel chain', 'aria-labelledby': 'h-chain' }),
         };
-        this.body.append(this.tabs, ...Object.values(this.panes));
+        this.about = el('div', { class: 'job-about' });
+        this.body.append(this.about, this.tabs, ...Object.values(this.panes));
     }
 
     #buildHistory() {
@@ -220,6 +222,7 @@ class Job extends Page {
         setChildren(this.toggleButton, String(job.disabled), () => [icon(job.disabled ? 'enable' : 'disabled'),
             el('span', {}, say(job.disabled ? 'action.enable' : 'action.disable'))]);
         this.cancelButton.hidden = job.status !== 'running';
+        setChildren(this.about, JSON.stringify([job.description, job.links]), () => aboutNodes(job));
         this.#drawTabs();
         this.cells.show(job.recent ?? []);
         this.#drawSchedule();
@@ -430,7 +433,7 @@ class Job extends Page {
             fact(say('fact.executor'), bdi(job.executor || say('none')), ' ', pairs(config)),
             job.owner ? fact(say('fact.owner'), bdi(job.owner), job.owner_email ? el('span', { class: 'muted' }, ' ', bdi(job.owner_email)) : null) : null,
             pairs(job.tags).length ? fact(say('fact.tags'), pairs(job.tags)) : null,
-            pairs(job.metadata).length ? fact(say('fact.metadata'), pairs(job.metadata)) : null,
+            pairs(job.metadata).length ? fact(say('fact.metadata'), metadataLinks(job.metadata)) : null,
             job.parent_job && job.schedule ? fact(say('fact.parent'), el('a', { href: jobPage(job.parent_job) }, bdi(job.parent_job))) : null,
             job.dependent_jobs?.length ? fact(say('fact.dependents'), job.dependent_jobs.map((name) => el('a', { class: 'pair', href: jobPage(name) }, bdi(name)))) : null,
             fact(say('fact.lastSuccess'), when(job.last_success)),

@@ -5,6 +5,7 @@ import { ApiError, get, request } from './api.js';
 import { el, setChildren, setNodes, setText } from './dom.js';
 import { icon } from './icons.js';
 import { Bulk } from './jobs-bulk.js';
+import { MetadataFilter } from './jobs-metadata.js';
 import { JobRow } from './jobs-row.js';
 import { bind } from './keys.js';
 import { announce, note } from './news.js';
@@ -62,6 +63,7 @@ class Jobs extends Page {
             kept.set(job.name, row);
         }
         this.#rows = kept;
+        this.metadata.suggest(jobs);
         setNodes(this.tbody, [...kept.values()].map((row) => row.node));
         this.#rows.forEach((row) => row.count(Date.now()));
         this.#around(jobs.length);
@@ -162,11 +164,12 @@ class Jobs extends Page {
         this.enabled = el('select', { 'aria-label': say('jobs.filter.enabled'), on: { change: () => this.go({ disabled: this.enabled.value }) } },
             options([['', say('jobs.filter.any')], ['false', say('jobs.filter.on')], ['true', say('jobs.filter.off')]]));
         this.owner = el('select', { 'aria-label': say('jobs.filter.owner'), on: { change: () => this.go({ owner: this.owner.value }) } });
+        this.metadata = new MetadataFilter((metadata) => this.go({ metadata }));
         this.clear = el('button', { type: 'button', class: 'button', on: {
-            click: () => this.go({ q: '', status: '', disabled: '', owner: '' }),
+            click: () => this.go({ q: '', status: '', disabled: '', owner: '', metadata: {} }),
         } }, icon('close'), say('jobs.filter.clear'));
         this.count = el('p', { class: 'muted list-count' });
-        const bar = el('div', { class: 'bar' }, el('div', { class: 'search-box' }, icon('search'), this.search), this.status, this.enabled, this.owner, this.clear, this.count);
+        const bar = el('div', { class: 'bar' }, el('div', { class: 'search-box' }, icon('search'), this.search), this.status, this.enabled, this.owner, this.metadata.node, this.clear, this.count);
         const create = el('a', { class: 'button primary new-job', href: newPage() }, icon('add'), el('span', {}, say('jobs.new')));
         this.querySelector('.page-head').append(create);
         bind('n', 'keys.new', () => create.click());
@@ -182,6 +185,7 @@ class Jobs extends Page {
         this.status.value = this.state.status;
         this.enabled.value = this.state.disabled;
         this.#drawOwners();
+        this.metadata.show(this.state.metadata);
         this.clear.hidden = !this.#filtered();
     }
 
@@ -201,7 +205,7 @@ class Jobs extends Page {
     }
 
     #filtered() {
-        return Boolean(this.state.q || this.state.status || this.state.disabled || this.state.owner);
+        return Boolean(this.state.q || this.state.status || this.state.disabled || this.state.owner || Object.keys(this.state.metadata).length);
     }
 
     #buildTable() {
