@@ -3,6 +3,7 @@ package io.dkron.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.node.NodeData;
 import io.dkron.agent.rpc.RpcClients;
 import io.dkron.agent.rpc.RpcServer;
@@ -34,6 +35,7 @@ import io.dkron.server.rpc.LeaderBarrier;
 import io.dkron.server.rpc.RemoteRoute;
 import io.dkron.server.service.AppliedIndex;
 import io.dkron.server.service.ExecutionService;
+import io.dkron.server.service.FeatureStatus;
 import io.dkron.server.service.GroupWaits;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.JsonEvents;
@@ -84,18 +86,19 @@ class FollowerTest {
     private final MemoryStore store = new MemoryStore();
     private final Follower follower = new Follower();
     private final LosingService service = new LosingService();
+    private final SoleCluster cluster = new SoleCluster(new Copied());
     private Server leader;
     private RpcServer rpc;
 
     @BeforeEach
     void start() {
         leader = new Server(new ServerParts(
-                Settings.from(name -> Optional.ofNullable(
-                                Map.of("dkron.node-name", "node1").get(name)))
+                Settings.from(name -> Optional.ofNullable(Map.of("dkron.node-name", "node1", "dkron.server", "true")
+                                .get(name)))
                         .orThrow(),
                 new NodeData.Identity("id", 1),
                 "1.0.0",
-                new SoleCluster(new Copied()),
+                cluster,
                 agent,
                 (settings, node, layout) ->
                         Engines.leader(settings, node, layout, (job, anchor, calendars) -> new NoTimetable()),
@@ -128,6 +131,27 @@ class FollowerTest {
         rpc.close();
         workers.shutdownNow();
         later.shutdownNow();
+    }
+
+    /** This follower has no gate, like one that has not heard of the old server yet. */
+    @Test
+    void p26TheLeaderRefusesAFeatureThatAFollowerLetPass() {
+        JobDefinition close = job("close").schedule("0 0 0 L-3W * ?").build();
+        Peer upgraded = cluster.peers().self();
+        cluster.peers().update(self -> self.with(Map.of()));
+
+        assertThat(save(close))
+                .isInstanceOfSatisfying(
+                        Outcome.NeedsUpgrade.class,
+                        refusal -> assertThat(refusal.reason()).contains("L-3W: node1."));
+        assertThat(leader.cluster().features()).noneMatch(FeatureStatus::inUse);
+
+        cluster.peers().update(self -> upgraded);
+        assertThat(save(close)).isInstanceOf(Outcome.Saved.class);
+        assertThat(leader.cluster().features())
+                .filteredOn(FeatureStatus::inUse)
+                .extracting(FeatureStatus::name)
+                .containsExactly("weekday-before-last-day");
     }
 
     @Test
