@@ -171,8 +171,7 @@ public final class Server {
                 clocks.engine(),
                 life,
                 this::stuck,
-                caughtUp::trouble,
-                copy.commits()::incomplete,
+                () -> copy.commits().incomplete().or(caughtUp::trouble),
                 settings.string(Setting.REGION));
         jobs = new JobService(copy.model(), route);
         records = new RecordService(copy.records(), route);

@@ -1,5 +1,13 @@
 package io.dkron.jaxrs.api;
 
+import io.dkron.core.execution.Trigger;
+import io.dkron.jaxrs.message.Query;
+import io.dkron.server.search.ExecutionCursor;
+import io.dkron.server.search.ExecutionFilter;
+import io.dkron.server.search.ExecutionSearch;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.stream.Stream;
 import io.dkron.core.access.Role;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
@@ -36,12 +44,15 @@ import java.util.Queue;
 
 /**
  * Executions of all jobs, newest first. Each job's state lists its last run groups, so only the groups on the requested
- * page are read from the store.
+ * page are read from the store. With a filter or a cursor, all retained executions are searched.
  */
 @Path("v1/executions")
 @ApplicationScoped
 public class AllExecutionsResource {
     private static final int MOST_ROWS = 1000;
+    private static final int DEFAULT_LIMIT = 100;
+    private static final String STATES = "waiting, running, success, failed, cancelled, lost";
+    private static final List<String> SEARCH_PARAMETERS = List.of("from", "to", "job", "owner", "search", "node", "trigger", "limit", "cursor");
 
     @Inject
     private ExecutionService executions;
@@ -63,9 +74,12 @@ public class AllExecutionsResource {
     @Needs(Role.READ)
     public Response list(@Context HttpServletRequest http) {
         Call call = Call.of(http);
+        if (SEARCH_PARAMETERS.stream().anyMatch(name -> call.query().value(name).isPresent())) {
+            return search(http, call);
+        }
         Parameters in = new Parameters(call.query());
         Optional<ExecutionState> state =
-                in.choice("state", ListParameters::state, "waiting, running, success, failed, cancelled, lost");
+                in.choice("state", ListParameters::state, STATES);
         Optional<Instant> since = in.time("since");
         int start = in.number("_start", 0, MOST_ROWS, 0);
         int end = in.number("_end", 0, MOST_ROWS, Math.min(MOST_ROWS, start + 100));
@@ -78,6 +92,44 @@ public class AllExecutionsResource {
         int limit = ExecutionsResource.outputLimit(call.query());
         return Rendered.executions(http, executions.shown(rows.of(found), limit), ExecutionJson.View.LISTED)
                 .build();
+    }
+
+    private Response search(HttpServletRequest http, Call call) {
+        Query query = call.query();
+        Parameters in = new Parameters(query);
+        RunQuery runs = RunQuery.read(query, in);
+        ExecutionFilter filter = new ExecutionFilter(
+                runs.from(),
+                runs.to(),
+                in.choice("state", AllExecutionsResource::states, STATES + ", or several with commas").orElse(Set.of()),
+                query.value("node"),
+                in.choice("trigger", text -> Stream.of(Trigger.values()).filter(each -> each.text().equals(text)).findFirst(), "schedule, manual, dependent, retry, create"));
+        ExecutionCursor after = in.choice("cursor", ExecutionCursor::parse, "the cursors from a Link header").orElse(ExecutionCursor.START);
+        int limit = in.number("limit", 1, MOST_ROWS, DEFAULT_LIMIT);
+        Stream.of("since", "_start", "_end").filter(query::has).forEach(name -> in.wrong(name, "cannot be combined with a filter, limit or cursor; use from, limit and cursor"));
+        in.check();
+        Optional<ExecutionSearch.Page> page = ExecutionSearch.find(
+                (job, from) -> executions.list(job, from).orElse(List.of()), runs.jobs(jobs, JobVisibility.of(call, jobs)), filter, after, limit);
+        if (page.isEmpty()) {
+            in.wrong("job", "or owner or search is needed: a search this far back would read the histories of more than " + ExecutionSearch.MAX_READS + " jobs");
+            in.check();
+        }
+        Response.ResponseBuilder response = Rendered.executions(
+                http, executions.shown(page.orElseThrow().executions(), ExecutionsResource.outputLimit(query)), ExecutionJson.View.LISTED);
+        page.orElseThrow().next().ifPresent(next -> response.header("Link", call.nextLink(next.text())));
+        return response.build();
+    }
+
+    private static Optional<Set<ExecutionState>> states(String list) {
+        Set<ExecutionState> states = EnumSet.noneOf(ExecutionState.class);
+        for (String text : list.split(",", -1)) {
+            Optional<ExecutionState> state = ExecutionState.named(text);
+            if (state.isEmpty()) {
+                return Optional.empty();
+            }
+            states.add(state.get());
+        }
+        return Optional.of(states);
     }
 
     private List<Execution> unended(ExecutionState state, JobVisibility sight) {

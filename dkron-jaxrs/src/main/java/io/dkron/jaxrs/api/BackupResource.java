@@ -1,8 +1,10 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.backup.BackupException;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.problem.BackupProblems;
 import io.dkron.server.backup.BackupService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -24,7 +26,11 @@ public class BackupResource {
     @Needs(Role.ADMIN)
     public Response backup(@Context HttpServletRequest http) {
         Call call = Call.of(http);
-        backups.requireReady();
+        try {
+            backups.requireReady();
+        } catch (BackupException e) {
+            throw BackupProblems.of(e);
+        }
         StreamingOutput file = out -> backups.write(out, call.origin());
         return Response.ok(file, "application/gzip")
                 .header("Content-Disposition", "attachment; filename=\"dkron-backup.gz\"")

@@ -1,5 +1,8 @@
 package io.dkron.jaxrs.api;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.dkron.core.job.JobName;
 import io.dkron.core.access.Role;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
@@ -99,6 +102,7 @@ public class OverviewResource {
         if (wanted.broken() > 0) {
             broken(json.name("broken"), all, wanted.broken());
             missed(json.name("missed"), all, wanted.broken());
+            overdue(json.name("overdue"), sight, wanted.broken());
         }
         if (wanted.owners() > 0) {
             owners(json.name("owners"), all, wanted.owners());
@@ -169,7 +173,10 @@ public class OverviewResource {
                     .text(
                             "execution",
                             failed.get(i).map(run -> run.id().toString()).orElse(""));
-            failed.get(i).ifPresent(run -> run.termination().write(json));
+            failed.get(i).ifPresent(run -> run.termination()
+                    .write(json.text("node_name", run.node())
+                            .time("started_at", run.startedAt())
+                            .timeOrNull("finished_at", run.finishedAt())));
             json.endObject();
         }
         json.endArray().endObject();
@@ -206,6 +213,21 @@ public class OverviewResource {
                 .toList();
         json.startObject().number("total", missed.size()).name("jobs").startArray();
         missed.stream().limit(most).forEach(each -> each.write(json));
+        json.endArray().endObject();
+    }
+
+    /** The longest-running execution of each job, the oldest first. */
+    private void overdue(JsonOut json, JobVisibility visibility, int most) {
+        Instant now = Instant.now();
+        Set<JobName> seen = new HashSet<>();
+        List<OverdueRun> overdue = executions.unended().stream()
+                .filter(run -> run.state() == ExecutionState.RUNNING && visibility.has(run.job()))
+                .sorted(Comparator.comparing(Execution::startedAt))
+                .filter(run -> seen.add(run.job()))
+                .flatMap(run -> jobs.find(run.job()).flatMap(found -> OverdueRun.of(found.job(), run, now)).stream())
+                .toList();
+        json.startObject().number("total", overdue.size()).name("jobs").startArray();
+        overdue.stream().limit(most).forEach(each -> each.write(json));
         json.endArray().endObject();
     }
 

@@ -1,5 +1,8 @@
 package io.dkron.jaxrs.api;
 
+import io.dkron.core.report.ClosedHours;
+import io.dkron.core.report.HourlyCount;
+import io.dkron.jaxrs.message.Parameters;
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.JsonOut;
@@ -25,12 +28,13 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 
-/** Executions per day, in the form of Dkron 4.1. */
+/** Executions per day, in the form of Dkron 4.1, and runs per hour. */
 @Path("v1/stats")
 @ApplicationScoped
 public class StatsResource {
     private static final int DEFAULT_DAYS = 30;
     private static final int MAX_DAYS = 365;
+    private static final int DEFAULT_HOURS = 24;
 
     @Inject
     private JobService jobs;
@@ -43,12 +47,43 @@ public class StatsResource {
     public Response stats(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         int days = days(call.query().value("days"));
-        List<Job> visible = jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
-                .map(CatalogJob::job)
-                .toList();
+        List<Job> visible = visible(call);
         List<DailyCount> counts =
                 reports.make(ClosedDays.day(Instant.now()), reader -> reader.executions(visible, days));
         return call.ok(Rendered.json(json -> write(json, counts))).build();
+    }
+
+    @GET
+    @Path("hourly")
+    @Needs(Role.READ)
+    public Response hourly(@Context HttpServletRequest http) {
+        Call call = Call.of(http);
+        Parameters in = new Parameters(call.query());
+        int hours = in.number("hours", 1, ClosedHours.KEPT, DEFAULT_HOURS);
+        in.check();
+        List<HourlyCount> counts = reports.hourly(visible(call), hours, Instant.now());
+        return call.ok(Rendered.json(json -> writeHours(json, counts))).build();
+    }
+
+    private List<Job> visible(Call call) {
+        return jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
+                .map(CatalogJob::job)
+                .toList();
+    }
+
+    private static void writeHours(JsonOut json, List<HourlyCount> counts) {
+        json.startObject().name("hours").startArray();
+        for (HourlyCount count : counts) {
+            json.startObject()
+                    .time("at", count.at())
+                    .number("success", count.succeeded())
+                    .number("failed", count.failed())
+                    .number("cancelled", count.cancelled())
+                    .number("missed", count.missed())
+                    .bool("complete", count.complete())
+                    .endObject();
+        }
+        json.endArray().endObject();
     }
 
     /** Dkron refuses no value, so its clients may send any. */

@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.message;
 
+import java.util.stream.Stream;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Origin;
 import io.dkron.core.config.PathPrefix;
@@ -244,12 +245,22 @@ public final class Call {
 
     /** The query as sent, with its rows replaced by these. */
     String queryWith(int start, int end) {
+        return queryWithout("_start", "_end") + "_start=" + start + "&_end=" + end;
+    }
+
+    /** The value of a {@code Link} header for the same request with another cursor. */
+    public String nextLink(String cursor) {
+        return "<" + prefix().link(path()) + "?" + queryWithout("cursor") + "cursor=" + cursor + ">; rel=\"next\"";
+    }
+
+    /** Each remaining parameter is followed by {@code &}. */
+    private String queryWithout(String... names) {
         StringBuilder out = new StringBuilder();
         for (String part : rawQuery.split("&")) {
-            if (!part.isEmpty() && !part.startsWith("_start=") && !part.startsWith("_end=")) {
+            if (!part.isEmpty() && Stream.of(names).noneMatch(name -> part.startsWith(name + "="))) {
                 out.append(part.replaceAll("[^\\x21-\\x7e]|[<>\"]", "")).append('&');
             }
         }
-        return out.append("_start=").append(start).append("&_end=").append(end).toString();
+        return out.toString();
     }
 }

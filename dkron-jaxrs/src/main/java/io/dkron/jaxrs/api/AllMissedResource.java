@@ -1,0 +1,69 @@
+package io.dkron.jaxrs.api;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.json.JsonOut;
+import io.dkron.jaxrs.access.JobVisibility;
+import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Parameters;
+import io.dkron.jaxrs.message.Rendered;
+import io.dkron.server.service.JobService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import java.util.Comparator;
+import java.util.List;
+
+/** Scheduled runs of all jobs that did not start, newest first. */
+@Path("v1/missed")
+@ApplicationScoped
+public class AllMissedResource {
+    private static final int DEFAULT_ROWS = 100;
+    private static final int MAX_ROW = 999_999_999;
+
+    @Inject
+    private JobService jobs;
+
+    private record Row(Job job, MissedFirings miss) {
+        void write(JsonOut json) {
+            json.startObject()
+                    .text("job_name", job.name().value())
+                    .text("owner", job.definition().owner())
+                    .text("reason", miss.reason().text())
+                    .number("count", miss.count())
+                    .time("first", miss.first())
+                    .time("last", miss.last())
+                    .endObject();
+        }
+    }
+
+    @GET
+    @Needs(Role.READ)
+    public Response list(@Context HttpServletRequest http) {
+        Call call = Call.of(http);
+        Parameters in = new Parameters(call.query());
+        RunQuery query = RunQuery.read(call.query(), in);
+        int start = in.number("_start", 0, MAX_ROW, 0);
+        Parameters.Rows rows = new Parameters.Rows(start, in.number("_end", start, MAX_ROW, start + DEFAULT_ROWS));
+        in.check();
+        List<Row> all = query.jobs(jobs, JobVisibility.of(call, jobs)).stream()
+                .flatMap(job -> job.state().missed().stream()
+                        .filter(miss -> query.from().filter(miss.last()::isBefore).isEmpty())
+                        .filter(miss -> query.to().map(miss.first()::isBefore).orElse(true))
+                        .map(miss -> new Row(job, miss)))
+                .sorted(Comparator.comparing(row -> row.miss().last(), Comparator.reverseOrder()))
+                .toList();
+        Response.ResponseBuilder response = Rendered.sent(call, json -> {
+            json.startArray();
+            rows.of(all).forEach(row -> row.write(json));
+            json.endArray();
+        });
+        return Rendered.counted(response, call, all.size(), rows).build();
+    }
+}

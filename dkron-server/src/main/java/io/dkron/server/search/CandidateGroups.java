@@ -1,0 +1,150 @@
+package io.dkron.server.search;
+
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobState;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.RecentGroup;
+import io.dkron.core.time.Nanos;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The run groups of one job that may contain a match, newest first. The job's own record has times and results of its last
+ * groups, so most need no read. Of the groups before those it tells little; they are one candidate. For one search.
+ */
+final class CandidateGroups {
+    private static final int RECENT = 20; // groups in a job's record
+
+    /** A group's times are by the leader's clock, those of its executions by their node's. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
+
+    /** The groups with these numbers, both included. */
+    record Range(long oldest, long newest) {}
+
+    private final Job job;
+    private final ExecutionFilter filter;
+    private final long newest;
+    private final boolean thorough;
+    private final List<RecentGroup> recent;
+    private int index; // in recent; -1 for the groups before those, and less if none is left
+    private boolean readBefore;
+
+    /**
+     * @param newest later groups are not wanted
+     * @param thorough whether to look for an ended run that outlasted all recent ones, which means reading all groups
+     */
+    CandidateGroups(Job job, ExecutionFilter filter, long newest, boolean thorough) {
+        this.job = job;
+        this.filter = filter;
+        this.newest = newest;
+        this.thorough = thorough;
+        recent = job.state().recent();
+        index = recent.size() - 1;
+        skipUnlikely();
+    }
+
+    JobName job() {
+        return job.name();
+    }
+
+    boolean hasNext() {
+        return index >= -1;
+    }
+
+    /** No remaining candidate has a higher number. */
+    long bound() {
+        if (index >= 0) {
+            return recent.get(index).group();
+        }
+        return Math.min(newest, recent.isEmpty() ? lastOfImported() : recent.get(0).group() - 1);
+    }
+
+    /** A job from Dkron 1.x lists no groups until it runs here. */
+    private long lastOfImported() {
+        JobState state = job.state();
+        return Stream.concat(state.lastSuccess().stream(), state.lastError().stream())
+                .max(Instant::compareTo)
+                .filter(end -> state.live().isEmpty())
+                .map(CandidateGroups::lastBefore)
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** What to read next. A store lists forwards only, so from the second read on all recent groups are read at once. */
+    Range next() {
+        long bound = bound();
+        index = readBefore ? Math.min(index, 0) : index;
+        Range range = new Range(index < 0 ? Long.MIN_VALUE : recent.get(index).group(), bound);
+        readBefore = true;
+        index--;
+        skipUnlikely();
+        return range;
+    }
+
+    private void skipUnlikely() {
+        while (index >= 0 ? !mayMatch(recent.get(index)) : index == -1 && !olderMayMatch()) {
+            index--;
+        }
+    }
+
+    private boolean mayMatch(RecentGroup group) {
+        boolean running = group.status() == JobStatus.RUNNING;
+        Instant start = group.at().minus(CLOCK_TOLERANCE);
+        return group.group() <= newest
+                && filter.overlaps(start, running ? Instant.MAX : end(group))
+                && (running || filter.states().isEmpty() || filter.states().stream().anyMatch(state -> mayHave(group, state, start)));
+    }
+
+    private boolean mayHave(RecentGroup group, ExecutionState state, Instant start) {
+        return switch (state) {
+            case WAITING, RUNNING -> false;
+            case SUCCESS -> group.status() != JobStatus.FAILED;
+            case CANCELLED -> group.status() != JobStatus.SUCCESS;
+            // An attempt may have failed before the one that succeeded.
+            case FAILED, LOST ->
+                group.status() != JobStatus.SUCCESS
+                        || job.state().lastError().filter(start::isBefore).isPresent();
+        };
+    }
+
+    private boolean olderMayMatch() {
+        JobState state = job.state();
+        long first = recent.isEmpty() ? Long.MAX_VALUE : recent.get(0).group();
+        if (state.live().stream().anyMatch(id -> id.number() < first)) {
+            return true;
+        }
+        if (recent.size() < RECENT && state.successCount() + state.errorCount() <= recent.size()) {
+            return false;
+        }
+        Optional<Instant> limit = recent.stream().findFirst().map(CandidateGroups::end);
+        return Stream.of(ExecutionState.values())
+                .filter(filter::allows)
+                .flatMap(each -> lastEnd(each, limit).stream())
+                .map(last -> thorough ? last : limit.filter(last::isAfter).orElse(last))
+                .anyMatch(last -> filter.overlaps(Instant.EPOCH, last.plus(CLOCK_TOLERANCE)));
+    }
+
+    /** When the last execution with this state ended; empty if none did. */
+    private Optional<Instant> lastEnd(ExecutionState state, Optional<Instant> firstRecentEnd) {
+        return switch (state) {
+            case WAITING, RUNNING -> Optional.empty();
+            case SUCCESS -> job.state().lastSuccess();
+            case FAILED, LOST -> job.state().lastError();
+            case CANCELLED -> firstRecentEnd;
+        };
+    }
+
+    private static Instant end(RecentGroup group) {
+        return group.at().plus(group.took()).plus(CLOCK_TOLERANCE);
+    }
+
+    /** The highest number of a group that can have started before that time. */
+    static long lastBefore(Instant time) {
+        long seconds = Math.max(0, time.getEpochSecond() + CLOCK_TOLERANCE.toSeconds());
+        return seconds < Nanos.instant(Long.MAX_VALUE).getEpochSecond() ? Nanos.of(Instant.ofEpochSecond(seconds)) : Long.MAX_VALUE;
+    }
+}
