@@ -28,7 +28,7 @@ import { number } from './words.js';
  * @property {number} [max] a fixed end of the axis; by default it follows the values
  */
 
-const TICK_WIDTH = 84; // pixels; more than the widest label
+const TICK_WIDTH = 68; // pixels; more than the widest label
 const CHARACTER_WIDTH = 7.5;
 const MIN_SEGMENT = 3; // pixels, so that one failure among thousands of runs is seen
 const WHOLE_STEPS = Array.from({ length: 30 }, (none, i) => [1, 2, 5][i % 3] * 10 ** Math.floor(i / 3));

@@ -20,7 +20,7 @@ const MANY = 8; // radius of several firings in one mark
 
 /**
  * A time line for {from, to: end of the results, null for now, marks: [{at, status, words, group}], firings:
- * [{at, name, words}], label}. It can show bars: [{at, step, success, failed, words}] instead of marks.
+ * [{at, name, words}], label}.
  */
 export class TimeLine {
     #data = null;
@@ -76,7 +76,7 @@ export class TimeLine {
                 svg('line', { class: 'axis', x1: x(at), x2: x(at), y1: BASE, y2: BASE + 5 }),
                 svg('text', { class: 'tick', x: x(at), y: BASE + 18, 'text-anchor': 'middle' }, axisTime(at, ticks.step)),
             ]).flat(),
-            ...(this.#data.bars ? this.#bars(x, nowAt) : this.#marks(x, from, end)),
+            ...this.#marks(x, from, end),
             ...(closed ? [] : [
                 svg('line', { class: 'now', x1: nowAt, x2: nowAt, y1: 2, y2: BASE + 5 }),
                 svg('text', { class: 'tick now-word', x: nowAt + 5, y: 11 }, say('time.now')),
@@ -94,20 +94,6 @@ export class TimeLine {
                 class: this.#open && mark.group ? 'opens' : '',
                 on: this.#open && mark.group ? { click: () => this.#open(mark.group) } : {},
             }, tip(words));
-        });
-    }
-
-    #bars(x, edge) {
-        const most = Math.max(1, ...this.#data.bars.map((entry) => entry.success + entry.failed));
-        return this.#data.bars.filter((entry) => entry.success + entry.failed > 0).map((entry) => {
-            const left = Math.max(0, x(entry.at)); // the first step may begin before the range
-            const width = Math.max(2, Math.min(edge, x(entry.at + entry.step)) - left - 1);
-            const unit = (FULL + 8) / most;
-            const good = entry.success > 0 ? Math.max(2, entry.success * unit) : 0;
-            const bad = entry.failed > 0 ? Math.max(5, entry.failed * unit) : 0;
-            return svg('g', {}, tip(entry.words),
-                good ? bar('success', left, BASE, width, good) : null,
-                bad ? bar('failed', left, BASE - good - (good ? 1 : 0), width, bad) : null);
         });
     }
 

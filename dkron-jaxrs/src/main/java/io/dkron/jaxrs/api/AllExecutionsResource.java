@@ -1,17 +1,10 @@
 package io.dkron.jaxrs.api;
 
-import io.dkron.core.execution.Trigger;
-import io.dkron.jaxrs.message.Query;
-import io.dkron.server.search.ExecutionCursor;
-import io.dkron.server.search.ExecutionFilter;
-import io.dkron.server.search.ExecutionSearch;
-import java.util.EnumSet;
-import java.util.Set;
-import java.util.stream.Stream;
 import io.dkron.core.access.Role;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.RecentGroup;
@@ -20,7 +13,11 @@ import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.ListParameters;
 import io.dkron.jaxrs.message.Parameters;
+import io.dkron.jaxrs.message.Query;
 import io.dkron.jaxrs.message.Rendered;
+import io.dkron.server.search.ExecutionCursor;
+import io.dkron.server.search.ExecutionFilter;
+import io.dkron.server.search.ExecutionSearch;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.JobQuery;
@@ -35,12 +32,15 @@ import jakarta.ws.rs.core.Response;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Executions of all jobs, newest first. Each job's state lists its last run groups, so only the groups on the requested
@@ -52,7 +52,8 @@ public class AllExecutionsResource {
     private static final int MOST_ROWS = 1000;
     private static final int DEFAULT_LIMIT = 100;
     private static final String STATES = "waiting, running, success, failed, cancelled, lost";
-    private static final List<String> SEARCH_PARAMETERS = List.of("from", "to", "job", "owner", "search", "node", "trigger", "limit", "cursor");
+    private static final List<String> SEARCH_PARAMETERS =
+            List.of("from", "to", "job", "owner", "search", "node", "trigger", "limit", "cursor");
 
     @Inject
     private ExecutionService executions;
@@ -78,8 +79,7 @@ public class AllExecutionsResource {
             return search(http, call);
         }
         Parameters in = new Parameters(call.query());
-        Optional<ExecutionState> state =
-                in.choice("state", ListParameters::state, STATES);
+        Optional<ExecutionState> state = in.choice("state", ListParameters::state, STATES);
         Optional<Instant> since = in.time("since");
         int start = in.number("_start", 0, MOST_ROWS, 0);
         int end = in.number("_end", 0, MOST_ROWS, Math.min(MOST_ROWS, start + 100));
@@ -101,21 +101,40 @@ public class AllExecutionsResource {
         ExecutionFilter filter = new ExecutionFilter(
                 runs.from(),
                 runs.to(),
-                in.choice("state", AllExecutionsResource::states, STATES + ", or several with commas").orElse(Set.of()),
+                in.choice("state", AllExecutionsResource::states, STATES + ", or several with commas")
+                        .orElse(Set.of()),
                 query.value("node"),
-                in.choice("trigger", text -> Stream.of(Trigger.values()).filter(each -> each.text().equals(text)).findFirst(), "schedule, manual, dependent, retry, create"));
-        ExecutionCursor after = in.choice("cursor", ExecutionCursor::parse, "the cursors from a Link header").orElse(ExecutionCursor.START);
+                in.choice(
+                        "trigger",
+                        text -> Stream.of(Trigger.values())
+                                .filter(each -> each.text().equals(text))
+                                .findFirst(),
+                        "schedule, manual, dependent, retry, create"));
+        ExecutionCursor after = in.choice("cursor", ExecutionCursor::parse, "the cursors from a Link header")
+                .orElse(ExecutionCursor.START);
         int limit = in.number("limit", 1, MOST_ROWS, DEFAULT_LIMIT);
-        Stream.of("since", "_start", "_end").filter(query::has).forEach(name -> in.wrong(name, "cannot be combined with a filter, limit or cursor; use from, limit and cursor"));
+        Stream.of("since", "_start", "_end")
+                .filter(query::has)
+                .forEach(name -> in.wrong(
+                        name, "cannot be combined with a filter, limit or cursor; use from, limit and cursor"));
         in.check();
         Optional<ExecutionSearch.Page> page = ExecutionSearch.find(
-                (job, from) -> executions.list(job, from).orElse(List.of()), runs.jobs(jobs, JobVisibility.of(call, jobs)), filter, after, limit);
+                (job, from) -> executions.list(job, from).orElse(List.of()),
+                runs.jobs(jobs, JobVisibility.of(call, jobs)),
+                filter,
+                after,
+                limit);
         if (page.isEmpty()) {
-            in.wrong("job", "or owner or search is needed: a search this far back would read the histories of more than " + ExecutionSearch.MAX_READS + " jobs");
+            in.wrong(
+                    "job",
+                    "or owner or search is needed: a search this far back would read the histories of more than "
+                            + ExecutionSearch.MAX_READS + " jobs");
             in.check();
         }
         Response.ResponseBuilder response = Rendered.executions(
-                http, executions.shown(page.orElseThrow().executions(), ExecutionsResource.outputLimit(query)), ExecutionJson.View.LISTED);
+                http,
+                executions.shown(page.orElseThrow().executions(), ExecutionsResource.outputLimit(query)),
+                ExecutionJson.View.LISTED);
         page.orElseThrow().next().ifPresent(next -> response.header("Link", call.nextLink(next.text())));
         return response.build();
     }

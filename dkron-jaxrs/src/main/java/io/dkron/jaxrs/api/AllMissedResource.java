@@ -54,7 +54,8 @@ public class AllMissedResource {
         in.check();
         List<Row> all = query.jobs(jobs, JobVisibility.of(call, jobs)).stream()
                 .flatMap(job -> job.state().missed().stream()
-                        .filter(miss -> query.from().filter(miss.last()::isBefore).isEmpty())
+                        .filter(miss ->
+                                query.from().filter(miss.last()::isBefore).isEmpty())
                         .filter(miss -> query.to().map(miss.first()::isBefore).orElse(true))
                         .map(miss -> new Row(job, miss)))
                 .sorted(Comparator.comparing(row -> row.miss().last(), Comparator.reverseOrder()))

@@ -1,8 +1,5 @@
 package io.dkron.jaxrs.api;
 
-import java.util.HashSet;
-import java.util.Set;
-import io.dkron.core.job.JobName;
 import io.dkron.core.access.Role;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
@@ -10,6 +7,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.store.StoreException;
@@ -36,9 +34,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** All jobs at a glance. */
@@ -173,10 +173,11 @@ public class OverviewResource {
                     .text(
                             "execution",
                             failed.get(i).map(run -> run.id().toString()).orElse(""));
-            failed.get(i).ifPresent(run -> run.termination()
-                    .write(json.text("node_name", run.node())
-                            .time("started_at", run.startedAt())
-                            .timeOrNull("finished_at", run.finishedAt())));
+            failed.get(i)
+                    .ifPresent(run -> run.termination()
+                            .write(json.text("node_name", run.node())
+                                    .time("started_at", run.startedAt())
+                                    .timeOrNull("finished_at", run.finishedAt())));
             json.endObject();
         }
         json.endArray().endObject();

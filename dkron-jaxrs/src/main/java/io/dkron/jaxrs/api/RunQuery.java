@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The parameters that the lists of executions and of missed runs share: which jobs, and which time. */
-record RunQuery(Optional<String> job, Optional<String> owner, String search, Optional<Instant> from, Optional<Instant> to) {
+record RunQuery(
+        Optional<String> job, Optional<String> owner, String search, Optional<Instant> from, Optional<Instant> to) {
     /** Invalid parameters are recorded in {@code in}. */
     static RunQuery read(Query query, Parameters in) {
         Optional<Instant> from = in.time("from");
@@ -21,13 +22,23 @@ record RunQuery(Optional<String> job, Optional<String> owner, String search, Opt
         if (from.isPresent() && to.isPresent() && !from.get().isBefore(to.get())) {
             in.wrong("from", "must be before to");
         }
-        return new RunQuery(query.value("job"), query.value("owner"), query.value("search").orElse(""), from, to);
+        return new RunQuery(
+                query.value("job"), query.value("owner"), query.value("search").orElse(""), from, to);
     }
 
     /** The matching jobs that the caller may see. */
     List<Job> jobs(JobService all, JobVisibility visibility) {
         JobQuery query = new JobQuery(
-                Map.of(), Map.of(), owner, "", search, Optional.empty(), Optional.empty(), Optional.empty(), 0, Integer.MAX_VALUE);
+                Map.of(),
+                Map.of(),
+                owner,
+                "",
+                search,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                0,
+                Integer.MAX_VALUE);
         return all.list(visibility.within(query)).jobs().stream()
                 .map(CatalogJob::job)
                 .filter(each -> job.map(each.name().value()::equals).orElse(true))

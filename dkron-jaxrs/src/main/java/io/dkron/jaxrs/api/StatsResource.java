@@ -1,16 +1,16 @@
 package io.dkron.jaxrs.api;
 
-import io.dkron.core.report.ClosedHours;
-import io.dkron.core.report.HourlyCount;
-import io.dkron.jaxrs.message.Parameters;
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.report.ClosedDays;
+import io.dkron.core.report.ClosedHours;
 import io.dkron.core.report.DailyCount;
+import io.dkron.core.report.HourlyCount;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.JobQuery;

@@ -1,6 +1,5 @@
 package io.dkron.jaxrs.message;
 
-import java.util.stream.Stream;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Origin;
 import io.dkron.core.config.PathPrefix;
@@ -21,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A request as resources see it: dialect, parameters, headers, and how to answer in JSON. The filter creates it on the

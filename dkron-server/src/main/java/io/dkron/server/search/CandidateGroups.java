@@ -61,7 +61,8 @@ final class CandidateGroups {
         if (index >= 0) {
             return recent.get(index).group();
         }
-        return Math.min(newest, recent.isEmpty() ? lastOfImported() : recent.get(0).group() - 1);
+        return Math.min(
+                newest, recent.isEmpty() ? lastOfImported() : recent.get(0).group() - 1);
     }
 
     /** A job from Dkron 1.x lists no groups until it runs here. */
@@ -96,7 +97,9 @@ final class CandidateGroups {
         Instant start = group.at().minus(CLOCK_TOLERANCE);
         return group.group() <= newest
                 && filter.overlaps(start, running ? Instant.MAX : end(group))
-                && (running || filter.states().isEmpty() || filter.states().stream().anyMatch(state -> mayHave(group, state, start)));
+                && (running
+                        || filter.states().isEmpty()
+                        || filter.states().stream().anyMatch(state -> mayHave(group, state, start)));
     }
 
     private boolean mayHave(RecentGroup group, ExecutionState state, Instant start) {
@@ -145,6 +148,8 @@ final class CandidateGroups {
     /** The highest number of a group that can have started before that time. */
     static long lastBefore(Instant time) {
         long seconds = Math.max(0, time.getEpochSecond() + CLOCK_TOLERANCE.toSeconds());
-        return seconds < Nanos.instant(Long.MAX_VALUE).getEpochSecond() ? Nanos.of(Instant.ofEpochSecond(seconds)) : Long.MAX_VALUE;
+        return seconds < Nanos.instant(Long.MAX_VALUE).getEpochSecond()
+                ? Nanos.of(Instant.ofEpochSecond(seconds))
+                : Long.MAX_VALUE;
     }
 }

@@ -22,7 +22,10 @@ public record ExecutionCursor(long group, long number, String job, String node) 
 
     static ExecutionCursor of(Execution execution) {
         return new ExecutionCursor(
-                execution.group(), execution.id().number(), execution.job().value(), execution.id().node());
+                execution.group(),
+                execution.id().number(),
+                execution.job().value(),
+                execution.id().node());
     }
 
     /** The position before all executions of this group. */
@@ -35,7 +38,8 @@ public record ExecutionCursor(long group, long number, String job, String node) 
         try {
             String[] parts = new String(Base64.getUrlDecoder().decode(text), UTF_8).split("\0", -1);
             return parts.length == 4
-                    ? Optional.of(new ExecutionCursor(Long.parseLong(parts[0]), Long.parseLong(parts[1]), parts[2], parts[3]))
+                    ? Optional.of(
+                            new ExecutionCursor(Long.parseLong(parts[0]), Long.parseLong(parts[1]), parts[2], parts[3]))
                     : Optional.empty();
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();

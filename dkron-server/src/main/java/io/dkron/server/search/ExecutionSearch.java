@@ -57,7 +57,8 @@ public final class ExecutionSearch {
     public static Optional<Page> find(
             Histories histories, Collection<Job> jobs, ExecutionFilter filter, ExecutionCursor after, int limit) {
         ExecutionSearch search = new ExecutionSearch(histories, filter, after, limit);
-        long newest = Math.min(after.group(), filter.to().map(CandidateGroups::lastBefore).orElse(Long.MAX_VALUE));
+        long newest = Math.min(
+                after.group(), filter.to().map(CandidateGroups::lastBefore).orElse(Long.MAX_VALUE));
         jobs.forEach(job -> search.offer(new CandidateGroups(job, filter, newest, jobs.size() <= THOROUGH_JOBS)));
         return search.run(newest);
     }
@@ -84,7 +85,8 @@ public final class ExecutionSearch {
 
     /** One more than the limit is kept, to know whether another page follows. */
     private boolean isComplete() {
-        return found.size() > limit && found.lastKey().group() > candidates.element().bound();
+        return found.size() > limit
+                && found.lastKey().group() > candidates.element().bound();
     }
 
     private void read(CandidateGroups groups) {

@@ -1,8 +1,5 @@
 package io.dkron.server.service;
 
-import io.dkron.core.report.ReportReader;
-import io.dkron.core.store.Keys;
-import io.dkron.core.store.Store;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
 import io.dkron.core.kind.RecordSet;
@@ -10,11 +7,14 @@ import io.dkron.core.kind.StoredKind;
 import io.dkron.core.report.ClosedHours;
 import io.dkron.core.report.HourlyCount;
 import io.dkron.core.report.HourlyTotals;
+import io.dkron.core.report.ReportReader;
+import io.dkron.core.store.Keys;
+import io.dkron.core.store.Store;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.time.LocalDate;
 import java.util.function.Function;
 
 /** Makes reports from this server's copy of the store, one at a time, since each holds all jobs. Safe for many threads. */
@@ -30,7 +30,8 @@ public final class ReportingService {
     }
 
     private <T> Optional<T> read(StoredKind<T> kind, String name) {
-        return store.get(kind.key(keys, name)).flatMap(entry -> RecordSet.decode(kind, entry.key(), name, entry.value()));
+        return store.get(kind.key(keys, name))
+                .flatMap(entry -> RecordSet.decode(kind, entry.key(), name, entry.value()));
     }
 
     /**

@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExecutionSearchTest {
     private static final Instant BEGIN = Instant.parse("2026-03-01T00:00:00Z");
     private static final Duration PITCH = Duration.ofMinutes(10);
-    private static final ExecutionFilter ANY = new ExecutionFilter(Optional.empty(), Optional.empty(), Set.of(), Optional.empty(), Optional.empty());
+    private static final ExecutionFilter ANY =
+            new ExecutionFilter(Optional.empty(), Optional.empty(), Set.of(), Optional.empty(), Optional.empty());
 
     private final List<Job> jobs = new ArrayList<>();
     private final Map<JobName, List<Execution>> stored = new HashMap<>();
@@ -42,7 +43,9 @@ class ExecutionSearchTest {
 
     private List<Execution> read(JobName job, long from) {
         reads++;
-        return stored.get(job).stream().filter(each -> each.id().number() >= from).toList();
+        return stored.get(job).stream()
+                .filter(each -> each.id().number() >= from)
+                .toList();
     }
 
     /** A job whose runs fail, are retried, outlast many others, or never end. */
@@ -54,18 +57,28 @@ class ExecutionSearchTest {
             Instant at = BEGIN.plus(PITCH.multipliedBy(i)).plusNanos(jobs.size());
             Instant end = at.plusSeconds(random.nextInt(30) == 0 ? 20_000 : 1 + random.nextInt(300));
             int fate = random.nextInt(40);
-            ExecutionState result = fate == 0 ? ExecutionState.RUNNING : fate < 5 ? ExecutionState.FAILED : ExecutionState.SUCCESS;
+            ExecutionState result =
+                    fate == 0 ? ExecutionState.RUNNING : fate < 5 ? ExecutionState.FAILED : ExecutionState.SUCCESS;
             if (fate > 36) {
                 all.add(execution(name, at, at, at.plusMillis(100), ExecutionState.FAILED));
             }
             all.add(execution(name, at, fate > 36 ? at.plusMillis(500) : at, end, result));
-            state.addRecent(new RecentGroup(Nanos.of(at), at, JobStatus.valueOf(result.name()), result.ended() ? Duration.between(at, end) : Duration.ZERO), 20);
+            state.addRecent(
+                    new RecentGroup(
+                            Nanos.of(at),
+                            at,
+                            JobStatus.valueOf(result.name()),
+                            result.ended() ? Duration.between(at, end) : Duration.ZERO),
+                    20);
         }
         state.successCount(ends(all, ExecutionState.SUCCESS).count())
                 .errorCount(ends(all, ExecutionState.FAILED).count())
                 .lastSuccess(ends(all, ExecutionState.SUCCESS).max(Instant::compareTo))
                 .lastError(ends(all, ExecutionState.FAILED).max(Instant::compareTo))
-                .live(all.stream().filter(each -> !each.state().ended()).map(Execution::id).toList());
+                .live(all.stream()
+                        .filter(each -> !each.state().ended())
+                        .map(Execution::id)
+                        .toList());
         stored.put(name, all);
         jobs.add(new Job(JobDefinition.named(name.value()).build(), state.build()));
     }
@@ -78,24 +91,40 @@ class ExecutionSearchTest {
         String node = "node" + random.nextInt(3);
         boolean retry = start.isAfter(group);
         return new Execution(
-                new ExecutionId(Nanos.of(start), node), job, new RunKey("uid", "due:1", node, retry ? 2 : 1), Nanos.of(group),
-                retry ? Trigger.RETRY : Trigger.SCHEDULE, Optional.empty(), Optional.empty(), state, start,
-                Optional.of(end).filter(any -> state.ended()), "journal", false, OutputTail.EMPTY);
+                new ExecutionId(Nanos.of(start), node),
+                job,
+                new RunKey("uid", "due:1", node, retry ? 2 : 1),
+                Nanos.of(group),
+                retry ? Trigger.RETRY : Trigger.SCHEDULE,
+                Optional.empty(),
+                Optional.empty(),
+                state,
+                start,
+                Optional.of(end).filter(any -> state.ended()),
+                "journal",
+                false,
+                OutputTail.EMPTY);
     }
 
     private List<Execution> allPages(ExecutionFilter filter, int limit) {
         List<Execution> found = new ArrayList<>();
         for (Optional<ExecutionCursor> next = Optional.of(ExecutionCursor.START); next.isPresent(); ) {
-            ExecutionSearch.Page page = ExecutionSearch.find(this::read, jobs, filter, next.get(), limit).orElseThrow();
+            ExecutionSearch.Page page = ExecutionSearch.find(this::read, jobs, filter, next.get(), limit)
+                    .orElseThrow();
             assertThat(page.executions()).hasSizeLessThanOrEqualTo(limit);
             found.addAll(page.executions());
-            next = page.next().map(cursor -> ExecutionCursor.parse(cursor.text()).orElseThrow());
+            next = page.next()
+                    .map(cursor -> ExecutionCursor.parse(cursor.text()).orElseThrow());
         }
         return found;
     }
 
     private List<Execution> byReadingAll(ExecutionFilter filter) {
-        return stored.values().stream().flatMap(List::stream).filter(filter::matches).sorted(Comparator.comparing(ExecutionCursor::of)).toList();
+        return stored.values().stream()
+                .flatMap(List::stream)
+                .filter(filter::matches)
+                .sorted(Comparator.comparing(ExecutionCursor::of))
+                .toList();
     }
 
     private <T> Optional<T> sometimes(T value) {
@@ -108,12 +137,20 @@ class ExecutionSearchTest {
         for (int i = 0; i < 12; i++) {
             addJob(random.nextInt(60));
         }
-        List<Set<ExecutionState>> states = List.of(Set.of(), Set.of(ExecutionState.FAILED, ExecutionState.LOST), Set.of(ExecutionState.RUNNING), Set.of(ExecutionState.SUCCESS));
+        List<Set<ExecutionState>> states = List.of(
+                Set.of(),
+                Set.of(ExecutionState.FAILED, ExecutionState.LOST),
+                Set.of(ExecutionState.RUNNING),
+                Set.of(ExecutionState.SUCCESS));
         int found = 0;
         for (int i = 0; i < 100; i++) {
             Instant from = BEGIN.plusSeconds(random.nextInt(50_000));
-            ExecutionFilter filter = new ExecutionFilter(sometimes(from), sometimes(from.plusSeconds(1 + random.nextInt(5_000))),
-                    states.get(i % states.size()), sometimes("node1"), sometimes(random.nextBoolean() ? Trigger.RETRY : Trigger.SCHEDULE));
+            ExecutionFilter filter = new ExecutionFilter(
+                    sometimes(from),
+                    sometimes(from.plusSeconds(1 + random.nextInt(5_000))),
+                    states.get(i % states.size()),
+                    sometimes("node1"),
+                    sometimes(random.nextBoolean() ? Trigger.RETRY : Trigger.SCHEDULE));
             List<Execution> expected = byReadingAll(filter);
             assertThat(allPages(filter, limit)).as(filter.toString()).isEqualTo(expected);
             found += expected.size();
@@ -126,7 +163,10 @@ class ExecutionSearchTest {
         for (int i = 0; i < 2_000; i++) {
             addJob(3);
         }
-        assertThat(ExecutionSearch.find(this::read, jobs, ANY, ExecutionCursor.START, 50).orElseThrow().executions()).hasSize(50);
+        assertThat(ExecutionSearch.find(this::read, jobs, ANY, ExecutionCursor.START, 50)
+                        .orElseThrow()
+                        .executions())
+                .hasSize(50);
         assertThat(reads).isLessThanOrEqualTo(51);
     }
 
@@ -135,13 +175,17 @@ class ExecutionSearchTest {
         for (int i = 0; i < 1_500; i++) {
             addJob(3);
         }
-        ExecutionFilter rare = new ExecutionFilter(Optional.empty(), Optional.empty(), Set.of(), Optional.of("node1"), Optional.of(Trigger.RETRY));
+        ExecutionFilter rare = new ExecutionFilter(
+                Optional.empty(), Optional.empty(), Set.of(), Optional.of("node1"), Optional.of(Trigger.RETRY));
 
-        ExecutionSearch.Page first = ExecutionSearch.find(this::read, jobs, rare, ExecutionCursor.START, 1_000).orElseThrow();
+        ExecutionSearch.Page first = ExecutionSearch.find(this::read, jobs, rare, ExecutionCursor.START, 1_000)
+                .orElseThrow();
 
         assertThat(reads).isEqualTo(ExecutionSearch.MAX_READS);
         assertThat(first.next()).isPresent();
-        assertThat(allPages(rare, 1_000)).hasSizeGreaterThan(first.executions().size()).isEqualTo(byReadingAll(rare));
+        assertThat(allPages(rare, 1_000))
+                .hasSizeGreaterThan(first.executions().size())
+                .isEqualTo(byReadingAll(rare));
     }
 
     @Test
@@ -149,10 +193,13 @@ class ExecutionSearchTest {
         for (int i = 0; i <= ExecutionSearch.MAX_READS; i++) {
             addJob(25);
         }
-        ExecutionFilter early = new ExecutionFilter(Optional.empty(), Optional.of(BEGIN.plus(PITCH)), Set.of(), Optional.empty(), Optional.empty());
+        ExecutionFilter early = new ExecutionFilter(
+                Optional.empty(), Optional.of(BEGIN.plus(PITCH)), Set.of(), Optional.empty(), Optional.empty());
 
-        assertThat(ExecutionSearch.find(this::read, jobs, early, ExecutionCursor.START, 10)).isEmpty();
-        assertThat(ExecutionSearch.find(this::read, jobs.subList(0, 100), early, ExecutionCursor.START, 10)).isPresent();
+        assertThat(ExecutionSearch.find(this::read, jobs, early, ExecutionCursor.START, 10))
+                .isEmpty();
+        assertThat(ExecutionSearch.find(this::read, jobs.subList(0, 100), early, ExecutionCursor.START, 10))
+                .isPresent();
     }
 
     @ParameterizedTest

@@ -98,8 +98,10 @@ class TeamIsolationIT {
         answers.add(expect(200, as(team, "GET", "/v1/executions?search=iso", "")));
         answers.add(expect(200, as(team, "GET", "/v1/executions?job=" + HIDDEN, "")));
         String stranger = token("iso-stranger", "'grants':['read:team=nobody']");
-        assertThat(as(admin, "GET", "/v1/stats/hourly", "").json().findValuesAsText("failed")).anyMatch(count -> !count.equals("0"));
-        assertThat(as(stranger, "GET", "/v1/stats/hourly", "").json().findValuesAsText("failed")).containsOnly("0");
+        assertThat(as(admin, "GET", "/v1/stats/hourly", "").json().findValuesAsText("failed"))
+                .anyMatch(count -> !count.equals("0"));
+        assertThat(as(stranger, "GET", "/v1/stats/hourly", "").json().findValuesAsText("failed"))
+                .containsOnly("0");
 
         assertThat(answers).filteredOn(answer -> answer.status() == 200).hasSizeGreaterThan(25);
         assertThat(answers).allSatisfy(answer -> assertThat(answer.text()).doesNotContain(HIDDEN));

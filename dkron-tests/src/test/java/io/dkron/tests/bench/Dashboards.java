@@ -112,9 +112,11 @@ public final class Dashboards {
         return new Page(
                 List.of("/v1/executions?_end=40&output_size_limit=0"),
                 () -> List.of(
-                        "/v1/overview?range=24h&broken=20",
-                        "/v1/executions?state=running&_end=40&output_size_limit=0",
-                        "/v1/upcoming?limit=40"),
+                        "/v1/overview?broken=20",
+                        "/v1/alerts?open&_end=100",
+                        "/v1/stats/hourly?hours=25",
+                        "/v1/executions?state=running&_end=30&output_size_limit=0",
+                        "/v1/upcoming?limit=6"),
                 Duration.ofSeconds(2));
     }
 

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -73,9 +75,28 @@ class HostileTextIT {
     @Test
     void inTheOverview() {
         visitor.open("/ui/");
-        Locator broken = visitor.at(".broken").filter(new Locator.FilterOptions().setHasText("hostile"));
+        Locator broken = visitor.at(".problem").filter(new Locator.FilterOptions().setHasText("hostile"));
         assertThat(broken).containsText("\"><svg onload=alert(3)>txt[U+202E]exe.");
         assertThat(broken).containsText("exit status 1");
+        nothingCameAlive();
+    }
+
+    @Test
+    void amongTheRuns() {
+        String owner = "<b>team</b>" + HIDDEN;
+        jobs.save(Api.shell("hostile-cause", "@manually", "echo 'error: " + MARKUP + "a\u202eb'; exit 1")
+                .put("owner", owner));
+        jobs.run("hostile-cause");
+        String ofOwner = "/ui/runs?owner=" + URLEncoder.encode(owner, StandardCharsets.UTF_8);
+        visitor.open(ofOwner);
+        assertThat(visitor.at(".cause-line")).hasText("error: " + MARKUP + "a[U+202E]b");
+        assertThat(visitor.at("select[name=owner]")).containsText("<b>team</b>txt[U+202E]exe.");
+        nothingCameAlive();
+
+        String markup = URLEncoder.encode(MARKUP, StandardCharsets.UTF_8);
+        visitor.open(ofOwner + "&view=jobs&job=" + markup + "&node=" + markup + "&q=" + markup);
+        assertThat(visitor.at(".job-filter")).hasText(MARKUP);
+        assertThat(visitor.at(".run-results")).containsText("No runs match");
         nothingCameAlive();
     }
 

@@ -48,30 +48,25 @@ class PagesIT {
         try (Visitor visitor = new Visitor(server.url())) {
             visitor.open("/ui/");
             assertThat(visitor.at(".state-line")).containsText("healthy");
-            assertThat(visitor.at(".state-line"))
-                    .containsText("leader " + Site.get().leader());
-            assertThat(visitor.at(".state-line")).containsText("store embedded");
-            assertThat(visitor.at(".state-line")).containsText("1 server may fail");
+            assertThat(visitor.at(".state-line")).containsText("5 of 5 members alive");
             assertThat(broken(visitor, "pages-bad")).hasCount(1); // though it failed three times
-            assertThat(broken(visitor, "pages-bad")).containsText("exit status 3");
+            assertThat(broken(visitor, "pages-bad")).containsText("exit status 3 tar: disk full");
             assertThat(broken(visitor, "pages-bad")).containsText("Night shift");
             assertThat(broken(visitor, "pages-bad")).containsText(Pattern.compile("since \\d\\d:\\d\\d:\\d\\d"));
             assertThat(broken(visitor, "pages-good")).hasCount(0);
             assertThat(visitor.at("section[aria-labelledby=h-next]")).containsText("pages-later");
-            assertThat(visitor.at(".legend")).containsText("failed");
-            assertThat(visitor.at("section[aria-labelledby=h-results] .result.is-failed")
-                            .first())
-                    .isVisible();
-            assertThat(visitor.at("section[aria-labelledby=h-results] .count")).containsText("runs succeeded");
-            visitor.at(".ranges button:has-text('1 h')").click();
-            assertThat(visitor.page).hasURL(Pattern.compile(".*range=1h"));
-            assertThat(visitor.at(".ranges button[aria-pressed=true]")).hasText("1 h");
+            assertThat(visitor.at(".jobs-panel .legend")).containsText("failed");
+            assertThat(visitor.at(".chart canvas")).isVisible();
+            assertThat(visitor.at(".run-rate")).containsText("runs succeeded");
+            visitor.at(".ranges button:has-text('6 h')").click();
+            assertThat(visitor.page).hasURL(Pattern.compile(".*range=6h"));
+            assertThat(visitor.at(".ranges button[aria-pressed=true]")).hasText("6 h");
             visitor.heardNoComplaint();
         }
     }
 
     private static Locator broken(Visitor visitor, String job) {
-        return visitor.at(".broken").filter(new Locator.FilterOptions().setHasText(job));
+        return visitor.at(".problem").filter(new Locator.FilterOptions().setHasText(job));
     }
 
     @Test
@@ -108,15 +103,15 @@ class PagesIT {
     @Test
     void aClusterThatCanLoseNoFurtherServerSaysSo() {
         try (Visitor visitor = new Visitor(server.url())) {
-            visitor.page.route("**/v1/overview?range*", route -> {
-                JsonNode overview = server.api().get("/v1/overview?range=24h").json();
+            visitor.page.route("**/v1/overview?broken*", route -> {
+                JsonNode overview = server.api().get("/v1/overview?broken=20").json();
                 ((ObjectNode) overview.get("cluster")).put("spare_servers", 0);
                 route.fulfill(new Route.FulfillOptions()
                         .setContentType("application/json")
                         .setBody(overview.toString()));
             });
             visitor.open("/ui/");
-            assertThat(visitor.at(".state-line .chip")).hasText("healthy, but no further server may fail");
+            assertThat(visitor.at(".state-line .chip")).hasText("cluster healthy, no redundancy");
             visitor.findsItAccessible();
             visitor.heardNoComplaint();
         }

@@ -85,7 +85,8 @@ class WeightIT {
 
     @ParameterizedTest
     @CsvSource({
-        "/ui/, .legend .figure",
+        "/ui/, .chart canvas",
+        "/ui/runs, .run-results",
         "/ui/jobs, table.jobs tbody tr:nth-child(50)",
         "/ui/cluster, table.members tbody tr:nth-child(100)",
         "/ui/jobs/crowd-00007, .firings li",

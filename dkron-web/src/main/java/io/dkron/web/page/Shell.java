@@ -112,7 +112,7 @@ public class Shell {
      */
     public String getFirstData() {
         return switch (route().page()) {
-            case OVERVIEW -> request.getQueryString() == null ? "/v1/overview?range=24h&broken=20" : "";
+            case OVERVIEW -> "/v1/overview?broken=20";
             case MEMBERS -> "/v1/overview";
             case REFERENCE -> "/v1/openapi.json";
             case JOBS -> request.getQueryString() == null ? "/v1/jobs?_start=0&_end=50&_sort=name&_order=ASC" : "";

@@ -1,0 +1,178 @@
+// What needs attention: failing, missed, hanging and late jobs, each with its cause and the next steps.
+
+import { jobPage, listPage, readList, runPage } from './address.js';
+import { acknowledge, isSeen } from './alert-banner.js';
+import { causeNode } from './cause.js';
+import { needsLeader } from './cluster.js';
+import { bdi, el, setChildren, setNodes, setText, timeNode } from './dom.js';
+import { icon } from './icons.js';
+import { missedWords } from './missed.js';
+import { groupProblems } from './overview-problems.js';
+import { nodeTimeline, runsPage } from './runs-address.js';
+import { statusWord } from './status.js';
+import { cut, plain } from './text.js';
+import { instant, span } from './time.js';
+import { number, say, sayCount } from './words.js';
+
+/**
+ * @typedef {import('./overview-problems.js').Problem} Problem
+ * @typedef {{href: string, cause: any, when: any, links: HTMLElement[]}} RowParts
+ */
+
+const FOLDED_ROWS = 4;
+const MAX_NODE_NAME = 16;
+
+/** @type {Record<string, {look: string, icon: string, parts: (problem: Problem) => RowParts, all?: string}>} */
+const KINDS = {
+    failed: { look: 'failed', icon: 'failed', parts: failedParts, all: runsPage({ state: 'failed', range: '7d' }) },
+    missed: { look: 'missed', icon: 'missed', parts: missedParts, all: runsPage({ state: 'missed', range: '7d' }) },
+    hanging: { look: 'waiting', icon: 'running', parts: hangingParts },
+    late: { look: 'waiting', icon: 'clock', parts: alertParts },
+    unusual: { look: 'waiting', icon: 'clock', parts: alertParts },
+};
+
+export class Attention {
+    #groups = Object.fromEntries(Object.keys(KINDS).map((kind) => [kind, new ProblemGroup(kind)]));
+    #head = el('div', { class: 'panel-head' });
+    #list = el('div');
+
+    node = el('section', { class: 'panel attention', 'aria-labelledby': 'h-attention' }, this.#head, this.#list);
+
+    /**
+     * @param {Parameters<typeof groupProblems>[0]} overview
+     * @param {import('./overview-problems.js').Alert[]} alerts
+     */
+    show(overview, alerts) {
+        const groups = groupProblems(overview, alerts);
+        const clear = groups.length === 0;
+        this.node.classList.toggle('is-clear', clear);
+        setChildren(this.#head, String(clear), () => (clear
+            ? [icon('success'), el('h2', { id: 'h-attention' }, say('overview.clear')), el('span', { class: 'muted' }, say('overview.clear.what'))]
+            : el('h2', { id: 'h-attention' }, say('overview.attention'))));
+        groups.forEach((group) => this.#groups[group.kind].show(group));
+        setNodes(this.#list, groups.map((group) => this.#groups[group.kind].node));
+    }
+}
+
+class ProblemGroup {
+    #kind;
+    #unfolded = false;
+    /** @type {Map<string, HTMLElement>} */
+    #rows = new Map();
+    #list = el('ul');
+    #count = el('span', { class: 'problem-count' });
+    #more = el('button', { type: 'button', class: 'link' });
+    #rest = el('span', { class: 'muted' });
+
+    /** @param {string} kind */
+    constructor(kind) {
+        this.#kind = kind;
+        const { look, all } = KINDS[kind];
+        this.node = el('section', { class: `problems is-${look}`, 'aria-labelledby': `h-${kind}` },
+            el('div', { class: 'problems-head' }, el('h3', { id: `h-${kind}` }, icon(KINDS[kind].icon), say(`overview.group.${kind}`), ' ', this.#count),
+                all ? el('a', { href: all }, say(`overview.group.${kind}.all`)) : null),
+            el('div', {}, this.#list, el('p', { class: 'problems-more' }, this.#more, this.#rest)));
+    }
+
+    /** Only visible rows are built, since each failure needs a request for its cause. @param {import('./overview-problems.js').Group} group */
+    show(group) {
+        const { total, problems } = group;
+        const before = this.#rows;
+        this.#rows = new Map(problems.slice(0, this.#unfolded ? Infinity : FOLDED_ROWS).map((problem) => {
+            const key = JSON.stringify([problem, problem.alert && isSeen(problem.alert)]);
+            return [key, before.get(key) ?? row(problem, KINDS[this.#kind].parts(problem))];
+        }));
+        setNodes(this.#list, [...this.#rows.values()]);
+        setText(this.#count, number(total));
+        this.#more.parentElement.hidden = problems.length <= FOLDED_ROWS;
+        this.#more.setAttribute('aria-expanded', String(this.#unfolded));
+        setText(this.#more, this.#unfolded ? say('overview.fewer') : say('overview.more', number(problems.length - FOLDED_ROWS)));
+        setText(this.#rest, this.#unfolded && total > problems.length ? sayCount('overview.unlisted', total - problems.length) : '');
+        this.#more.onclick = () => {
+            this.#unfolded = !this.#unfolded;
+            this.show(group);
+        };
+    }
+}
+
+/**
+ * @param {Problem} problem
+ * @param {RowParts} parts
+ */
+function row({ name, displayname, owner, owner_email: email, alert }, { href, cause, when, links }) {
+    const whose = owner ? el('a', { class: 'problem-owner', href: listPage({ ...readList(''), owner }), title: email ? plain(email) : null }, bdi(owner)) : null;
+    const seen = alert && isSeen(alert) ? alert.acknowledged : null;
+    const button = alert && !seen ? needsLeader(el('button', { type: 'button', class: 'button small', on: { click: () => acknowledge(alert) } }, say('alerts.acknowledge'))) : null;
+    return el('li', { class: 'problem' },
+        el('div', { class: 'problem-job' }, el('a', { href, class: 'row-name', title: plain(displayname || name) }, bdi(name)), whose),
+        el('div', { class: 'problem-cause' }, cause, seen ? el('span', { class: 'muted below' }, say('overview.acknowledged'), ' ', bdi(seen.by), seen.note ? [': ', bdi(seen.note)] : null) : null),
+        el('div', { class: 'problem-when muted' }, when),
+        el('div', { class: 'problem-links' }, links, button));
+}
+
+/**
+ * @param {string} href
+ * @param {...any} content
+ */
+function link(href, ...content) {
+    return el('a', { class: 'button small', href }, el('span', {}, content));
+}
+
+/** @param {string} name */
+function jobLink(name) {
+    return el('a', { class: 'button small opens-job', href: jobPage(name) }, say('overview.openJob'));
+}
+
+/** @param {Problem} run */
+function runLinks({ name, execution, node_name: node, started_at: start, finished_at: end }) {
+    const others = link(nodeTimeline(node, Number(instant(start)), instant(end)), say('runs.onNode'), ' ', bdi(node.length > MAX_NODE_NAME ? `${cut(node, MAX_NODE_NAME)}\u2026` : node));
+    others.title = say('runs.onNode.then', plain(node));
+    return [link(runPage(name, execution), say('job.output')), others];
+}
+
+/**
+ * @param {string} words
+ * @param {string} time
+ */
+function timeOf(words, time) {
+    return [say(words), ' ', timeNode(instant(time))];
+}
+
+/** @param {Problem} job */
+function failedParts(job) {
+    return {
+        href: job.execution ? runPage(job.name, job.execution) : jobPage(job.name),
+        cause: job.execution ? causeNode(job.name, job.execution, { reason: job.reason }) : statusWord(job.status),
+        when: timeOf(job.longer ? 'overview.failed.longer' : 'overview.failed.since', job.since),
+        links: [...(job.node_name ? runLinks(job) : []), link(`${jobPage(job.name)}?tab=changes`, say('job.tab.changes'))],
+    };
+}
+
+/** @param {Problem} job */
+function missedParts(job) {
+    return {
+        href: jobPage(job.name),
+        cause: [missedWords({ reason: job.reason, count: job.count }), el('span', { class: job.ran_since ? 'muted below' : 'below not-run' }, say(job.ran_since ? 'overview.missed.ran' : 'overview.missed.notRun'))],
+        when: timeOf('overview.missed.due', job.last),
+        links: [jobLink(job.name)],
+    };
+}
+
+/** @param {Problem} job */
+function hangingParts(job) {
+    if (!job.execution) {
+        return alertParts(job);
+    }
+    const detail = job.alert ? bdi(job.alert.text) : say('overview.hanging.usual', span(job.usual_ms ?? 0));
+    return {
+        href: runPage(job.name, job.execution),
+        cause: [say('overview.hanging.for'), ' ', el('span', { 'data-since': instant(job.started_at) }), el('span', { class: 'muted below' }, detail)],
+        when: timeOf('overview.failed.since', job.started_at),
+        links: runLinks(job),
+    };
+}
+
+/** @param {Problem} job */
+function alertParts({ name, alert }) {
+    return { href: jobPage(name), cause: bdi(alert?.text ?? ''), when: timeOf('overview.failed.since', alert?.opened_at ?? ''), links: [jobLink(name)] };
+}

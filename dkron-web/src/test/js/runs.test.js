@@ -1,0 +1,43 @@
+// The address and the timeline of the runs, causes of failures, and what needs attention.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { lastErrorLine } from '../../main/webapp/assets/js/cause.js';
+import { groupProblems } from '../../main/webapp/assets/js/overview-problems.js';
+import { executionsApi, readFilter, runsPage } from '../../main/webapp/assets/js/runs-address.js';
+import { arrange } from '../../main/webapp/assets/js/runs-lanes.js';
+
+test('a filter comes back from its address, and what is invalid becomes the default', () => {
+    const filter = { ...readFilter(''), view: 'nodes', range: '1767225600000-1767229200000', owner: 'R&D #1', state: 'failed' };
+    assert.deepEqual(readFilter(runsPage(filter).split('?')[1]), filter);
+    assert.equal(runsPage(readFilter('?view=x&range=1767229200000-1767225600000&state=odd&trigger=odd&other=1')), '/ui/runs');
+    assert.equal(readFilter('?range=constructor').range, '24h');
+});
+
+test('failed runs include lost ones, and a named range has no end', () => {
+    const query = new URLSearchParams(executionsApi(readFilter('?state=failed&range=1h'), Date.parse('2026-01-01T12:00:00Z'), 50).split('?')[1]);
+    assert.deepEqual(Object.fromEntries(query), { from: '2026-01-01T11:00:00.000Z', state: 'failed,lost', limit: '50', output_size_limit: '0' });
+});
+
+test('runs that overlap get lanes of their own, and rows with trouble come first', () => {
+    const bar = (row, start, end, state = 'success') => ({ row, start, end, state });
+    const rows = arrange([bar('a', 10, 12), bar('a', 0, 10), bar('a', 5, 20), bar('z', 0, 1, 'lost'), bar('m', 0, 0, 'missed')]);
+    assert.deepEqual(rows.map((row) => [row.name, row.lanes]), [['z', 1], ['m', 1], ['a', 2]]);
+    assert.deepEqual(rows[2].bars.map((each) => each.lane), [0, 1, 0]);
+});
+
+test('the last error line is preferred to what a program prints while it cleans up', () => {
+    assert.equal(lastErrorLine(['error: first', '\u001b[31mERROR\u001b[0m: lock timeout\r', 'rolling back', '0 errors in cleanup', '']), 'ERROR: lock timeout');
+    assert.equal(lastErrorLine(['Traceback (most recent call last):', 'KeyError: 7', 'bye']), 'KeyError: 7');
+    assert.equal(lastErrorLine(['copying', 'tar: disk full', ' ']), 'tar: disk full');
+    assert.equal(lastErrorLine(['']), '');
+});
+
+test('a hanging run and its alert are one problem, and other alerts are late', () => {
+    const [long, late] = [{ job: 'a', kind: 'longest' }, { job: 'a', kind: 'done_by' }];
+    assert.deepEqual(groupProblems({ overdue: { total: 1, jobs: [{ name: 'a', execution: '1-n' }] } }, [late, long]), [
+        { kind: 'hanging', total: 1, problems: [{ name: 'a', execution: '1-n', alert: long }] },
+        { kind: 'late', total: 1, problems: [{ name: 'a', alert: late }] },
+    ]);
+    assert.deepEqual(groupProblems({}, []), []);
+});
