@@ -120,8 +120,12 @@ public final class FakeApi implements AutoCloseable {
     }
 
     /** Answers the next request like this. */
-    public synchronized FakeApi answerNext(int status, String type, String body) {
-        next.add(new Reply(status, Map.of(), type, body.getBytes(StandardCharsets.UTF_8)));
+    public FakeApi answerNext(int status, String type, String body) {
+        return answerNext(status, type, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public synchronized FakeApi answerNext(int status, String type, byte[] body) {
+        next.add(new Reply(status, Map.of(), type, body));
         return this;
     }
 

@@ -9,6 +9,7 @@ import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.leader.TakeoverAttempt;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.store.Batch;
+import io.dkron.core.store.CopyMarker;
 import io.dkron.core.store.Entries;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.MemoryStore;
@@ -74,6 +75,17 @@ class StoreCopyTest {
             assertThat(done.keys()).isEqualTo(1_201);
             assertThat(done.copied()).isPositive().isLessThan(1_201);
         });
+    }
+
+    @Test
+    void aHalfRestoredSourceIsNotCopied() {
+        source.commit(new Batch().put("dkron/_dkron/copying", CopyMarker.ofBackup("sum")));
+
+        assertThat(copy())
+                .isInstanceOfSatisfying(
+                        StoreCopy.Result.Failed.class,
+                        failed -> assertThat(failed.reason()).contains("the source is incomplete", "dkron restore"));
+        assertThat(target.commits()).isZero();
     }
 
     @Test

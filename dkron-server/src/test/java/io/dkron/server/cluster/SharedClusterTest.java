@@ -1,11 +1,15 @@
 package io.dkron.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dkron.agent.gossip.GossipConfig;
 import io.dkron.agent.node.NodeData;
 import io.dkron.agent.rpc.RpcClients;
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Origin;
+import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.config.Settings;
@@ -35,6 +39,8 @@ import io.dkron.server.lease.LeaseElection;
 import io.dkron.server.lease.Nonces;
 import io.dkron.server.service.FeatureStatus;
 import io.dkron.server.service.JobService;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -188,6 +194,44 @@ class SharedClusterTest {
         assertThat(lead()).isEqualTo(later);
     }
 
+    @Test
+    void P27aRestoreWhoseServerIsGoneIsFinishedByAnother() throws IOException {
+        node("a");
+        node("b");
+        node("c");
+        Node first = awaitLeader(nodes);
+        nodes.forEach(n -> await(n.name).atMost(60, TimeUnit.SECONDS).until(() -> n.knows(3)));
+        List<Node> others = nodes.stream().filter(n -> n != first).toList();
+        Node follower = others.get(0);
+        follower.save("kept");
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        follower.server.backups().write(backup, Origin.of(Caller.SYSTEM));
+        follower.save("meanwhile");
+        store.fates(() ->
+                store.get(LAYOUT.keys().copying()).isPresent() ? MemoryStore.Fate.FAILED : MemoryStore.Fate.NORMAL);
+
+        assertThatThrownBy(() -> follower.restore(backup.toByteArray())).hasMessageContaining("was interrupted");
+        first.stop();
+        store.fates(() -> MemoryStore.Fate.NORMAL);
+        for (Node node : others) {
+            await(node.name)
+                    .atMost(60, TimeUnit.SECONDS)
+                    .untilAsserted(
+                            () -> assertThat(node.server.cluster().readiness().reasons())
+                                    .anyMatch(reason -> reason.contains("restore of a backup is not finished")));
+        }
+
+        follower.restore(backup.toByteArray());
+
+        others.get(1).save("more");
+        for (Node node : others) {
+            await(node.name).atMost(60, TimeUnit.SECONDS).untilAsserted(() -> {
+                assertThat(node.names()).containsExactly("kept", "more");
+                assertThat(node.server.cluster().readiness().reasons()).isEmpty();
+            });
+        }
+    }
+
     private LeaderRecord lead() {
         return LeaderRecords.JSON.read(
                 store.get(LAYOUT.keys().leader()).orElseThrow().value());
@@ -261,6 +305,7 @@ class SharedClusterTest {
             given.put("dkron.backend", "etcd");
             given.put("dkron.bind-addr", "127.0.0.1:" + gossip);
             given.put("dkron.advertise-addr", way.machine());
+            given.put("dkron.data-dir", folder.resolve(name).toString());
             given.put("dkron.profile", "local");
             nodes.stream()
                     .filter(n -> n != this)
@@ -325,6 +370,11 @@ class SharedClusterTest {
                                     .toCompletableFuture()
                                     .get(20, TimeUnit.SECONDS)
                             instanceof Outcome.Saved);
+        }
+
+        private void restore(byte[] backup) throws IOException {
+            RestoreOptions replace = new RestoreOptions(true, false, false, Origin.of(Caller.SYSTEM));
+            server.backupRestores().restore(new ByteArrayInputStream(backup), Long.MAX_VALUE, replace);
         }
 
         private void delete(String job) {

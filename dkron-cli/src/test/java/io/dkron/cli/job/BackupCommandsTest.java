@@ -1,0 +1,79 @@
+package io.dkron.cli.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.backup.Backups;
+import io.dkron.core.cluster.LeaderRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class BackupCommandsTest extends CommandTest {
+    private final byte[] backup = Backups.file(
+            Map.of("jobs/a", new byte[1]), new LeaderRecord("c", 1, "n", "x", 1, Instant.EPOCH), Instant.EPOCH);
+
+    @Test
+    void onlyACompleteBackupReplacesTheFileWhichOnlyItsOwnerCanRead() throws IOException {
+        Path file = Path.of(file("dkron.backup", "yesterday"));
+
+        server.answerNext(200, "application/gzip", Arrays.copyOf(backup, backup.length - 1));
+        assertThat(dkron("backup", file.toString()).ends(1).err()).contains("incomplete");
+        assertThat(file).hasContent("yesterday");
+
+        server.answerNext(200, "application/gzip", backup);
+        dkron("backup", file.toString()).ends(0);
+        assertThat(file).hasBinaryContent(backup);
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(folder).isDirectoryNotContaining("glob:**.partial");
+    }
+
+    @Test
+    void aTargetThatCannotBeWrittenIsRefusedBeforeTheServerIsAsked() {
+        assertThat(dkron("backup", folder.toString()).ends(1).err()).contains("not a regular file");
+        assertThat(dkron("backup", folder.resolve("none/b").toString()).ends(1).err())
+                .contains("no such folder");
+        dkron("backup").ends(2);
+        assertThat(server.asked()).isEmpty();
+    }
+
+    @Test
+    void aServerWithoutTheRoutesIsToldToUpgrade() throws IOException {
+        String file = Files.write(folder.resolve("b"), backup).toString();
+        for (String command : new String[] {"backup", "restore"}) {
+            server.refuseNext(404, "not-found", "404 page not found");
+            assertThat(dkron(command, file).ends(1).err()).contains("too old");
+        }
+    }
+
+    @Test
+    void aFileThatIsNoBackupIsNeverSent() {
+        assertThat(dkron("restore", file("jobs.json", "[]"), "--replace")
+                        .ends(1)
+                        .err())
+                .contains("JSON export of jobs");
+        assertThat(dkron("restore", folder.resolve("none").toString()).ends(1).err())
+                .contains("there is no such file");
+        assertThat(dkron("restore", "-").ends(1).err()).contains("empty");
+        assertThat(server.asked()).isEmpty();
+    }
+
+    @Test
+    void aRestoreShowsWhatItStoredAndWarnsOfLockedSecrets() throws IOException {
+        server.refuseNext(400, "invalid-backup", "The file is empty.");
+        server.answerNext(200, "application/json", """
+                {"taken":"2026-01-02T03:04:05Z","records":{"job":7},"unfinished":2,"locked_secrets":["db"]}""");
+
+        Result result = dkron(
+                        "restore", Files.write(folder.resolve("b"), backup).toString(), "--ignore-missing-keys")
+                .ends(0);
+
+        assertThat(result.out()).contains("restored the backup of 2026-01-02 04:04:05", "7  job", "unknown outcome: 2");
+        assertThat(result.err()).contains("set them again: db");
+        assertThat(server.asked()).last().asString().contains("replace=false&dry_run=false&ignore_missing_keys=true");
+    }
+}
