@@ -75,7 +75,7 @@ export async function refreshAccount() {
  */
 function checkSession(insist) {
     checking ??= refreshAccount().then((valid) => {
-        if (!valid && !loggingOut && (insist || !expired)) {
+        if (!valid && (insist || !expired)) {
             askForLogin();
         }
     }).finally(() => {
@@ -90,7 +90,9 @@ function hasUnsavedInput() {
 
 function askForLogin() {
     if (!hasUnsavedInput()) {
-        goToLogin();
+        if (!loggingOut) { // else the provider might never see the logout
+            goToLogin();
+        }
         return;
     }
     expired = true;
@@ -146,7 +148,8 @@ function changePassword() {
 }
 
 async function logOut() {
-    loggingOut = true; // a refused request must not lead to the login page before the provider has seen the logout
+    loggingOut = true;
+    window.addEventListener('pageshow', () => location.reload(), { once: true }); // Back must not show the page from the cache
     try {
         const { data } = await request('/v1/logout', { method: 'POST' });
         navigate(data?.location ?? '/ui/login');

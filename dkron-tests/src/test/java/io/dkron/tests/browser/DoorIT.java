@@ -24,6 +24,7 @@ class DoorIT {
             strings = {
                 "/ui/",
                 "/ui/jobs",
+                "/ui/login",
                 "/ui/cluster",
                 "/ui/jobs/new",
                 "/ui/jobs/new/",
