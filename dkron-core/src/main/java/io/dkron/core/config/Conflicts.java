@@ -1,5 +1,6 @@
 package io.dkron.core.config;
 
+import io.dkron.core.notification.ChatFormat;
 import io.dkron.core.notification.HttpHeader;
 import io.dkron.core.notification.NoticeRoute;
 import io.dkron.core.notification.NoticeText;
@@ -238,6 +239,15 @@ final class Conflicts {
                 given.containsKey(Setting.WEBHOOK_ENDPOINT) ? Setting.WEBHOOK_ENDPOINT : Setting.WEBHOOK_URL,
                 Setting.WEBHOOK_PAYLOAD);
         hook(Setting.PRE_WEBHOOK_ENDPOINT, Setting.PRE_WEBHOOK_PAYLOAD);
+        problems.unless(
+                !hasChatFormat() || settings.string(Setting.WEBHOOK_PAYLOAD).isEmpty(),
+                origin(Setting.WEBHOOK_FORMAT),
+                "contradicts webhook-payload; set only one of them");
+        address(Setting.PUBLIC_URL);
+        problems.unless(
+                !settings.string(Setting.PUBLIC_URL).matches("(?s).*[?#].*|[^/]*//[^/]*@.*"),
+                origin(Setting.PUBLIC_URL),
+                "must not have a login, a query or a fragment");
         address(Setting.CRONITOR_ENDPOINT);
         address(Setting.HEARTBEAT_URL);
         routes();
@@ -249,10 +259,11 @@ final class Conflicts {
         List<String> routes = settings.list(Setting.NOTIFY_ROUTES);
         for (int i = 0; i < routes.size(); i++) {
             try {
-                Setting needed =
-                        NoticeRoute.parse(routes.get(i)).isMail() ? Setting.MAIL_HOST : Setting.WEBHOOK_PAYLOAD;
+                NoticeRoute route = NoticeRoute.parse(routes.get(i));
+                Setting needed = route.isMail() ? Setting.MAIL_HOST : Setting.WEBHOOK_PAYLOAD;
+                boolean readyMade = !route.isMail() && (route.format().isPresent() || hasChatFormat());
                 problems.unless(
-                        !settings.string(needed).isEmpty(),
+                        readyMade || !settings.string(needed).isEmpty(),
                         origin(Setting.NOTIFY_ROUTES),
                         "route " + (i + 1) + " needs " + needed.key());
             } catch (IllegalArgumentException e) {
@@ -261,15 +272,21 @@ final class Conflicts {
         }
     }
 
+    private boolean hasChatFormat() {
+        return ChatFormat.named(settings.string(Setting.WEBHOOK_FORMAT)).isPresent();
+    }
+
     private void hook(Setting endpoint, Setting payload) {
         boolean where = !settings.string(endpoint).isEmpty();
-        boolean what = !settings.string(payload).isEmpty();
+        boolean readyMade = payload == Setting.WEBHOOK_PAYLOAD && hasChatFormat();
+        boolean what = readyMade || !settings.string(payload).isEmpty();
         boolean routed = what
                 && payload == Setting.WEBHOOK_PAYLOAD
                 && !settings.list(Setting.NOTIFY_ROUTES).isEmpty();
         if (where != what && !routed) {
-            warnings.add("no webhook is called: " + (where ? endpoint : payload).key() + " needs "
-                    + (where ? payload : endpoint).key() + " too");
+            Setting body = readyMade ? Setting.WEBHOOK_FORMAT : payload;
+            warnings.add("no webhook is called: " + (where ? endpoint : body).key() + " needs "
+                    + (where ? body : endpoint).key() + " too");
         }
         address(endpoint);
         template(payload);

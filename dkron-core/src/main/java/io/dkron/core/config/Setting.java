@@ -256,6 +256,11 @@ public enum Setting {
             "serf-reconnect-timeout", SettingType.DURATION, "24h", "how long a failed member is remembered"),
 
     // Notifications.
+    PUBLIC_URL(
+            "public-url",
+            SettingType.STRING,
+            "",
+            "address at which people reach the cluster, with its path prefix; notifications link to it"),
     MAIL_HOST("mail-host", SettingType.STRING, "", "mail server; needs mail-port, and an owner_email in the job"),
     MAIL_PORT("mail-port", SettingType.INT, "", "port of the mail server", 1, 65535),
     MAIL_TLS(
@@ -269,7 +274,7 @@ public enum Setting {
     MAIL_USERNAME("mail-username", SettingType.STRING, "", "user name for the mail server"),
     MAIL_PASSWORD("mail-password", SettingType.STRING, "", "password for the mail server", Trait.SECRET),
     MAIL_FROM("mail-from", SettingType.STRING, "dkron@localhost", "sender address of mails"),
-    MAIL_PAYLOAD("mail-payload", SettingType.STRING, "", "template of the mail text; default: the output"),
+    MAIL_PAYLOAD("mail-payload", SettingType.STRING, "", "template of the mail text; default: a summary of the run"),
     MAIL_SUBJECT_PREFIX("mail-subject-prefix", SettingType.STRING, "[Dkron]", "prefix of the mail subject"),
     WEBHOOK_ENDPOINT(
             "webhook-endpoint",
@@ -279,6 +284,12 @@ public enum Setting {
             Trait.SECRET),
     WEBHOOK_URL("webhook-url", SettingType.STRING, "", "alias of webhook-endpoint", Trait.SECRET),
     WEBHOOK_PAYLOAD("webhook-payload", SettingType.STRING, "", "template of the body for webhook-endpoint"),
+    WEBHOOK_FORMAT(
+            "webhook-format",
+            SettingType.CHOICE,
+            "template",
+            "body for webhook-endpoint and routes: that of webhook-payload, or a ready-made one for a chat service",
+            List.of("template", "slack", "teams", "discord")),
     WEBHOOK_HEADERS(
             "webhook-headers", SettingType.LIST, "", "headers for webhook-endpoint, each Name: value", Trait.SECRET),
     WEBHOOK_HEADER("webhook-header", SettingType.LIST, "", "alias of webhook-headers", Trait.SECRET),

@@ -6,6 +6,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.text.WebAddress;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -16,8 +17,9 @@ import java.util.regex.Pattern;
  *
  * @param conditions all must hold: {@code owner}, {@code status}, or a key of the job's metadata; keys in lower case
  * @param target a mail address, or the URL of a webhook, which may hold a secret
+ * @param format named before the URL; empty for that of the settings
  */
-public record NoticeRoute(Map<String, String> conditions, String target) {
+public record NoticeRoute(Map<String, String> conditions, String target, Optional<ChatFormat> format) {
     private static final String KEY = "[\\p{L}\\p{N}_./:-]++";
     private static final String AND = "(?:\\s*+(?:&&?|,(?=\\s|(?i:owner|status)))\\s*+|\\s++(?i:and)\\s++)";
 
@@ -33,7 +35,12 @@ public record NoticeRoute(Map<String, String> conditions, String target) {
     /** @throws IllegalArgumentException with what is wrong, and without the target */
     public static NoticeRoute parse(String text) {
         String[] sides = text.split("->", 2);
-        String target = unquoted(sides[sides.length - 1].strip());
+        String receiver = sides[sides.length - 1].strip();
+        String[] words = receiver.split("\\s+", 2);
+        Optional<ChatFormat> format = words.length == 2 && WebAddress.isValid(unquoted(words[1]))
+                ? ChatFormat.named(words[0])
+                : Optional.empty();
+        String target = unquoted(format.isPresent() ? words[1] : receiver);
         if (sides.length < 2 || !(target.matches("[^\\s@/]+@[^\\s@/]+") || WebAddress.isValid(target))) {
             throw new IllegalArgumentException("must end with -> and a mail address or a URL");
         }
@@ -41,7 +48,7 @@ public record NoticeRoute(Map<String, String> conditions, String target) {
         if (!conditions.getOrDefault("status", "alert").matches("(?i)success|failed|alert")) {
             throw new IllegalArgumentException("takes for status only success, failed or alert");
         }
-        return new NoticeRoute(Map.copyOf(conditions), target.replaceFirst("^mailto:", ""));
+        return new NoticeRoute(Map.copyOf(conditions), target.replaceFirst("^mailto:", ""), format);
     }
 
     private static Map<String, String> conditions(String text) {

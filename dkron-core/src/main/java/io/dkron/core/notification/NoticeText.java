@@ -2,8 +2,7 @@ package io.dkron.core.notification;
 
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.ExecutionId;
-import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobLink;
 import io.dkron.core.job.JobName;
 import io.dkron.core.notification.Notice.Line;
 import io.dkron.core.notification.Notice.Subject;
@@ -32,18 +31,18 @@ public final class NoticeText {
                 Optional.of(Instant.EPOCH),
                 List.of(new Line("node", Instant.EPOCH, Optional.of(Instant.EPOCH), true)),
                 0);
-        return fields(subject, Optional.empty(), "node", "output");
+        NoticeSummary summary =
+                new NoticeSummary("title", subject.state(), List.of(), List.of(), "", Optional.empty(), List.of());
+        return fields(subject, summary, "node", "output");
     }
 
     /**
      * The fields for templates.
      *
-     * @param job its current definition; empty if it was deleted
      * @param reporter name of the node that sends the notification
      * @param output the stored output
      */
-    public static Map<String, Object> fields(
-            Subject subject, Optional<JobDefinition> job, String reporter, String output) {
+    public static Map<String, Object> fields(Subject subject, NoticeSummary summary, String reporter, String output) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("Report", report(subject, reporter, output));
         fields.put("JobName", subject.job().value());
@@ -54,16 +53,16 @@ public final class NoticeText {
         fields.put("NodeName", subject.node());
         fields.put("Output", output);
         fields.put("Headline", subject.headline());
-        fields.put(
-                "Description",
-                job.map(known -> known.get(JobFields.DESCRIPTION)).orElse(""));
-        fields.put("Links", job.map(NoticeText::links).orElse(""));
+        fields.put("Description", summary.description());
+        fields.put("Links", links(summary));
+        fields.put("URL", summary.page().map(JobLink::url).orElse(""));
+        fields.put("Summary", summary.text());
         return fields;
     }
 
     /** One line for each link, since templates have no loops. */
-    private static String links(JobDefinition job) {
-        return job.get(JobFields.LINKS).stream()
+    private static String links(NoticeSummary summary) {
+        return summary.links().stream()
                 .map(link -> link.title() + ": " + link.url())
                 .collect(Collectors.joining("\n"));
     }

@@ -295,6 +295,12 @@ class SettingsTest {
                         "no webhook is called: webhook-url needs webhook-payload too");
         assertThat(problems(flags("webhook-url=http://a/", "webhook-endpoint=http://b/", "webhook-payload=x")))
                 .containsExactly("--webhook-url contradicts --webhook-endpoint");
+        assertThat(problems(flags("webhook-url=http://a/", "webhook-format=slack", "webhook-payload=x")))
+                .containsExactly("--webhook-format contradicts webhook-payload; set only one of them");
+        assertThat(problems(flags("public-url=cron.example.com")))
+                .containsExactly("--public-url must be a URL with http:// or https:// and a host");
+        assertThat(problems(flags("public-url=https://me:secret@cron.example.com")))
+                .containsExactly("--public-url must not have a login, a query or a fragment");
     }
 
     @Test

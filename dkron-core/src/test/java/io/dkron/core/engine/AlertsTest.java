@@ -89,7 +89,7 @@ class AlertsTest {
         bench.restart(Reason.NO_LEADER);
         assertThat(after(20)).hasSize(1);
         bench.finishAll(ExecutionState.SUCCESS);
-        assertThat(after(5)).hasSize(2).last().asString().startsWith("Good again: a");
+        assertThat(after(5)).hasSize(2).last().asString().startsWith("Resolved: a");
         assertThat(Figures.of(bench.job("a").state().tally()).get("expectations_kept"))
                 .hasToString("0.0000");
     }
@@ -106,7 +106,7 @@ class AlertsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SUCCESS, Good again: a (", "FAILED, Ended: a failed (", "CANCELLED, Ended: a was cancelled ("})
+    @CsvSource({"SUCCESS, Resolved: a (", "FAILED, Ended: a failed (", "CANCELLED, Ended: a was cancelled ("})
     void aLateStartThatEndsAtOnceIsToldWithItsEnd(ExecutionState end, String headline) {
         bench.save(job(STARTS));
         bench.refuseDispatches = true;
@@ -156,7 +156,7 @@ class AlertsTest {
         run(31, ExecutionState.FAILED);
         assertThat(after(10)).hasSize(1);
         bench.finishAll(ExecutionState.SUCCESS);
-        assertThat(after(2)).hasSize(2).last().asString().startsWith("Good again: a");
+        assertThat(after(2)).hasSize(2).last().asString().startsWith("Resolved: a");
     }
 
     @Test
@@ -267,7 +267,7 @@ class AlertsTest {
         bench.save(job(ENDS).schedule("@manually").owner("anna")); // so that the job is looked at
         assertThat(after(40)).hasSize(1);
         bench.finishAll(ExecutionState.SUCCESS);
-        assertThat(after(2)).hasSize(2).last().asString().startsWith("Good again");
+        assertThat(after(2)).hasSize(2).last().asString().startsWith("Resolved");
     }
 
     @Test

@@ -43,7 +43,9 @@ class DocumentedTemplatesTest {
             Template template =
                     Template.parse(example.group(1), NoticeText.sample()).orThrow();
             String output = "exit status 3\ndisk \"/srv\" is full\n";
-            assertThat(template.render(NoticeText.fields(subject, Optional.empty(), "server1", output)))
+            NoticeSummary summary =
+                    new NoticeSummary("", subject.state(), List.of(), List.of(), "", Optional.empty(), List.of());
+            assertThat(template.render(NoticeText.fields(subject, summary, "server1", output)))
                     .isEqualTo(example.group(2));
         }
     }

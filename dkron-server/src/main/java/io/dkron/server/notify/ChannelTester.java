@@ -9,6 +9,7 @@ import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeRoute;
+import io.dkron.core.notification.NoticeSummary;
 import io.dkron.core.template.TemplateException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -126,7 +127,12 @@ public final class ChannelTester {
                 .saying(text);
         Notice notice = new Notice(
                 target.channel(), start ? Moment.START : Moment.END, subject, target.recipient(), 0, now, false);
-        return new Message(notice, Optional.empty(), node, text, Optional.empty());
+        return new Message(
+                notice,
+                NoticeSummary.of(notice, Optional.empty(), Optional.empty(), Channels.context(settings)),
+                node,
+                text,
+                Optional.empty());
     }
 
     private CompletableFuture<Result> start(Target target, Message message) {

@@ -3,12 +3,15 @@ package io.dkron.server.notify;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.execution.Notification.Channel;
+import io.dkron.core.notification.ChatFormat;
 import io.dkron.core.notification.HttpHeader;
 import io.dkron.core.notification.NoticeRoute;
+import io.dkron.core.notification.NoticeSummary;
 import io.dkron.core.notification.NoticeText;
 import io.dkron.core.template.Template;
 import java.net.URI;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -31,7 +34,8 @@ public final class Channels {
         if (has(settings, Setting.MAIL_HOST) && settings.integer(Setting.MAIL_PORT) > 0) {
             on.add(Channel.MAIL);
         }
-        if (!settings.webhookEndpoint().isEmpty() && has(settings, Setting.WEBHOOK_PAYLOAD)) {
+        if (!settings.webhookEndpoint().isEmpty()
+                && (has(settings, Setting.WEBHOOK_PAYLOAD) || format(settings).isPresent())) {
             on.add(Channel.WEBHOOK);
         }
         if (has(settings, Setting.PRE_WEBHOOK_ENDPOINT) && has(settings, Setting.PRE_WEBHOOK_PAYLOAD)) {
@@ -47,6 +51,14 @@ public final class Channels {
         return settings.list(Setting.NOTIFY_ROUTES).stream()
                 .map(NoticeRoute::parse)
                 .toList();
+    }
+
+    static NoticeSummary.Context context(Settings settings) {
+        return new NoticeSummary.Context(settings.string(Setting.PUBLIC_URL), ZoneId.systemDefault());
+    }
+
+    private static Optional<ChatFormat> format(Settings settings) {
+        return ChatFormat.named(settings.string(Setting.WEBHOOK_FORMAT));
     }
 
     private static boolean has(Settings settings, Setting setting) {
@@ -66,13 +78,19 @@ public final class Channels {
         // Without webhook-headers, which may hold the key of another receiver.
         routed.forEach(route -> hooks.put(
                 route.recipient(),
-                new Webhook(http, URI.create(route.target()), settings.string(Setting.WEBHOOK_PAYLOAD), List.of())));
+                new Webhook(
+                        http,
+                        URI.create(route.target()),
+                        route.format().or(() -> format(settings)),
+                        settings.string(Setting.WEBHOOK_PAYLOAD),
+                        List.of())));
         if (on.contains(Channel.WEBHOOK)) {
             hooks.put(
                     "",
                     new Webhook(
                             http,
                             URI.create(settings.webhookEndpoint()),
+                            format(settings),
                             settings.string(Setting.WEBHOOK_PAYLOAD),
                             headers(settings.webhookHeaders())));
         }
@@ -90,6 +108,7 @@ public final class Channels {
                     new Webhook(
                             http,
                             URI.create(settings.string(Setting.PRE_WEBHOOK_ENDPOINT)),
+                            Optional.empty(),
                             settings.string(Setting.PRE_WEBHOOK_PAYLOAD),
                             headers(settings.list(Setting.PRE_WEBHOOK_HEADERS))));
         }

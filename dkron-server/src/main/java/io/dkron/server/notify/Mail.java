@@ -41,7 +41,7 @@ final class Mail implements Sender {
      * How to reach the server, and what to write.
      *
      * @param user sent with the password, if both are given
-     * @param payload template of the body; empty for the execution's output
+     * @param payload template of the body; empty for the summary
      */
     record Config(
             String host,
@@ -159,7 +159,7 @@ final class Mail implements Sender {
                 NoticeText.title(config.subjectPrefix(), message.notice().subject()), charset);
         mail.setSentDate(Date.from(message.notice().due()));
         mail.setHeader("Auto-Submitted", "auto-generated"); // prevents out-of-office replies
-        mail.setText(config.payload().map(message::render).orElse(message.output()), charset);
+        mail.setText(config.payload().map(message::render).orElseGet(message.summary()::text), charset);
         mail.saveChanges();
         return mail;
     }

@@ -1,7 +1,7 @@
 package io.dkron.server.notify;
 
-import io.dkron.core.job.JobDefinition;
 import io.dkron.core.notification.Notice;
+import io.dkron.core.notification.NoticeSummary;
 import io.dkron.core.notification.NoticeText;
 import io.dkron.core.template.Template;
 import java.net.URLEncoder;
@@ -12,12 +12,10 @@ import java.util.Optional;
 /**
  * A notification, before it gets the form of its channel. Immutable.
  *
- * @param job its current definition; empty if it was deleted, and in a test message
  * @param reporter the node that sends it
  * @param output the stored output of the execution
  */
-record Message(
-        Notice notice, Optional<JobDefinition> job, String reporter, String output, Optional<String> traceParent) {
+record Message(Notice notice, NoticeSummary summary, String reporter, String output, Optional<String> traceParent) {
     Message {
         Objects.requireNonNull(notice, "notice");
         Objects.requireNonNull(reporter, "reporter");
@@ -26,7 +24,7 @@ record Message(
 
     /** @throws io.dkron.core.template.TemplateException if a value does not fit where the template uses it */
     String render(Template template) {
-        return template.render(NoticeText.fields(notice.subject(), job, reporter, output));
+        return template.render(NoticeText.fields(notice.subject(), summary, reporter, output));
     }
 
     /**

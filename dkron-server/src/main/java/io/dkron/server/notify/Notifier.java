@@ -14,6 +14,7 @@ import io.dkron.core.execution.Notification.Moment;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.notification.Notice;
+import io.dkron.core.notification.NoticeSummary;
 import io.dkron.core.store.ExecutionRepository;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.template.TemplateException;
@@ -155,9 +156,7 @@ public final class Notifier {
                 throw new NotDeliveredException(
                         "channel " + notice.channel().text() + " is not set up on node " + parts.node());
             }
-            Optional<JobDefinition> job = parts.jobs().apply(notice.subject().job());
-            remark = sender.send(new Message(notice, job, parts.node(), output(notice), span))
-                    .remark();
+            remark = sender.send(message(notice, span)).remark();
             error = Optional.empty();
         } catch (NotDeliveredException e) {
             error = Optional.of(e.reason());
@@ -184,18 +183,17 @@ public final class Notifier {
         answer(key, notice, error, remark);
     }
 
-    private String output(Notice notice) {
-        if (notice.isOfAlert()) {
-            return notice.subject().headline();
-        }
-        if (notice.moment() == Moment.START) {
-            return "";
-        }
-        return parts.executions()
-                .find(notice.subject().job(), notice.subject().execution())
-                .map(Execution::output)
-                .map(output -> ExecutionJson.text(output.bytes()))
-                .orElse("");
+    private Message message(Notice notice, Optional<String> span) {
+        Notice.Subject subject = notice.subject();
+        Optional<Execution> run = notice.isOfAlert() || notice.moment() == Moment.START
+                ? Optional.empty()
+                : parts.executions().find(subject.job(), subject.execution());
+        String output = notice.isOfAlert()
+                ? subject.headline()
+                : run.map(found -> ExecutionJson.text(found.output().bytes())).orElse("");
+        NoticeSummary summary =
+                NoticeSummary.of(notice, run, parts.jobs().apply(subject.job()), Channels.context(parts.settings()));
+        return new Message(notice, summary, parts.node(), output, span);
     }
 
     private void answer(String key, Notice notice, Optional<String> error, String remark) {

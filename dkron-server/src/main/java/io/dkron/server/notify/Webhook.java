@@ -2,6 +2,7 @@ package io.dkron.server.notify;
 
 import io.dkron.core.job.HeaderLines.Header;
 import io.dkron.core.json.Json;
+import io.dkron.core.notification.ChatFormat;
 import io.dkron.core.notification.HttpHeader;
 import io.dkron.core.notification.NoticeText;
 import io.dkron.core.problem.InvalidInputException;
@@ -11,26 +12,31 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 
-/** POSTs a rendered template. */
+/** POSTs a rendered template, or a ready-made chat message. */
 final class Webhook implements Sender {
     private final Http http;
     private final URI endpoint;
-    private final Template payload;
+    private final Function<Message, byte[]> renderer;
     private final List<HttpHeader> headers;
     private final Redactor redactor;
 
-    Webhook(Http http, URI endpoint, String payload, List<HttpHeader> headers) {
+    /** @param payload the template, which counts only without a format */
+    Webhook(Http http, URI endpoint, Optional<ChatFormat> format, String payload, List<HttpHeader> headers) {
         this.http = Objects.requireNonNull(http, "http");
         this.endpoint = Objects.requireNonNull(endpoint, "endpoint");
-        this.payload = Template.parse(payload, NoticeText.sample()).orThrow();
+        Template template = Template.parse(payload, NoticeText.sample()).orThrow();
+        renderer = message -> format.map(chat -> chat.render(message.summary()))
+                .orElseGet(() -> message.render(template).getBytes(StandardCharsets.UTF_8));
         this.headers = List.copyOf(headers);
         redactor = Redactor.ofRequest(endpoint, headers, payload);
     }
 
     @Override
     public Receipt send(Message message) throws NotDeliveredException, InterruptedException {
-        byte[] body = message.render(payload).getBytes(StandardCharsets.UTF_8);
+        byte[] body = renderer.apply(message);
         List<Header> sent = new ArrayList<>();
         sent.add(new Header("Content-Type", isJson(body) ? "application/json" : "text/plain; charset=utf-8"));
         sent.add(new Header("Idempotency-Key", message.key()));

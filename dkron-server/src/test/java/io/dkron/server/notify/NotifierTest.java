@@ -26,6 +26,7 @@ import io.dkron.core.job.JobLink;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.notification.Notice;
+import io.dkron.core.notification.NoticeRoute;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.MemoryStore;
@@ -177,6 +178,37 @@ class NotifierTest {
         assertThat(got.header("Idempotency-Key")).contains("n%C3%A4chtlich/7-a1-end");
         assertThat(receiver.got.get(1).header("Idempotency-Key")).isEqualTo(got.header("Idempotency-Key"));
         assertThat(metrics.text()).contains("dkron_notifications_total{channel=\"webhook\",outcome=\"delivered\"} 2\n");
+    }
+
+    @Test
+    void theEndpointAndEachRouteGetTheirReadyMadeFormat() throws Exception {
+        String hook = "http://" + receiver.address();
+        String own = "team=shop -> discord " + hook + "/own";
+        String usual = "team=bank -> " + hook + "/usual";
+        jobs.put(new JobName("nächtlich"), JobDefinition.named("nächtlich").build());
+        Notifier notifier = notifier(
+                "webhook-endpoint",
+                hook + "/all",
+                "webhook-format",
+                "slack",
+                "public-url",
+                "https://cron.example.com",
+                "notify-routes",
+                own + "," + usual);
+        for (String recipient : List.of(
+                "", NoticeRoute.parse(own).recipient(), NoticeRoute.parse(usual).recipient())) {
+            assertThat(tell(notifier, notice(Channel.WEBHOOK, Moment.END, recipient)))
+                    .isEmpty();
+        }
+
+        assertThat(receiver.got).extracting(Receiver.Got::uri).containsExactly("/all", "/own", "/usual");
+        assertThat(receiver.got)
+                .extracting(got -> got.body().contains("\"embeds\""))
+                .containsExactly(false, true, false);
+        assertThat(receiver.got).allSatisfy(got -> {
+            assertThat(got.header("Content-Type")).contains("application/json");
+            assertThat(got.body()).contains("https://cron.example.com/ui/jobs/n%C3%A4chtlich/runs/7-a1");
+        });
     }
 
     @Test
@@ -394,7 +426,8 @@ class NotifierTest {
             assertThat(got[0].getSubject()).isEqualTo("[Dkron]Failed nächtlich execution report");
             assertThat(got[0].getFrom()[0].toString()).isEqualTo("Dkron <dkron@example.org>");
             assertThat(got[0].getContent().toString().replace("\r\n", "\n").stripTrailing())
-                    .isEqualTo(OUTPUT.stripTrailing());
+                    .startsWith("Failed: nächtlich\n\nJob:      nächtlich\nNode:     a1\n")
+                    .endsWith("Last lines of the output:\n" + OUTPUT.indent(4).stripTrailing());
             assertThat(got[0].getContentType()).containsIgnoringCase("text/plain; charset=utf-8");
             assertThat(got[0].getMessageID()).isEqualTo("<n=C3=A4chtlich=7-a1-end@dkron>");
         } finally {
@@ -454,7 +487,7 @@ class NotifierTest {
             }
             assertThat(mail.open).hasSize(4).allMatch(line -> line.startsWith("EHLO") || line.equals("STARTTLS"));
             assertThat(mail.secured)
-                    .contains("MAIL FROM:<dkron@localhost>", "RCPT TO:<me@example.org>", "and left =C3=A9")
+                    .contains("MAIL FROM:<dkron@localhost>", "RCPT TO:<me@example.org>", "    and left =C3=A9")
                     .filteredOn(line -> line.startsWith("AUTH PLAIN"))
                     .hasSize(2);
         }

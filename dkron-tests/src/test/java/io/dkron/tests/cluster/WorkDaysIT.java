@@ -96,7 +96,7 @@ class WorkDaysIT {
         return told.stream()
                 .filter(each -> keys.add(each.key()))
                 .map(each -> each.text().replaceFirst("(: \\w+).*", "$1"))
-                .map(text -> text.replace("Started: stuck", "Good again: stuck")) // if its first run takes over 5 s
+                .map(text -> text.replace("Started: stuck", "Resolved: stuck")) // if its first run takes over 5 s
                 .toList();
     }
 
@@ -195,7 +195,7 @@ class WorkDaysIT {
         assertThat(alerts.exit()).isOne();
         assertThat(alerts.output()).contains("sleeper", "acknowledged by");
         Files.createFile(wake);
-        awaitMessages("Alert: sleeper", "Good again: sleeper");
+        awaitMessages("Alert: sleeper", "Resolved: sleeper");
     }
 
     private void theAgentIsStopped() {
@@ -204,8 +204,8 @@ class WorkDaysIT {
         ObjectNode job = onAgent("stuck", "@every 2s", "true").put("misfire", "once");
         job.putObject("expect").put("start_within", "10s");
         System.out.println("stuck is due at " + api.save(job).path("next"));
-        awaitMessages("Alert: sleeper", "Good again: sleeper", "Alert: stuck");
+        awaitMessages("Alert: sleeper", "Resolved: sleeper", "Alert: stuck");
         agent.start();
-        awaitMessages("Alert: sleeper", "Good again: sleeper", "Alert: stuck", "Good again: stuck");
+        awaitMessages("Alert: sleeper", "Resolved: sleeper", "Alert: stuck", "Resolved: stuck");
     }
 }

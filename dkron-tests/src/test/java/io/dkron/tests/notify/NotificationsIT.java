@@ -146,7 +146,9 @@ class NotificationsIT {
         MimeMessage got = mails("mailed").get(0);
         assertThat(got.getSubject()).isEqualTo("[Dkron]Success mailed execution report");
         assertThat(got.getAllRecipients()[0].toString()).isEqualTo("me@example.org");
-        assertThat(got.getContent().toString()).isEqualToIgnoringNewLines("done\n");
+        assertThat(got.getContent().toString().lines())
+                .startsWith("Succeeded: mailed")
+                .endsWith("Last lines of the output:", "    done");
         assertThat(mails("unmailed")).isEmpty();
         await("both to stand at the execution")
                 .atMost(LONG)

@@ -159,7 +159,7 @@ public final class NotificationPolicy {
                 .map(text -> ", reason " + text)
                 .orElse("");
         String news = switch (status) {
-            case SUCCESS -> "Good again: " + entry.name();
+            case SUCCESS -> "Resolved: " + entry.name();
             case RUNNING -> "Started: " + entry.name();
             case CANCELLED -> "Ended: " + entry.name() + " was cancelled";
             case PARTIALLY_FAILED -> "Ended: " + entry.name() + " failed on some nodes" + reason;
