@@ -1,5 +1,6 @@
 package io.dkron.cli.apply;
 
+import io.dkron.cli.client.Fields;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -14,6 +15,8 @@ import java.util.Optional;
  */
 public record Change(
         String name, Kind kind, Optional<Checked> wanted, Optional<Definition> stored, Optional<String> etag) {
+    private static final String DISABLED = "disabled";
+
     /** The kinds of change, with the words that are printed. */
     public enum Kind {
         CREATE("created"),
@@ -41,6 +44,32 @@ public record Change(
         Kind kind = stored.map(now -> now.equals(wanted.definition()) ? Kind.KEEP : Kind.UPDATE)
                 .orElse(Kind.CREATE);
         return new Change(wanted.source().name(), kind, Optional.of(wanted), stored, etag);
+    }
+
+    /** Whether it enables a job that is disabled on the server. */
+    public boolean enables() {
+        return kind == Kind.UPDATE
+                && Fields.flag(stored.orElseThrow().brief(), DISABLED)
+                && !Fields.flag(wanted.orElseThrow().definition().brief(), DISABLED);
+    }
+
+    /** Whether it enables a job only because the file does not mention {@code disabled}. */
+    public boolean enablesByOmission() {
+        return enables() && !wanted.orElseThrow().source().fields().containsKey(DISABLED);
+    }
+
+    /** This change, but one that {@link #enablesByOmission} leaves the job disabled. */
+    public Change keepingDisabled() {
+        if (!enablesByOmission()) {
+            return this;
+        }
+        Checked job = wanted.orElseThrow();
+        Checked disabled = new Checked(
+                job.source().with(DISABLED, true),
+                job.definition().with(DISABLED, true),
+                job.schedule(),
+                job.warnings());
+        return save(disabled, stored, etag);
     }
 
     static Change delete(String name, Definition stored, Optional<String> etag) {

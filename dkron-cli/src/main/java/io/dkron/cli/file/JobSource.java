@@ -47,6 +47,13 @@ public final class JobSource {
         return Json.readObject(json);
     }
 
+    /** This job with a further field. */
+    public JobSource with(String field, Object value) {
+        Map<String, Object> fields = fields();
+        fields.put(field, value);
+        return new JobSource(place, fields, lines);
+    }
+
     /** The job as the body of a request. */
     public byte[] json() {
         return json.clone();

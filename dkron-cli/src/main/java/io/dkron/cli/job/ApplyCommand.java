@@ -51,8 +51,11 @@ public final class ApplyCommand extends ApiCommand {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "delete without asking")
+            description = "delete and enable jobs without asking")
     private boolean yes;
+
+    @Option(names = "--keep-disabled", description = "leave disabled jobs so, unless their file says disabled: false")
+    private boolean keepDisabled;
 
     ApplyCommand(Surroundings surroundings) {
         super(surroundings);
@@ -69,7 +72,7 @@ public final class ApplyCommand extends ApiCommand {
             List<Checked> checked = new Checker(api, calendars).check(contents.jobs());
             calendars.forEach(this::warn);
             warn(checked);
-            List<Change> plan = new Planner(api).plan(checked, labels);
+            List<Change> plan = withDisabledJobs(new Planner(api).plan(checked, labels));
             DuplicateFinder.find(api, plan)
                     .forEach(duplicate -> warn(
                             duplicate.job(),
@@ -113,6 +116,26 @@ public final class ApplyCommand extends ApiCommand {
                 + job.source().name() + ": " + warning));
     }
 
+    /** Somebody may have disabled a job for a reason that the file knows nothing of. A script gets a warning, a person a question. */
+    private List<Change> withDisabledJobs(List<Change> plan) {
+        List<Change> enabled = plan.stream().filter(Change::enablesByOmission).toList();
+        boolean keep = keepDisabled;
+        if (!keep && !enabled.isEmpty()) {
+            enabled.forEach(change -> warn(
+                    change.wanted().orElseThrow(),
+                    "is disabled on the server, and the file enables it; use --keep-disabled to prevent that"));
+            keep = !dryRun
+                    && !yes
+                    && canAsk()
+                    && !agrees(enabled.size() == 1 ? "Enable this job?" : "Enable these jobs?");
+        }
+        return keep ? plan.stream().map(Change::keepingDisabled).toList() : plan;
+    }
+
+    private boolean canAsk() {
+        return surroundings().terminal().person() && !files.usesStandardInput();
+    }
+
     /** Asks before jobs are deleted, unless {@code -y} was given. */
     private boolean agreed(List<Change> plan) {
         List<String> going = plan.stream()
@@ -124,7 +147,7 @@ public final class ApplyCommand extends ApiCommand {
         }
         err().println("in none of the files:");
         going.forEach(name -> err().println("  " + Safe.text(name)));
-        if (!surroundings().terminal().person() || files.usesStandardInput()) {
+        if (!canAsk()) {
             throw wrong("--prune: cannot ask for confirmation; use -y to delete them, or --dry-run to see them");
         }
         if (agrees("Delete these jobs and all their executions?")) {
@@ -135,14 +158,16 @@ public final class ApplyCommand extends ApiCommand {
     }
 
     private int apply(ApiClient api, List<CalendarChange> calendars, List<Change> plan) {
-        Applier applier =
-                new Applier(api, change -> done(change.name(), change.kind()), message -> failed(Safe.text(message)));
+        Applier applier = new Applier(
+                api,
+                change -> done(change.name(), change.kind(), change.enables() ? " and enabled" : ""),
+                message -> failed(Safe.text(message)));
         for (CalendarChange calendar : calendars) {
             if (!applier.apply(calendar)) {
                 failed("no job was changed"); // it would fire on the wrong days
                 return FAILED;
             }
-            done("calendar " + calendar.source().name(), calendar.kind());
+            done("calendar " + calendar.source().name(), calendar.kind(), "");
         }
         int failures = applier.apply(plan);
         if (failures > 0) {
@@ -151,8 +176,8 @@ public final class ApplyCommand extends ApiCommand {
         return failures == 0 ? OK : FAILED;
     }
 
-    private void done(String name, Change.Kind kind) {
-        String line = Safe.text(name) + " " + kind.done();
+    private void done(String name, Change.Kind kind, String remark) {
+        String line = Safe.text(name) + " " + kind.done() + remark;
         out().println(
                         switch (kind) {
                             case CREATE, UPDATE -> surroundings().terminal().green(line);

@@ -48,6 +48,46 @@ class ApplyCommandTest extends CommandTest {
         assertThat(server.job("a").get(JobFields.LINKS)).isEmpty();
     }
 
+    private String fileOfADisabledJob(String more) {
+        server.store("{\"name\":\"pay\",\"schedule\":\"@every 1h\",\"disabled\":true}");
+        return file("pay.yaml", "name: pay\n" + HOURLY + more);
+    }
+
+    @Test
+    void enablingADisabledJobIsSaidAndWarnedOf() {
+        Result result = dkron("apply", "-f", fileOfADisabledJob("")).ends(0);
+
+        assertThat(result.out().lines()).containsExactly("pay updated and enabled");
+        assertThat(result.err()).contains("job pay: is disabled on the server", "--keep-disabled");
+        assertThat(server.job("pay").disabled()).isFalse();
+    }
+
+    @Test
+    void aPersonIsAskedBeforeADisabledJobIsEnabled() {
+        String file = fileOfADisabledJob("retries: 2\n");
+        on(PERSON);
+        typed("n\n");
+        assertThat(dkron("apply", "-f", file).ends(0).out().lines()).containsExactly("pay updated");
+        assertThat(server.job("pay").disabled()).isTrue();
+        assertThat(server.job("pay").retry().retries()).isEqualTo(2);
+
+        typed("y\n");
+        assertThat(dkron("apply", "-f", file).ends(0).out().lines()).containsExactly("pay updated and enabled");
+    }
+
+    @Test
+    void keepDisabledYieldsOnlyToAFileThatSaysSo() {
+        Result kept =
+                dkron("apply", "--keep-disabled", "-f", fileOfADisabledJob("")).ends(0);
+        assertThat(kept.out().lines()).containsExactly("pay unchanged");
+        assertThat(server.writes()).isEmpty();
+
+        Result enabled = dkron("apply", "--keep-disabled", "-f", fileOfADisabledJob("disabled: false\n"))
+                .ends(0);
+        assertThat(enabled.out().lines()).containsExactly("pay updated and enabled");
+        assertThat(kept.err() + enabled.err()).isEmpty();
+    }
+
     @Test
     void oneWrongJobChangesNothingAndEveryFaultIsTold() {
         file("a.yaml", "name: a\n" + HOURLY);
