@@ -76,6 +76,7 @@ public final class AccessCommand extends AccountCommands.Group {
                 return FAILED;
             }
             api.ask(Call.delete("/v1/access"));
+            out().println("all users and tokens removed");
             return OK;
         }
     }

@@ -89,15 +89,24 @@ final class AccountCommands {
 
         private final String path;
 
-        /** @param path of the accounts in the API */
-        Revoking(Surroundings surroundings, String path) {
+        private final String confirmation;
+
+        /**
+         * @param path of the accounts in the API
+         * @param confirmation with {@code %s} for the name
+         */
+        Revoking(Surroundings surroundings, String path, String confirmation) {
             super(surroundings);
             this.path = path;
+            this.confirmation = confirmation;
         }
 
         @Override
         protected final int run(ApiClient api) {
-            names.forEach(name -> api.ask(Call.delete(path + "/" + Call.encoded(name))));
+            for (String name : names) {
+                api.ask(Call.delete(path + "/" + Call.encoded(name)));
+                out().println(confirmation.formatted(Safe.text(name)));
+            }
             return OK;
         }
     }

@@ -104,6 +104,7 @@ public final class LoginCommands {
             if (cookie.isPresent()) {
                 client(api, cookie).ask(Call.post("/v1/logout"));
             }
+            out().println((cookie.isPresent() ? "logged out of " : "not logged in to ") + api.endpoint());
             return OK;
         }
     }

@@ -83,6 +83,7 @@ public final class SecretCommand extends AccountCommands.Group {
                 secret.put("jobs", jobs.contains("*") ? List.of() : jobs);
             }
             api.ask(Call.put(PATH + "/" + Call.encoded(name), Json.write(secret)));
+            out().println("secret " + Safe.text(name) + " saved");
             return OK;
         }
 
@@ -160,8 +161,11 @@ public final class SecretCommand extends AccountCommands.Group {
 
         @Override
         protected int run(ApiClient api) {
-            all(api).forEach(secret ->
-                    api.ask(Call.put(PATH + "/" + Call.encoded(Fields.text(secret, "name")), Json.write(Map.of()))));
+            for (Map<String, Object> secret : all(api)) {
+                String name = Fields.text(secret, "name");
+                api.ask(Call.put(PATH + "/" + Call.encoded(name), Json.write(Map.of())));
+                out().println("secret " + Safe.text(name) + " resealed");
+            }
             return OK;
         }
     }
@@ -170,7 +174,7 @@ public final class SecretCommand extends AccountCommands.Group {
     @Command(name = "delete", description = "Delete secrets that no job uses.")
     public static final class Delete extends AccountCommands.Revoking {
         public Delete(Surroundings surroundings) {
-            super(surroundings, PATH);
+            super(surroundings, PATH, "secret %s deleted");
         }
     }
 }

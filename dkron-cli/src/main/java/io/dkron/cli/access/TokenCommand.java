@@ -6,6 +6,7 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.job.ApiCommand;
 import io.dkron.cli.job.Surroundings;
+import io.dkron.cli.print.Safe;
 import io.dkron.core.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,6 +58,8 @@ public final class TokenCommand extends AccountCommands.Group {
             lasts.ifPresent(time -> token.put("expires_in", time));
             nodes.addTo(token);
             Answer answer = api.ask(Call.post("/v1/tokens", Json.write(token)));
+            // Not on standard output, from which scripts take the token.
+            err().println("token " + Safe.text(name) + " created; it is not shown again");
             AccountCommands.printWarnings(answer, err());
             out().println(Fields.text(answer.object(), "token"));
             return OK;
@@ -75,7 +78,7 @@ public final class TokenCommand extends AccountCommands.Group {
     @Command(name = "revoke", description = "Revoke tokens. They end at once.")
     public static final class Revoke extends AccountCommands.Revoking {
         public Revoke(Surroundings surroundings) {
-            super(surroundings, "/v1/tokens");
+            super(surroundings, "/v1/tokens", "token %s revoked");
         }
     }
 }

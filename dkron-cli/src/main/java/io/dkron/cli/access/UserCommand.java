@@ -4,6 +4,7 @@ import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.job.ApiCommand;
 import io.dkron.cli.job.Surroundings;
+import io.dkron.cli.print.Safe;
 import io.dkron.core.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -73,6 +74,7 @@ public final class UserCommand extends AccountCommands.Group {
             }
             AccountCommands.printWarnings(
                     api.ask(Call.put("/v1/users/" + Call.encoded(name), Json.write(user))), err());
+            out().println("user " + Safe.text(name) + " saved");
             return OK;
         }
 
@@ -155,7 +157,7 @@ public final class UserCommand extends AccountCommands.Group {
     @Command(name = "revoke", description = "Remove users. Their sessions end at once.")
     public static final class Remove extends AccountCommands.Revoking {
         public Remove(Surroundings surroundings) {
-            super(surroundings, "/v1/users");
+            super(surroundings, "/v1/users", "user %s revoked");
         }
     }
 }

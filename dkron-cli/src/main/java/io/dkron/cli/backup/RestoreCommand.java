@@ -121,7 +121,7 @@ public final class RestoreCommand extends ApiCommand {
 
     private void print(Map<String, Object> summary) {
         out().println((dryRun ? "would restore" : "restored") + " the backup of "
-                + when().local(Instant.parse(Fields.text(summary, "taken"))));
+                + when().zoned(Instant.parse(Fields.text(summary, "taken"))));
         Fields.object(summary, "records")
                 .forEach((kind, count) -> out().println(String.format("%9s  %s", count, Safe.text(kind))));
         String unfinished = Fields.number(summary, "unfinished");

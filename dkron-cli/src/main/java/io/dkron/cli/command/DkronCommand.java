@@ -8,17 +8,22 @@ import io.dkron.cli.access.TokenCommand;
 import io.dkron.cli.access.UserCommand;
 import io.dkron.cli.backup.BackupCommand;
 import io.dkron.cli.backup.RestoreCommand;
+import io.dkron.cli.cluster.NodeCommand;
+import io.dkron.cli.cluster.StatusCommand;
 import io.dkron.cli.days.AlertsCommand;
 import io.dkron.cli.days.CalendarCommand;
 import io.dkron.cli.days.ReportCommand;
 import io.dkron.cli.importing.ImportCommand;
+import io.dkron.cli.job.ApiCommand;
 import io.dkron.cli.job.ApplyCommand;
 import io.dkron.cli.job.Commands;
 import io.dkron.cli.job.JobCommand;
 import io.dkron.cli.job.Surroundings;
 import io.dkron.cli.job.ValidateCommand;
 import io.dkron.cli.notify.NotifyCommand;
+import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.StandardOutput;
+import io.dkron.core.text.NearestName;
 import java.io.ByteArrayInputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -31,6 +36,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -39,10 +45,11 @@ import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * {@code dkron} with all its subcommands. They exit with 0 on success and 1 on errors. The commands that the original
- * does not have exit with 2 if the command line is wrong.
+ * does not have exit with 2 if the command line is wrong, and so does an unknown command.
  */
 @Command(name = "dkron", description = "Runs scheduled jobs on a cluster.")
 public final class DkronCommand implements Callable<Integer> {
@@ -50,6 +57,8 @@ public final class DkronCommand implements Callable<Integer> {
     private static final int USAGE_ERROR = 2;
     private static final Set<String> WITH_USAGE_ERROR = Set.of(
             "job",
+            "status",
+            "node",
             "apply",
             "validate",
             "login",
@@ -129,6 +138,8 @@ public final class DkronCommand implements Callable<Integer> {
     private static Map<String, Class<?>> subcommands() {
         Map<String, Class<?>> commands = new LinkedHashMap<>();
         commands.put("job", JobCommand.class);
+        commands.put("status", StatusCommand.class);
+        commands.put("node", NodeCommand.class);
         commands.put("apply", ApplyCommand.class);
         commands.put("validate", ValidateCommand.class);
         commands.put("import", ImportCommand.class);
@@ -184,6 +195,9 @@ public final class DkronCommand implements Callable<Integer> {
 
     private static void withHelp(CommandLine line) {
         line.getSubcommands().values().forEach(DkronCommand::withHelp);
+        if (line.getCommand() instanceof ApiCommand) { // the connection flags would take four lines of each synopsis
+            line.getCommandSpec().usageMessage().abbreviateSynopsis(true);
+        }
         if (line.getCommandSpec().findOption("--help") == null) {
             line.getCommandSpec()
                     .addOption(CommandLine.Model.OptionSpec.builder("-h", "--help")
@@ -196,9 +210,24 @@ public final class DkronCommand implements Callable<Integer> {
     private static int wrong(ParameterException failure, String[] arguments) {
         CommandLine command = failure.getCommandLine();
         PrintWriter err = command.getErr();
-        err.println("dkron: " + failure.getMessage());
-        err.println("dkron: see " + command.getCommandSpec().qualifiedName() + " --help");
-        return hasUsageError(command) ? USAGE_ERROR : FAILED;
+        String group = command.getCommandSpec().qualifiedName();
+        Optional<String> unknown = unknownCommand(failure);
+        err.println("dkron: "
+                + unknown.map(name -> "unknown command " + Safe.text(name)
+                                + NearestName.of(name, command.getSubcommands().keySet())
+                                        .map(nearest -> "; did you mean " + group + " " + nearest + "?")
+                                        .orElse(""))
+                        .orElse(failure.getMessage()));
+        err.println("dkron: see " + group + " --help");
+        return hasUsageError(command) || unknown.isPresent() && command.getParent() == null ? USAGE_ERROR : FAILED;
+    }
+
+    /** The word that stands where a subcommand should. */
+    private static Optional<String> unknownCommand(ParameterException failure) {
+        return failure instanceof UnmatchedArgumentException unmatched
+                        && !failure.getCommandLine().getSubcommands().isEmpty()
+                ? unmatched.getUnmatched().stream().findFirst().filter(word -> !word.startsWith("-"))
+                : Optional.empty();
     }
 
     private static boolean hasUsageError(CommandLine command) {

@@ -166,7 +166,7 @@ final class StoreCommand implements Callable<Integer> {
             description = {
                 "Let a server continue with a store that went back in time.",
                 "A store does that if it is restored from a copy, or fails over to a replica without the last writes.",
-                "Lost data stays lost, and past firings are recorded as missed."
+                "Lost data stays lost, and past scheduled runs are recorded as missed."
             })
     static final class AcceptRollback implements Callable<Integer> {
         private static final int SECONDS = 60;

@@ -69,6 +69,7 @@ public final class CalendarCommand {
                     .filter(header -> header.getKey().equalsIgnoreCase("Warning"))
                     .flatMap(header -> header.getValue().stream())
                     .forEach(warning -> err().println("warning: " + Safe.text(text(warning))));
+            out().println("calendar " + Safe.text(name) + " saved");
             return OK;
         }
 
@@ -146,6 +147,7 @@ public final class CalendarCommand {
         @Override
         protected int run(ApiClient api) {
             api.ask(Call.delete(PATH + "/" + Call.encoded(name)));
+            out().println("calendar " + Safe.text(name) + " deleted");
             return OK;
         }
     }

@@ -10,7 +10,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -25,8 +25,8 @@ public abstract class ApiCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Mixin
-    private ServerOption server;
+    @ArgGroup(validate = false, heading = "%nConnection:%n")
+    private ServerOption server = new ServerOption();
 
     protected ApiCommand(Surroundings surroundings) {
         this.surroundings = surroundings;

@@ -81,7 +81,7 @@ final class JobHistoryCommand extends ApiCommand {
             return;
         }
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("STARTED", "NODE", "STATE", "TOOK", "ATTEMPT", "TRIGGER", "EXECUTION"));
+        rows.add(List.of("STARTED", "NODE", "STATE", "DURATION", "ATTEMPT", "TRIGGER", "EXECUTION"));
         for (Map<String, Object> run : runs) {
             rows.add(List.of(
                     Fields.time(run, "started_at").map(when()::both).orElse("-"),

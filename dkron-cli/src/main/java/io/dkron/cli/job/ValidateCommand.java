@@ -70,7 +70,7 @@ public final class ValidateCommand extends ApiCommand {
                 .findFirst()
                 .flatMap(new JobText(when())::firing)
                 .map(time -> ", next " + time)
-                .orElse(", no further firings");
+                .orElse(", no upcoming runs");
         return (words.isEmpty() ? "" : ", " + words) + at;
     }
 }

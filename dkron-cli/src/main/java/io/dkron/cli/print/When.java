@@ -9,7 +9,6 @@ import java.util.Locale;
 
 /** Formats instants and durations for people. Immutable. */
 public final class When {
-    private static final DateTimeFormatter LOCAL = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT);
     private static final DateTimeFormatter ZONED = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss z", Locale.US);
     private static final long MINUTE = 60;
     private static final long HOUR = 60 * MINUTE;
@@ -22,19 +21,14 @@ public final class When {
         this.clock = clock;
     }
 
-    /** The local time, such as {@code 2026-11-29 03:00:00}. */
-    public String local(Instant time) {
-        return LOCAL.format(time.atZone(clock.getZone()));
-    }
-
     /** The local time with its zone, such as {@code 2026-11-29 03:00:00 CET}. */
     public String zoned(Instant time) {
         return ZONED.format(time.atZone(clock.getZone()));
     }
 
-    /** The local and the relative time, such as {@code 2026-11-29 03:00:00 (in 3h)}. */
+    /** The local and the relative time, such as {@code 2026-11-29 03:00:00 CET (in 3h)}. */
     public String both(Instant time) {
-        return local(time) + " (" + relative(time) + ")";
+        return zoned(time) + " (" + relative(time) + ")";
     }
 
     /** {@code in 3h}, {@code 2d ago}, {@code now}. */

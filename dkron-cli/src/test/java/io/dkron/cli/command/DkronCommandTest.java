@@ -37,8 +37,8 @@ class DkronCommandTest {
     }
 
     @Test
-    void anUnknownCommandEndsWithOne() {
-        assertThat(run("frob")).isEqualTo(1);
+    void anUnknownCommandEndsWithTwo() {
+        assertThat(run("frob")).isEqualTo(2);
         assertThat(err.toString()).contains("frob");
     }
 

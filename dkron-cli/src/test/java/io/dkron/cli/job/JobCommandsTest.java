@@ -196,8 +196,8 @@ class JobCommandsTest extends CommandTest {
         server.executions("backup", run("1-a", "a", "success", 1));
         assertThat(dkron("job", "history", "backup", "-n", "3").ends(0).out().lines())
                 .containsExactly(
-                        "STARTED                       NODE  STATE    TOOK  ATTEMPT  TRIGGER  EXECUTION",
-                        "2026-01-02 04:00:00 (4m ago)  a     success  1.5s  1        manual   1-a");
+                        "STARTED                           NODE  STATE    DURATION  ATTEMPT  TRIGGER  EXECUTION",
+                        "2026-01-02 04:00:00 CET (4m ago)  a     success  1.5s      1        manual   1-a");
         assertThat(server.asked()).contains("GET /v1/jobs/backup/executions?_end=3&output_size_limit=0");
     }
 
@@ -233,7 +233,7 @@ class JobCommandsTest extends CommandTest {
                  {"id":"6","revision":1,"changes":[],"job":{}}]""");
         assertThat(dkron("job", "history", "backup", "--changes").ends(0).out().lines())
                 .containsExactly(
-                        "7  2026-01-02 04:00:00 (4m ago)  changed by anna (password, 10.0.0.7, x\\u001b[1m)",
+                        "7  2026-01-02 04:00:00 CET (4m ago)  changed by anna (password, 10.0.0.7, x\\u001b[1m)",
                         "  + retries: 2",
                         "  - schedule: \"@daily\"",
                         "  + schedule: \"@hourly\"",

@@ -38,6 +38,6 @@ class WhenTest {
 
     @org.junit.jupiter.api.Test
     void timesAreThoseOfTheLocalClock() {
-        assertThat(when.both(NOW.plusSeconds(120))).isEqualTo("2026-01-02 04:06:05 (in 2m)");
+        assertThat(when.both(NOW.plusSeconds(120))).isEqualTo("2026-01-02 04:06:05 CET (in 2m)");
     }
 }

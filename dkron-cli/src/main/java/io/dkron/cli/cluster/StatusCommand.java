@@ -1,0 +1,83 @@
+package io.dkron.cli.cluster;
+
+import io.dkron.cli.client.ApiClient;
+import io.dkron.cli.client.Call;
+import io.dkron.cli.client.Fields;
+import io.dkron.cli.job.ApiCommand;
+import io.dkron.cli.job.Surroundings;
+import io.dkron.cli.print.Safe;
+import io.dkron.cli.print.TextTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+
+/** {@code dkron status}. */
+@Command(
+        name = "status",
+        description = "Show the state of the cluster. Exits with 1 while it has no leader or its store is unavailable.")
+public final class StatusCommand extends ApiCommand {
+    public StatusCommand(Surroundings surroundings) {
+        super(surroundings);
+    }
+
+    @Override
+    protected int run(ApiClient api) {
+        Map<String, Object> overview = api.ask(Call.get("/v1/overview")).object();
+        Map<String, Object> cluster = Fields.object(overview, "cluster");
+        List<NodeRow> nodes = NodeRow.all(api);
+        String leader = Fields.text(cluster, "leader");
+        boolean storeUp = Fields.text(cluster, "store_status").equals("ok");
+        TextTable.print(
+                List.of(
+                        row("Leader", leader.isEmpty() ? "none is elected" : leader),
+                        row("Store", Fields.text(cluster, "store") + (storeUp ? ", available" : ", unavailable")),
+                        row("Servers", alive(nodes, true) + "; " + redundancy(cluster)),
+                        row("Agents", alive(nodes, false)),
+                        row("Jobs", jobs(Fields.object(overview, "jobs"))),
+                        row("Running", Fields.number(overview, "running")),
+                        row("As seen by", Fields.text(cluster, "node"))),
+                out());
+        return leader.isEmpty() || !storeUp ? FAILED : OK;
+    }
+
+    private static List<String> row(String label, String value) {
+        return List.of(label + ":", Safe.text(value));
+    }
+
+    /** Nodes that left are no longer expected. */
+    private static String alive(List<NodeRow> nodes, boolean servers) {
+        List<NodeRow> expected = nodes.stream()
+                .filter(node -> node.server() == servers && !node.status().equals("left"))
+                .toList();
+        List<NodeRow> others =
+                expected.stream().filter(node -> !node.status().equals("alive")).toList();
+        String count = (expected.size() - others.size()) + " of " + expected.size() + " alive";
+        if (others.isEmpty()) {
+            return expected.isEmpty() ? "none" : count;
+        }
+        return others.stream()
+                .limit(5)
+                .map(node -> node.name() + " " + node.status())
+                .collect(Collectors.joining(", ", count + " (", others.size() > 5 ? ", …)" : ")"));
+    }
+
+    private static String redundancy(Map<String, Object> cluster) {
+        String spare = Fields.number(cluster, "spare_servers");
+        if (spare.startsWith("-")) {
+            return "the majority is lost";
+        }
+        return spare.equals("0") ? "no redundancy" : spare + " more may fail";
+    }
+
+    private static String jobs(Map<String, Object> counts) {
+        List<String> parts = new ArrayList<>(List.of(Fields.number(counts, "total")));
+        for (String state : List.of("failed", "partially_failed", "disabled")) {
+            if (!Fields.number(counts, state).matches("0?")) {
+                parts.add(Fields.number(counts, state) + " " + state.replace('_', ' '));
+            }
+        }
+        return String.join(", ", parts);
+    }
+}

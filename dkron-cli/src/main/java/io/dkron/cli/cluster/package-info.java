@@ -1,0 +1,2 @@
+/** Commands that show the cluster through a server's API. */
+package io.dkron.cli.cluster;

@@ -1,0 +1,108 @@
+package io.dkron.cli.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code dkron status} and {@code dkron node}, and what all commands of the API have in common. */
+class ClusterCommandsTest extends CommandTest {
+    private static final String JSON = "application/json";
+    private static final String MEMBERS = """
+            [{"Name":"a1","Addr":"10.0.0.4","statusText":"alive","Tags":{"role":"web\\u001b[1m","version":"1.0.0","port":"6868"}},
+             {"Name":"gone","Addr":"10.0.0.5","statusText":"left","Tags":{"version":"1.0.0"}},
+             {"Name":"s2","Addr":"10.0.0.2","statusText":"failed","Tags":{"server":"true","version":"1.0.0"}},
+             {"Name":"s1","Addr":"10.0.0.1","statusText":"alive","Tags":{"server":"true","version":"1.0.0","dc":"dc1"}}]
+            """;
+
+    private void cluster(String leader, int spare) {
+        String overview = """
+                {"jobs":{"total":60,"failed":3,"partially_failed":0,"disabled":2},"running":4,
+                 "cluster":{"node":"s1","leader":"%s","store":"etcd","store_status":"ok","spare_servers":%d}}
+                """.formatted(leader, spare);
+        server.answerNext(200, JSON, overview).answerNext(200, JSON, MEMBERS);
+    }
+
+    @Test
+    void statusSumsUpTheCluster() {
+        cluster("s1", 0);
+
+        assertThat(dkron("status").ends(0).out()).isEqualToNormalizingNewlines("""
+                Leader:      s1
+                Store:       etcd, available
+                Servers:     1 of 2 alive (s2 failed); no redundancy
+                Agents:      1 of 1 alive
+                Jobs:        60, 3 failed, 2 disabled
+                Running:     4
+                As seen by:  s1
+                """);
+    }
+
+    @Test
+    void statusFailsWithoutALeader() {
+        cluster("", -1);
+
+        assertThat(dkron("status").ends(1).out()).contains("none is elected", "the majority is lost");
+    }
+
+    @Test
+    void nodesAreListedServersFirst() {
+        cluster("s1", 0);
+
+        assertThat(dkron("node", "list").ends(0).out()).isEqualToNormalizingNewlines("""
+                NAME  ROLE    STATUS  ADDRESS   VERSION  TAGS
+                s1    leader  alive   10.0.0.1  1.0.0    dc=dc1
+                s2    server  failed  10.0.0.2  1.0.0
+                a1    agent   alive   10.0.0.4  1.0.0    role=web\\u001b[1m
+                gone  agent   left    10.0.0.5  1.0.0
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jobs, dkron job", "stauts, dkron status", "job lst, dkron job list", "node ls, dkron node --help"})
+    void aMistypedCommandGetsTheNearestOne(String typed, String hint) {
+        assertThat(dkron(typed.split(" ")).ends(2).err())
+                .startsWith("dkron: unknown command ")
+                .contains(hint);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "user add anna --role read, user anna saved",
+        "user change anna --role edit, user anna saved",
+        "user revoke anna, user anna revoked",
+        "token revoke ci, token ci revoked",
+        "secret set db, secret db saved",
+        "secret delete db, secret db deleted",
+        "calendar set days --holidays DE, calendar days saved",
+        "calendar delete days, calendar days deleted",
+        "access off -y, all users and tokens removed"
+    })
+    void aChangeIsConfirmedInALine(String command, String confirmation) {
+        server.answerNext(200, JSON, "{}");
+        typed("a long enough value\n");
+
+        assertThat(dkron(command.split(" ")).ends(0).out().lines()).containsExactly(confirmation);
+    }
+
+    @Test
+    void aNewTokenIsAloneOnStandardOutput() {
+        server.answerNext(201, JSON, "{\"token\":\"dk_1\"}");
+        Result result = dkron("token", "add", "ci", "--role", "run").ends(0);
+
+        assertThat(result.out().lines()).containsExactly("dk_1");
+        assertThat(result.err()).startsWith("token ci created");
+    }
+
+    @Test
+    void connectionFlagsHaveTheirOwnSectionInTheHelp() {
+        List<String> sections =
+                List.of(dkron("job", "list", "--help").ends(0).out().split("\\RConnection:\\R"));
+
+        assertThat(sections).hasSize(2);
+        assertThat(sections.get(0)).contains("--filter").doesNotContain("--token-file");
+        assertThat(sections.get(1)).contains("--server", "--token-file").doesNotContain("--filter");
+    }
+}
