@@ -33,6 +33,10 @@ import java.util.stream.Stream;
 public class Assets {
     private static final String ROOT = "/assets/";
     private static final int HASH_DIGITS = 12;
+
+    /** Only comments that begin a line: what follows code could be a part of a string. */
+    private static final Pattern COMMENT_LINES = Pattern.compile("(?m)^ *(//.*|/\\*\\*(?s:.*?)\\*/)");
+
     private static final Pattern IMPORT = Pattern.compile("(?:from |import ?\\(?)'(\\.[\\w./-]+\\.js)'");
 
     @Inject
@@ -68,9 +72,16 @@ public class Assets {
                 read(path);
             } else {
                 String name = path.substring(ROOT.length());
-                files.put(name, Asset.of(name, bytes(path)));
+                files.put(name, Asset.of(name, name.endsWith(".js") ? withoutComments(bytes(path)) : bytes(path)));
             }
         }
+    }
+
+    /** Comments are a fifth of a compressed script. Line breaks stay, so that a stack trace fits the source. */
+    static byte[] withoutComments(byte[] script) {
+        return COMMENT_LINES.matcher(new String(script, StandardCharsets.UTF_8))
+                .replaceAll(comment -> comment.group().replaceAll("[^\n]", ""))
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private byte[] bytes(String path) {

@@ -54,6 +54,13 @@ class AssetsTest {
     }
 
     @Test
+    void commentsGoButCodeKeepsItsLines() {
+        String script = "// one\n/**\n * two\n */\n  /** three */ a = 'http://x/**/';\nb = c; /** $1 */\n";
+        assertThat(Assets.withoutComments(script.getBytes(StandardCharsets.UTF_8))).asString(StandardCharsets.UTF_8)
+                .isEqualTo("\n\n\n\n a = 'http://x/**/';\nb = c; /** $1 */\n");
+    }
+
+    @Test
     void aFileOfUnknownKindIsRefusedAtStart() {
         assertThatThrownBy(() -> Asset.of("x.exe", new byte[0])).hasMessageContaining("x.exe");
     }
