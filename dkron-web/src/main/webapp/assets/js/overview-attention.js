@@ -10,7 +10,7 @@ import { missedWords } from './missed.js';
 import { groupProblems } from './overview-problems.js';
 import { nodeTimeline, runsPage } from './runs-address.js';
 import { statusWord } from './status.js';
-import { cut, plain } from './text.js';
+import { plain } from './text.js';
 import { instant, span } from './time.js';
 import { number, say, sayCount } from './words.js';
 
@@ -20,7 +20,6 @@ import { number, say, sayCount } from './words.js';
  */
 
 const FOLDED_ROWS = 4;
-const MAX_NODE_NAME = 16;
 
 /** @type {Record<string, {look: string, icon: string, parts: (problem: Problem) => RowParts, all?: string}>} */
 const KINDS = {
@@ -112,10 +111,10 @@ function row({ name, displayname, owner, owner_email: email, alert }, { href, ca
 
 /**
  * @param {string} href
- * @param {...any} content
+ * @param {string} text
  */
-function link(href, ...content) {
-    return el('a', { class: 'button small', href }, el('span', {}, content));
+function link(href, text) {
+    return el('a', { class: 'button small', href }, text);
 }
 
 /** @param {string} name */
@@ -125,8 +124,8 @@ function jobLink(name) {
 
 /** @param {Problem} run */
 function runLinks({ name, execution, node_name: node, started_at: start, finished_at: end }) {
-    const others = link(nodeTimeline(node, Number(instant(start)), instant(end)), say('runs.onNode'), ' ', bdi(node.length > MAX_NODE_NAME ? `${cut(node, MAX_NODE_NAME)}\u2026` : node));
-    others.title = say('runs.onNode.then', plain(node));
+    const href = nodeTimeline(node, Number(instant(start)), instant(end));
+    const others = el('a', { class: 'button small on-node', href, title: say('runs.onNode.then', plain(node)) }, el('span', {}, say('runs.onNode'), ' ', bdi(node)));
     return [link(runPage(name, execution), say('job.output')), others];
 }
 

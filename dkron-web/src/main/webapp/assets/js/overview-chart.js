@@ -15,7 +15,7 @@ const HOUR = 3_600_000;
 const DEFAULT_RANGE = '24h';
 const MIN_BAR = 6; // pixels; narrower bars are merged
 const MERGED_HOURS = [1, 2, 3, 6, 12];
-const REFRESH_INTERVAL = 5000;
+const REFRESH_INTERVAL = 10_000;
 
 /** @type {Record<string, number>} */
 const RANGES = { '6h': 6, '24h': 24, '7d': 168 };

@@ -61,7 +61,8 @@ export class RunFilters {
         this.#options('owner', filter.owner, names(owners, filter.owner));
         this.#options('node', filter.node, names(nodes, filter.node));
         this.#options('trigger', filter.trigger, TRIGGERS.map((trigger) => [trigger, say(`trigger.${trigger}`)]));
-        this.#selects.node.disabled = this.#selects.trigger.disabled = filter.state === 'missed';
+        const missed = filter.state === 'missed';
+        [this.#selects.node, this.#selects.trigger].forEach((select) => Object.assign(select, { disabled: missed, title: missed ? say('runs.filter.notForMissed') : '' }));
         if (document.activeElement !== this.#search) {
             this.#search.value = filter.q;
         }

@@ -8,8 +8,10 @@
  * @property {number} end
  */
 
-/** Beyond these, bars overlap. */
-const MAX_LANES = 8;
+/** In the last one, bars may overlap. */
+export const MAX_LANES = 24;
+
+const NAME_ORDER = new Intl.Collator(undefined, { numeric: true });
 
 /**
  * Rows with a failure come first, then those with a missed run, then all by name.
@@ -29,6 +31,6 @@ export function arrange(bars) {
         row.rank = Math.max(row.rank, bar.state === 'failed' || bar.state === 'lost' ? 2 : Number(bar.state === 'missed'));
         row.bars.push({ ...bar, lane });
     }
-    return [...rows.values()].sort((a, b) => b.rank - a.rank || a.name.localeCompare(b.name))
+    return [...rows.values()].sort((a, b) => b.rank - a.rank || NAME_ORDER.compare(a.name, b.name))
         .map(({ name, ends, bars: placed }) => ({ name, lanes: ends.length, bars: placed }));
 }

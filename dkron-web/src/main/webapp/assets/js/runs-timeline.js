@@ -3,7 +3,7 @@
 import { jobPage, runPage } from './address.js';
 import { bdi, el } from './dom.js';
 import { missedWords } from './missed.js';
-import { arrange } from './runs-lanes.js';
+import { MAX_LANES, arrange } from './runs-lanes.js';
 import { timeTicks } from './scale.js';
 import { lookOf, statusWord } from './status.js';
 import { plain } from './text.js';
@@ -150,7 +150,7 @@ function missBar(miss, byNode, now) {
  */
 function barNode(bar, x) {
     const width = x(bar.end) - x(bar.start);
-    const node = el('a', { class: `lane-bar is-${lookOf(bar.state)}`, href: bar.href, tabindex: '-1' }, width >= MIN_LABELLED && bar.label ? bdi(bar.label) : null);
+    const node = el('a', { class: `lane-bar is-${lookOf(bar.state)}`, href: bar.href, tabindex: '-1' }, width >= MIN_LABELLED && bar.lane < MAX_LANES - 1 && bar.label ? bdi(bar.label) : null);
     node.addEventListener('pointerenter', () => { node.title = bar.title(); }); // formatting thousands of times at once is slow
     Object.assign(node.style, { left: `${x(bar.start)}px`, width: `${width}px` });
     node.style.setProperty('--lane', String(bar.lane));

@@ -82,7 +82,9 @@ public final class HourlyTotals {
             }
         }
         for (Job job : jobs) {
-            job.state().recent().forEach(table::addIfIncomplete);
+            if (table.hasGaps) {
+                job.state().recent().forEach(table::addIfIncomplete);
+            }
             JobHealth.misses(job.state()).forEach(table::add);
         }
         return table.counts();
@@ -126,6 +128,7 @@ public final class HourlyTotals {
         private final long[][] results; // by hour, in the order of COUNTED
         private final long[] missed;
         private final boolean[] incomplete;
+        private boolean hasGaps;
 
         Table(long first, int length) {
             this.first = first;
@@ -139,6 +142,7 @@ public final class HourlyTotals {
         }
 
         void incomplete(Period period) {
+            hasGaps = true;
             Arrays.fill(incomplete, (int) Math.max(0, period.first() - first), (int) (period.last() - first + 1), true);
         }
 

@@ -79,7 +79,8 @@ public class Assets {
 
     /** Comments are a fifth of a compressed script. Line breaks stay, so that a stack trace fits the source. */
     static byte[] withoutComments(byte[] script) {
-        return COMMENT_LINES.matcher(new String(script, StandardCharsets.UTF_8))
+        return COMMENT_LINES
+                .matcher(new String(script, StandardCharsets.UTF_8))
                 .replaceAll(comment -> comment.group().replaceAll("[^\n]", ""))
                 .getBytes(StandardCharsets.UTF_8);
     }

@@ -56,7 +56,8 @@ class AssetsTest {
     @Test
     void commentsGoButCodeKeepsItsLines() {
         String script = "// one\n/**\n * two\n */\n  /** three */ a = 'http://x/**/';\nb = c; /** $1 */\n";
-        assertThat(Assets.withoutComments(script.getBytes(StandardCharsets.UTF_8))).asString(StandardCharsets.UTF_8)
+        assertThat(Assets.withoutComments(script.getBytes(StandardCharsets.UTF_8)))
+                .asString(StandardCharsets.UTF_8)
                 .isEqualTo("\n\n\n\n a = 'http://x/**/';\nb = c; /** $1 */\n");
     }
 
