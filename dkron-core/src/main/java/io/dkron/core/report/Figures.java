@@ -16,6 +16,8 @@ public final class Figures {
     /** The names of the figures, in order. */
     public static final List<String> NAMES = List.copyOf(of(Tally.NONE).keySet());
 
+    private static final long MIN_SLOWDOWN_MILLIS = 1000; // the means of very short jobs double by chance
+
     private Figures() {}
 
     /** Numbers by name; {@link Json#NULL} where nothing was measured. */
@@ -38,7 +40,7 @@ public final class Figures {
         all.put("missed_rollback", sums.get(MissedFirings.Reason.ROLLBACK));
         all.put("skipped", skipped);
         all.put("success_rate", share(succeeded, succeeded + failed + missed));
-        all.put("duration_mean_ms", succeeded == 0 ? Json.NULL : sums.get(Count.SUCCESS_MILLIS) / succeeded);
+        all.put("duration_mean_ms", number(meanMillis(sums)));
         all.put("duration_p50_ms", number(sums.quantile(Times.DURATION, 0.5)));
         all.put("duration_p95_ms", number(sums.quantile(Times.DURATION, 0.95)));
         all.put("lateness_p50_ms", number(sums.quantile(Times.LATENESS, 0.5)));
@@ -52,6 +54,21 @@ public final class Figures {
         Tally.Sums sums = tally.sums();
         double bad = (double) sums.get(Count.FAILED) + missed(sums);
         return bad + sums.get(Count.SUCCEEDED) == 0 ? -1 : bad / (bad + sums.get(Count.SUCCEEDED));
+    }
+
+    /** The factor by which the mean duration grew; 1 if it grew by less than a second, or if a mean is unknown. */
+    static double slowdown(Tally now, Tally before) {
+        OptionalLong mean = meanMillis(now.sums());
+        OptionalLong earlier = meanMillis(before.sums());
+        if (mean.isEmpty() || earlier.isEmpty() || mean.getAsLong() - earlier.getAsLong() < MIN_SLOWDOWN_MILLIS) {
+            return 1;
+        }
+        return (double) mean.getAsLong() / Math.max(1, earlier.getAsLong());
+    }
+
+    private static OptionalLong meanMillis(Tally.Sums sums) {
+        long succeeded = sums.get(Count.SUCCEEDED);
+        return succeeded == 0 ? OptionalLong.empty() : OptionalLong.of(sums.get(Count.SUCCESS_MILLIS) / succeeded);
     }
 
     private static long missed(Tally.Sums sums) {

@@ -5,6 +5,7 @@ import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
 public record Report(ReportRange range, Optional<ReportRange> before, Row total, List<Row> rows) {
     private static final Pattern FORMULA = Pattern.compile("(^|[;\\t\\r\\n])(?=[\\s\"]{0,100}[=+@-])");
 
-    /** A job, a group of jobs, or a day. */
+    /** A job, a group of jobs, or a period. */
     public record Row(String name, int jobs, Tally now, Tally before) {
         Row plus(Row other) {
             return new Row(
@@ -25,6 +26,16 @@ public record Report(ReportRange range, Optional<ReportRange> before, Row total,
                     now.sums().add(other.now, 1).tally(),
                     before.sums().add(other.before, 1).tally());
         }
+    }
+
+    /** The same report with the rows first whose mean duration grew by the largest factor, and by a second at least. */
+    public Report bySlowdown() {
+        List<Row> ordered = rows.stream()
+                .map(row -> Map.entry(row, -Figures.slowdown(row.now(), row.before())))
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .toList();
+        return new Report(range, before, total, ordered);
     }
 
     /** @param shown some of its rows */

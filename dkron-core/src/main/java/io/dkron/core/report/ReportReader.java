@@ -11,6 +11,7 @@ import java.nio.BufferUnderflowException;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Makes one report. It reads the tallies of three days at most, however long the period is. For one thread. */
+/** Makes one report. For one thread. */
 public final class ReportReader {
     private final Store store;
     private final Keys keys;
@@ -39,7 +40,7 @@ public final class ReportReader {
                 .orElse(new ClosedDays(today, new TreeMap<>()));
     }
 
-    /** A row for each group, the least reliable first. */
+    /** A row for each group, the least reliable first. This reads the tallies of three days, however long the range is. */
     public Report of(Collection<Job> jobs, ReportRange range, Function<Job, String> group) {
         Optional<ReportRange> before = range.before(today);
         Function<Job, Tally> end = atEndOf(range.to());
@@ -65,17 +66,24 @@ public final class ReportReader {
         return new Report(range, before, new Report.Row("", jobs.size(), all.tally(), allBefore.tally()), ordered);
     }
 
-    /** A row for each day; this reads a page for each. */
-    public Report byDay(Job job, ReportRange range) {
-        Report whole = of(List.of(job), range, any -> "");
+    /** A row for each period, named by its first day within the range; this reads the tallies of one day for each. */
+    public Report overTime(Collection<Job> jobs, ReportRange range, ReportPeriod period) {
+        Optional<ReportRange> before = range.before(today);
+        Tally start = sumAtEndOf(range.from().minusDays(1), jobs);
         List<Report.Row> rows = new ArrayList<>();
-        Tally last = atEndOf(range.from().minusDays(1)).apply(job);
-        for (LocalDate day = range.from(); !day.isAfter(range.to()); day = day.plusDays(1)) {
-            Tally next = atEndOf(day).apply(job);
-            rows.add(new Report.Row(day.toString(), 1, since(last, next), Tally.NONE));
+        Tally last = start;
+        LocalDate first = range.from();
+        while (!first.isAfter(range.to())) {
+            LocalDate end = Collections.min(List.of(period.end(first), range.to()));
+            Tally next = sumAtEndOf(end, jobs);
+            rows.add(new Report.Row(first.toString(), jobs.size(), since(last, next), Tally.NONE));
             last = next;
+            first = end.plusDays(1);
         }
-        return new Report(range, whole.before(), whole.total(), rows);
+        Tally earlier = before.map(previous -> sumAtEndOf(previous.from().minusDays(1), jobs))
+                .orElse(start);
+        return new Report(
+                range, before, new Report.Row("", jobs.size(), since(start, last), since(earlier, start)), rows);
     }
 
     /** The executions of these jobs for each of the last days, up to today; this reads the tallies of each day. */
@@ -94,12 +102,17 @@ public final class ReportReader {
     }
 
     private DailyCount executionsUntil(LocalDate day, Collection<Job> jobs) {
-        Tally.Sums sums = Tally.NONE.sums();
-        jobs.stream().map(atEndOf(day)).forEach(tally -> sums.add(tally, 1));
+        Tally.Sums sums = sumAtEndOf(day, jobs).sums();
         return new DailyCount(
                 day,
                 sums.get(Count.SUCCEEDED) + sums.get(Count.EXTRA_SUCCEEDED),
                 sums.get(Count.FAILED) + sums.get(Count.EXTRA_FAILED));
+    }
+
+    private Tally sumAtEndOf(LocalDate day, Collection<Job> jobs) {
+        Tally.Sums sums = Tally.NONE.sums();
+        jobs.stream().map(atEndOf(day)).forEach(tally -> sums.add(tally, 1));
+        return sums.tally();
     }
 
     private static Tally since(Tally earlier, Tally later) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.Concurrency;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.job.Tally;
@@ -11,15 +12,18 @@ import io.dkron.core.report.ClosedDays;
 import io.dkron.core.report.DailyCount;
 import io.dkron.core.report.Figures;
 import io.dkron.core.report.Report;
+import io.dkron.core.report.ReportPeriod;
 import io.dkron.core.report.ReportRange;
 import io.dkron.core.report.ReportReader;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -55,7 +59,8 @@ class ReportsTest {
             }
             failures.add(runs);
         }
-        assertThat(reader().byDay(bench.job("a"), range("400d")).rows())
+        assertThat(reader().overTime(List.of(bench.job("a")), range("400d"), ReportPeriod.DAY)
+                        .rows())
                 .extracting(row -> row.now().sums().get(Tally.Count.FAILED))
                 .isEqualTo(failures.subList(100, 500));
         Report.Row total =
@@ -64,6 +69,59 @@ class ReportsTest {
                 .containsEntry("failed", failures.subList(440, 470).stream().reduce(0L, Long::sum));
         assertThat(bench.store.list("dkron/_dkron/tallies/2026-04", "", 10).entries())
                 .isEmpty();
+    }
+
+    @Test
+    void weeksAndMonthsBeginWithTheCalendarAndAddUpAllJobs() {
+        bench.save(Bench.manual("a"));
+        bench.save(Bench.manual("b"));
+        for (int day = 0; day < 70; day++) {
+            bench.pass(Duration.ofDays(1));
+            bench.run("a");
+            bench.run("b");
+            bench.finishAll(ExecutionState.FAILED);
+        }
+        List<Job> jobs = List.of(bench.job("a"), bench.job("b"));
+        List<Report.Row> weeks =
+                reader().overTime(jobs, range("64d"), ReportPeriod.WEEK).rows();
+        assertThat(weeks.get(0).name()).isEqualTo(range("64d").from().toString());
+        assertThat(weeks.subList(1, 9)).allSatisfy(week -> {
+            assertThat(LocalDate.parse(week.name()).getDayOfWeek()).isEqualTo(DayOfWeek.MONDAY);
+            assertThat(Figures.of(week.now())).containsEntry("failed", 14L);
+        });
+        List<Report.Row> months =
+                reader().overTime(jobs, range("64d"), ReportPeriod.MONTH).rows();
+        assertThat(months.get(1).name()).endsWith("-01");
+        assertThat(months.stream()
+                        .mapToLong(row -> row.now().sums().get(Tally.Count.FAILED))
+                        .sum())
+                .isEqualTo(128);
+    }
+
+    @Test
+    void theLargestSlowdownComesFirstUnlessItIsBelowASecond() {
+        List<Report.Row> rows = List.of(
+                meanOf("tiny", 10, 500),
+                new Report.Row("new", 1, successOf(5_000), Tally.NONE),
+                meanOf("long", 100_000, 150_000),
+                meanOf("doubled", 2_000, 4_000));
+        assertThat(new Report(range("7d"), Optional.empty(), rows.get(0), rows)
+                        .bySlowdown()
+                        .rows())
+                .extracting(Report.Row::name)
+                .containsExactly("doubled", "long", "tiny", "new");
+    }
+
+    private static Report.Row meanOf(String name, long beforeMillis, long nowMillis) {
+        return new Report.Row(name, 1, successOf(nowMillis), successOf(beforeMillis));
+    }
+
+    private static Tally successOf(long millis) {
+        return Tally.NONE
+                .sums()
+                .add(Tally.Count.SUCCEEDED, 1)
+                .add(Tally.Count.SUCCESS_MILLIS, millis)
+                .tally();
     }
 
     @Test
@@ -106,7 +164,8 @@ class ReportsTest {
             bench.run("a");
             bench.finishAll(ExecutionState.FAILED);
         }
-        assertThat(reader().byDay(bench.job("a"), range("4d")).rows())
+        assertThat(reader().overTime(List.of(bench.job("a")), range("4d"), ReportPeriod.DAY)
+                        .rows())
                 .extracting(row -> row.now().sums().get(Tally.Count.FAILED))
                 .containsExactly(1L, 1L, 1L, 1L);
     }

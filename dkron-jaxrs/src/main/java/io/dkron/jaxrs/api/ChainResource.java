@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.RecentGroup;
 import io.dkron.core.json.JsonOut;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -48,24 +49,42 @@ public class ChainResource {
                     json.startObject().text("job", job).name("parents").startArray();
                     parents(found, met).stream().filter(sight::has).forEach(parent -> json.text(parent.value()));
                     json.endArray();
-                    met.put(found.job().name(), found);
-                    dependents(json, found.dependents(), 0, met, sight);
+                    addWithDependents(found, met, sight);
+                    dependents(json, found.dependents(), 0, sight);
                     json.name("jobs").startArray();
                     met.values().stream()
                             .map(CatalogJob::job)
                             .filter(sight::has)
-                            .forEach(each -> state(json, each));
+                            .forEach(each -> state(json, each, sight));
                     json.endArray().endObject();
                 }))
                 .build();
     }
 
-    private static void state(JsonOut json, Job job) {
+    private static void state(JsonOut json, Job job, JobVisibility sight) {
         json.startObject()
                 .text("name", job.name().value())
                 .text("status", job.state().status().text())
-                .bool("disabled", job.definition().disabled())
-                .endObject();
+                .bool("disabled", job.definition().disabled());
+        job.definition().parent().filter(sight::has).ifPresent(parent -> json.text("parent_job", parent.value()));
+        List<RecentGroup> recent = job.state().recent();
+        if (!recent.isEmpty()) {
+            json.text("last_run", recent.get(recent.size() - 1).at().toString());
+        }
+        json.endObject();
+    }
+
+    /** The job and its visible dependents of any depth, each after its parent. */
+    private void addWithDependents(CatalogJob job, Map<JobName, CatalogJob> met, JobVisibility sight) {
+        met.put(job.job().name(), job);
+        Deque<JobName> waiting = new ArrayDeque<>(job.dependents());
+        while (!waiting.isEmpty()) {
+            JobName name = waiting.remove();
+            Optional<CatalogJob> next = jobs.find(name).filter(each -> sight.has(each.job()));
+            if (next.isPresent() && met.putIfAbsent(name, next.get()) == null) {
+                waiting.addAll(next.get().dependents());
+            }
+        }
     }
 
     /** All ancestors, from the root to the parent. */
@@ -83,15 +102,12 @@ public class ChainResource {
         return parents;
     }
 
-    private void dependents(
-            JsonOut json, List<JobName> names, int depth, Map<JobName, CatalogJob> met, JobVisibility sight) {
+    private void dependents(JsonOut json, List<JobName> names, int depth, JobVisibility sight) {
         json.name("dependents").startArray();
         for (JobName name : names.stream().filter(sight::has).toList()) {
             json.startObject().text("name", name.value());
-            Optional<CatalogJob> known = jobs.find(name);
-            known.ifPresent(each -> met.put(name, each));
-            List<JobName> next = known.map(CatalogJob::dependents).orElse(List.of());
-            dependents(json, depth < DEEPEST ? next : List.of(), depth + 1, met, sight);
+            List<JobName> next = jobs.find(name).map(CatalogJob::dependents).orElse(List.of());
+            dependents(json, depth < DEEPEST ? next : List.of(), depth + 1, sight);
             json.endObject();
         }
         json.endArray();

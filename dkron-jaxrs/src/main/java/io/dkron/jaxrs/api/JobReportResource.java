@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.report.ReportPeriod;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
@@ -17,6 +18,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
+import java.util.List;
 
 /** How one job did, day by day. */
 @Path("v1/jobs/{job}/report")
@@ -36,6 +38,9 @@ public class JobReportResource {
         Job found = jobs.find(new JobName(job))
                 .orElseThrow(() -> ApiProblem.jobNotFound(job))
                 .job();
-        return query.answer(call, reports.make(query.today(), reader -> reader.byDay(found, query.range())));
+        return query.answer(
+                call,
+                reports.make(
+                        query.today(), reader -> reader.overTime(List.of(found), query.range(), ReportPeriod.DAY)));
     }
 }

@@ -3,6 +3,10 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.report.Report;
+import io.dkron.core.report.ReportPeriod;
+import io.dkron.core.report.ReportRange;
+import io.dkron.core.report.ReportReader;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
@@ -21,6 +25,7 @@ import jakarta.ws.rs.core.Response;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -41,16 +46,35 @@ public class ReportsResource {
     public Response report(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         Parameters in = new Parameters(call.query());
-        Function<Job, String> group = in.choice("group", ReportsResource::group, "job, owner or metadata.KEY")
-                .or(() -> group("job"))
+        Grouping grouping = in.choice(
+                        "group", ReportsResource::grouping, "job, owner, metadata.KEY, day, week or month")
+                .or(() -> grouping("job"))
                 .orElseThrow();
+        boolean bySlowdown = in.choice(
+                        "sort",
+                        text -> Optional.of(text).filter(Set.of("reliability", "slowdown")::contains),
+                        "reliability or slowdown")
+                .filter("slowdown"::equals)
+                .isPresent();
         ReportQuery query = ReportQuery.of(call, in);
         String wanted = call.query().value("q").orElse("").strip().toLowerCase(Locale.ROOT);
         List<Job> chosen = jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
                 .map(CatalogJob::job)
                 .filter(job -> wanted.isEmpty() || matches(job.definition(), wanted))
                 .toList();
-        return query.answer(call, reports.make(query.today(), reader -> reader.of(chosen, query.range(), group)));
+        Report report = reports.make(query.today(), reader -> grouping.read(reader, chosen, query.range()));
+        return query.answer(call, bySlowdown ? report.bySlowdown() : report);
+    }
+
+    /** What the rows of a report stand for. */
+    private interface Grouping {
+        Report read(ReportReader reader, List<Job> chosen, ReportRange range);
+    }
+
+    private static Optional<Grouping> grouping(String text) {
+        return ReportPeriod.parse(text)
+                .<Grouping>map(period -> (reader, chosen, range) -> reader.overTime(chosen, range, period))
+                .or(() -> group(text).<Grouping>map(key -> (reader, chosen, range) -> reader.of(chosen, range, key)));
     }
 
     private static boolean matches(JobDefinition job, String wanted) {
