@@ -2,13 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadWords, useSampleJobFields } from './support.js';
-import { followers, layOut, neighbour } from '../../main/webapp/assets/js/chain-model.js';
 import { textOf } from '../../main/webapp/assets/js/definition.js';
-import { delayOf, delays } from '../../main/webapp/assets/js/delay-chart.js';
-import { axisEnd, summary } from '../../main/webapp/assets/js/duration-chart.js';
+import { delayOf, delays } from '../../main/webapp/assets/js/start-delay.js';
+import { axisEnd, rules, summary } from '../../main/webapp/assets/js/duration-chart.js';
 import { reasonsOf, rollbackOf } from '../../main/webapp/assets/js/health.js';
 import { leaveRefusal, promoteRefusal, removeRefusal } from '../../main/webapp/assets/js/member.js';
-import { bucketed, clusters, goSpan, inRange, linear, niceSpan, pitch, quantile, readRange, timeTicks, worse } from '../../main/webapp/assets/js/scale.js';
+import { bucketed, clusters, goSpan, inRange, linear, pitch, quantile, readRange, timeTicks, worse } from '../../main/webapp/assets/js/scale.js';
 import { part } from '../../main/webapp/assets/js/words.js';
 
 loadWords();
@@ -21,11 +20,9 @@ test('quantiles are values that were seen', () => {
     assert.deepEqual(summary([{ ms: 5 }, { ms: 1 }, { ms: 9 }]), { median: 5, longest: 9 });
 });
 
-test('an axis of spans ends round, at or above the longest', () => {
-    assert.deepEqual([0, 7, 41, 1200, 41000, 61000, 5400000].map(niceSpan), [10, 10, 50, 2000, 45000, 120000, 7200000]);
-    for (let ms = 1; ms < 4e8; ms = Math.ceil(ms * 1.37)) {
-        assert.ok(niceSpan(ms) >= ms, String(ms));
-    }
+test('the timeout is drawn only if it fits the axis', () => {
+    const lines = (timeout) => rules([{ ms: 100 }, { ms: 200 }, { ms: 500 }], timeout).map(({ value }) => value);
+    assert.deepEqual([null, 500, 60_000].map(lines), [[200], [200, 500], [200]]);
 });
 
 test('a slowdown is seen: neither the timeout nor a run that hung makes the axis', () => {
@@ -91,40 +88,6 @@ test('a range is a name or two instants; nonsense is none', () => {
     assert.equal(inRange({ from: 5, to: 7 }, 8), false);
 });
 
-const leaf = (name, ...dependents) => ({ name, dependents });
-
-test('a chain runs from left to right, parents between what follows them', () => {
-    const { nodes, columns, rows, more } = layOut({ job: 'c', parents: ['a', 'b'], dependents: [leaf('d', leaf('f'), leaf('g')), leaf('e')] });
-    assert.deepEqual(nodes.map(({ name, column, row, from }) => [name, column, row, from]), [
-        ['a', 0, 1.25, -1], ['b', 1, 1.25, 0], ['c', 2, 1.25, 1], ['d', 3, 0.5, 2], ['f', 4, 0, 3], ['g', 4, 1, 3], ['e', 3, 2, 2],
-    ]);
-    assert.deepEqual([columns, rows, more], [5, 3, 0]);
-    assert.equal(nodes.find((node) => node.self).name, 'c');
-});
-
-test('of a long chain the neighbourhood is shown, and how much is not', () => {
-    const wide = Array.from({ length: 100 }, (none, i) => leaf(`d${i}`, leaf(`e${i}`)));
-    const { nodes, more } = layOut({ job: 'j', parents: ['p'], dependents: wide });
-    assert.equal(nodes.length, 60);
-    assert.equal(more, 201 + 1 - 60);
-    assert.ok(nodes.every((node) => !node.name.startsWith('e')), 'the nearer ones come first');
-    const deep = layOut({ job: 'j', parents: Array.from({ length: 100 }, (none, i) => `p${i}`), dependents: [] });
-    assert.equal(deep.nodes[deep.nodes.length - 2].name, 'p99');
-    assert.equal(deep.more, 41);
-});
-
-test('arrow keys walk along the chain and stay at its ends', () => {
-    const { nodes } = layOut({ job: 'b', parents: ['a'], dependents: [leaf('c'), leaf('d')] });
-    const walk = (from, key) => nodes[neighbour(nodes, nodes.findIndex((node) => node.name === from), key)].name;
-    assert.deepEqual([walk('a', 'ArrowRight'), walk('b', 'ArrowRight'), walk('c', 'ArrowDown'), walk('d', 'ArrowLeft')], ['b', 'c', 'd', 'b']);
-    assert.deepEqual([walk('a', 'ArrowLeft'), walk('d', 'ArrowDown'), walk('c', 'ArrowUp'), walk('d', 'ArrowRight')], ['a', 'd', 'c', 'd']);
-});
-
-test('all that follows is named once, nearest first', () => {
-    assert.deepEqual(followers({ dependents: [leaf('a', leaf('c')), leaf('b')] }), ['a', 'b', 'c']);
-    assert.deepEqual(followers({ dependents: [] }), []);
-});
-
 test('an export has what makes the job, and nothing that the server computes', () => {
     const text = textOf({ id: 'j', name: 'j', schedule: '@daily', success_count: 3, recent: [], status: 'success', next: 'x', processors: { log: {} } });
     assert.deepEqual(JSON.parse(text), { name: 'j', schedule: '@daily', processors: { log: {} } });
@@ -148,7 +111,7 @@ test('what the server would refuse is known before, with the reason', () => {
     const raft = (...states) => ({ peers: states.map((state) => ({ state, voter: true })) });
     assert.equal(promoteRefusal({ voter: true }, raft('leader', 'follower')), '');
     assert.match(promoteRefusal({ voter: false }, raft('leader', 'follower')), /catching up/);
-    assert.match(removeRefusal(raft('follower', 'failed', 'failed')), /majority/);
+    assert.match(removeRefusal(raft('follower', 'failed', 'failed')), /quorum/);
     assert.equal(removeRefusal(raft('leader', 'follower', 'failed')), '');
 });
 

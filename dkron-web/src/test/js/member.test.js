@@ -45,6 +45,6 @@ test('the group says how many may fail', () => {
     assert.deepEqual(tolerance(group('leader', 'follower', 'failed')), { voters: 3, alive: 2, spare: 0 });
     assert.equal(tolerance(group('leader', 'follower', 'follower', 'learner')).spare, 1);
     assert.equal(tolerance(group('follower', 'failed', 'failed')).spare, -1);
-    assert.equal(toleranceWords(group('leader', 'follower', 'follower')), '3 of 3 votes alive: one may fail');
-    assert.equal(toleranceWords(group('follower', 'failed', 'failed')), '1 of 3 votes alive: the majority is lost, nothing can be stored');
+    assert.equal(toleranceWords(group('leader', 'follower', 'follower')), '3 of 3 voters alive: tolerates 1 failure');
+    assert.equal(toleranceWords(group('follower', 'failed', 'failed')), '1 of 3 voters alive: quorum lost, nothing can be stored');
 });

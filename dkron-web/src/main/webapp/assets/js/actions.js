@@ -6,6 +6,7 @@ import { followers } from './chain-model.js';
 import { confirmAction, confirmDelete } from './dialog.js';
 import { bdi, el } from './dom.js';
 import { note } from './news.js';
+import { confirmRun } from './run-confirmation.js';
 import { say } from './words.js';
 import { icon } from './icons.js';
 import { needsLeader } from './cluster.js';
@@ -34,10 +35,14 @@ export async function doing(button, key, name, work) {
 }
 
 /**
- * Starts a job now. Resolves to the new run group, or to null if it was not started. An idempotency key prevents a
- * second run if the request is repeated.
+ * Starts a job after a confirmation. Resolves to the new run group, or to null if it was not started. An idempotency
+ * key prevents a second run if the request is repeated.
  */
-export async function runJob(name, button) {
+export async function runJob(job, button) {
+    const { name } = job;
+    if (!(await confirmRun([job]))) {
+        return null;
+    }
     const headers = { Prefer: 'respond-async', 'Idempotency-Key': crypto.randomUUID?.() ?? String(performance.now() + Math.random()) };
     const done = await doing(button, 'run.failed', name, () => request(jobApi(name, 'run'), { method: 'POST', headers }));
     if (done) {
@@ -81,7 +86,7 @@ async function followersOf(name) {
 
 /** Cancels one execution, or all that run or wait, after a confirmation; resolves to whether the server accepted it. */
 export async function cancelRuns(name, id, button) {
-    const ask = { title: say(id ? 'cancel.title' : 'cancel.all.title'), effect: [...about(id ? 'cancel.effect' : 'cancel.all.effect', name)], go: say('cancel.go') };
+    const ask = { title: say(id ? 'cancel.title' : 'cancel.all.title'), effect: [...about(id ? 'cancel.effect' : 'cancel.all.effect', name)], go: say(id ? 'cancel.go' : 'cancel.all.go') };
     if (!(await confirmAction(ask))) {
         return false;
     }

@@ -1,78 +1,72 @@
-// Computes the positions of jobs in the drawing of a chain. Pure.
+// The jobs of a chain as a tree, with what became of each in the chain's latest pass. Pure.
 
-const MOST = 60;
+import { instant } from './time.js';
 
 /**
- * Lays out a chain from left to right: parents, the job, its dependents.
+ * @typedef {{name: string, dependents?: Dependent[]}} Dependent
+ * @typedef {{name: string, status: string, disabled: boolean, parent_job?: string, last_run?: string}} ChainJob
+ * @typedef {{job: string, parents: string[], dependents: Dependent[], jobs: ChainJob[]}} Chain
  *
- * @param chain {job, parents: names, the root first, dependents: [{name, dependents}]}
- * @param most maximum number of jobs; those nearest to the job are kept
- * @return {nodes: [{name, column, row, self, from}], columns, rows, more}; from is the index of the parent's node or
- *     -1; rows may be fractions; more is the number of jobs that were left out
+ * @typedef {object} Step
+ * @property {string} name
+ * @property {string} status the job's own, or `disabled`, `not_run`, `waiting`
+ * @property {string} lastStatus that of its own last run
+ * @property {number|null} lastRun
+ * @property {{name: string, status: string, at: number}|null} obstacle the job at which the latest pass stopped, if it did here or before
+ * @property {Step|null} parent
+ * @property {Step[]} dependents
  */
-export function layOut(chain, most = MOST) {
-    const parents = chain.parents.slice(-(most - 1));
-    const nodes = parents.map((name, i) => ({ name, column: i, row: 0, self: false, from: i - 1 }));
-    const self = { name: chain.job, column: parents.length, row: 0, self: true, from: parents.length - 1 };
-    nodes.push(self);
-    const kept = nearest(chain.dependents, most - nodes.length);
-    let rows = 0;
-    const place = (entries, column, from) => {
-        const placed = entries.filter((entry) => kept.has(entry)).map((entry) => {
-            const node = { name: entry.name, column, row: 0, self: false, from };
-            const index = nodes.push(node) - 1;
-            const below = place(entry.dependents ?? [], column + 1, index);
-            node.row = below.length ? (below[0].row + below[below.length - 1].row) / 2 : rows++;
-            return node;
-        });
-        return placed;
-    };
-    const first = place(chain.dependents, self.column + 1, nodes.length - 1);
-    const middle = first.length ? (first[0].row + first[first.length - 1].row) / 2 : 0;
-    nodes.slice(0, self.column + 1).forEach((node) => { node.row = middle; });
-    const columns = Math.max(...nodes.map((node) => node.column)) + 1;
-    const more = chain.parents.length - parents.length + count(chain.dependents) - kept.size;
-    return { nodes, columns, rows: Math.max(1, rows), more };
-}
 
-function nearest(dependents, room) {
-    const kept = new Set();
-    let layer = dependents;
-    while (layer.length && kept.size < room) {
-        layer.slice(0, room - kept.size).forEach((entry) => kept.add(entry));
-        layer = layer.filter((entry) => kept.has(entry)).flatMap((entry) => entry.dependents ?? []);
+const MAX_STEPS = 1000;
+const STOPPING = ['failed', 'partially_failed', 'cancelled', 'running'];
+
+/**
+ * @param {Chain} chain
+ * @param {number} [max] number of steps; those nearest to the job are kept
+ * @returns {{steps: Step[], more: number}} the first step is the root; more: how many are left out
+ */
+export function chainSteps(chain, max = MAX_STEPS) {
+    const byName = new Map(chain.jobs.map((job) => [job.name, job]));
+    /** @type {Map<string, Step>} */
+    const all = new Map();
+    /** @type {Step|null} */
+    let last = null;
+    for (const name of [...chain.parents, chain.job]) {
+        last = step(byName.get(name) ?? { name, status: '', disabled: false }, last);
+        all.set(name, last);
     }
-    return kept;
+    for (const job of chain.jobs) { // each comes after its parent
+        const parent = all.get(job.parent_job ?? '');
+        if (parent && !all.has(job.name)) {
+            all.set(job.name, step(job, parent));
+        }
+    }
+    const first = Math.max(0, chain.parents.length + 1 - max);
+    const steps = [...all.values()].slice(first, first + max);
+    steps[0].parent = null;
+    steps.forEach((each) => each.parent?.dependents.push(each));
+    return { steps, more: all.size - steps.length };
 }
 
-function count(dependents) {
-    return dependents.reduce((sum, entry) => sum + 1 + count(entry.dependents ?? []), 0);
+/**
+ * @param {ChainJob} job
+ * @param {Step|null} parent
+ * @returns {Step}
+ */
+function step({ name, status, disabled, last_run: time }, parent) {
+    const lastRun = instant(time);
+    const own = { name, status: disabled ? 'disabled' : status, lastStatus: status, lastRun, parent, dependents: [] };
+    const before = parent?.obstacle;
+    if (before && status !== 'running' && (lastRun ?? 0) < before.at) {
+        return { ...own, status: disabled ? 'disabled' : before.status === 'running' ? 'waiting' : 'not_run', obstacle: before };
+    }
+    if (disabled && (lastRun ?? 0) < (parent?.lastRun ?? 0)) {
+        return { ...own, obstacle: { name, status: 'disabled', at: Number(parent?.lastRun) } };
+    }
+    return { ...own, obstacle: STOPPING.includes(status) ? { name, status, at: lastRun ?? 0 } : null };
 }
 
-/** The names of all direct and indirect dependents, nearest first, each once. */
+/** The names of all direct and indirect dependents, nearest first. @param {Chain} chain */
 export function followers(chain) {
-    const names = [];
-    for (let layer = chain.dependents; layer.length; layer = layer.flatMap((entry) => entry.dependents ?? [])) {
-        names.push(...layer.map((entry) => entry.name));
-    }
-    return [...new Set(names)];
-}
-
-/**
- * The node that an arrow key selects: right for a dependent, left for the parent, up and down within the column.
- *
- * @return its index; unchanged if there is none
- */
-export function neighbour(nodes, index, key) {
-    const here = nodes[index];
-    if (key === 'ArrowLeft') {
-        return here.from >= 0 ? here.from : index;
-    }
-    if (key === 'ArrowRight') {
-        const next = nodes.findIndex((node) => node.from === index);
-        return next >= 0 ? next : index;
-    }
-    const column = nodes.map((node, i) => ({ node, i })).filter(({ node }) => node.column === here.column).sort((a, b) => a.node.row - b.node.row);
-    const at = column.findIndex(({ i }) => i === index) + (key === 'ArrowDown' ? 1 : key === 'ArrowUp' ? -1 : 0);
-    return column[Math.max(0, Math.min(column.length - 1, at))].i;
+    return chainSteps(chain, Infinity).steps.slice(chain.parents.length + 1).map(({ name }) => name);
 }

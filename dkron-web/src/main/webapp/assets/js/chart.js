@@ -18,6 +18,11 @@ import { number } from './words.js';
  * @property {string} title heading of its tooltip
  * @property {(number|null)[]} values one for each series; null leaves a gap
  * @property {string} [href] the page that a click or Enter opens
+ * @property {() => void} [open] called instead
+ * @property {string} [label] its text on the axis, if the chart has `slots`
+ * @property {boolean} [picked] stays highlighted
+ *
+ * @typedef {{value: number, color: string}} Rule a dashed horizontal line
  *
  * @typedef {object} ChartOptions
  * @property {'bars'|'lines'} kind bars are stacked, the first series at the bottom
@@ -25,7 +30,8 @@ import { number } from './words.js';
  * @property {Series[]} series
  * @property {(value: number) => string} [format] for the axis and the tooltip
  * @property {number[]} [steps] the allowed distances of grid lines, ascending; by default 1, 2, 5, 10 …
- * @property {number} [max] a fixed end of the axis; by default it follows the values
+ * @property {(low: number, high: number) => [number, number]} [range] the ends of the axis for the values; by default from 0
+ * @property {number} [slots] if the points are numbered from 0 instead of timed: how many the width is divided into, at least
  */
 
 const TICK_WIDTH = 68; // pixels; more than the widest label
@@ -33,8 +39,13 @@ const CHARACTER_WIDTH = 7.5;
 const MIN_SEGMENT = 3; // pixels, so that one failure among thousands of runs is seen
 const WHOLE_STEPS = Array.from({ length: 30 }, (none, i) => [1, 2, 5][i % 3] * 10 ** Math.floor(i / 3));
 
+/** Distances of grid lines for durations in milliseconds. */
+export const DURATION_STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 500]
+    .concat([1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800].map((seconds) => seconds * 1000))
+    .concat([1, 2, 3, 6, 12, 24, 48, 120, 240, 720, 2400].map((hours) => hours * 3_600_000));
+
 // @ts-expect-error -- the server takes this file from the WebJar
-const library = import('../lib/uplot.js');
+const loadLibrary = () => import('../lib/uplot.js');
 
 /** Append `node` to the page, then call `show` as often as the data change. */
 export class Chart {
@@ -43,28 +54,32 @@ export class Chart {
     #points = [];
     /** @type {any} */
     #plot = null;
+    /** @type {Rule[]} */
+    #rules = [];
     #current = -1;
     #band = el('div', { class: 'chart-band', hidden: true });
     #tip = el('div', { class: 'chart-tip', role: 'status' });
 
     /** @param {ChartOptions} options */
     constructor(options) {
-        this.#options = { format: number, steps: WHOLE_STEPS, ...options };
+        this.#options = { format: number, steps: WHOLE_STEPS, range: fromZero, ...options };
         this.node = el('div', { class: 'chart', role: 'group', tabindex: '0' }, this.#tip);
         this.node.style.height = `${options.height}px`;
         this.node.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => this.#key(event));
         this.node.addEventListener('blur', () => this.#select(-1));
-        library.then(({ default: UPlot }) => this.#start(UPlot));
+        loadLibrary().then(({ default: UPlot }) => this.#start(UPlot));
     }
 
     /**
      * @param {Point[]} points oldest first
      * @param {string} label what the chart says, for screen readers
+     * @param {Rule[]} [rules]
      */
-    show(points, label) {
+    show(points, label, rules = []) {
         this.#points = points;
+        this.#rules = rules;
         this.node.setAttribute('aria-label', label);
-        this.node.classList.toggle('has-links', points.some((point) => point.href));
+        this.node.classList.toggle('has-links', points.some((point) => point.href ?? point.open));
         this.#plot?.setData(this.#data());
     }
 
@@ -86,10 +101,9 @@ export class Chart {
     }
 
     #config() {
-        const { kind, height, series, format, steps, max } = this.#options;
+        const { kind, height, series, format, steps, range, slots } = this.#options;
         const style = { font: `12px ${getComputedStyle(document.body).fontFamily}`, stroke: () => color('--muted') };
         const line = { stroke: () => color('--line'), width: 1 };
-        const ticks = (/** @type {any} */ plot) => timeTicks(plot.scales.x.min, plot.scales.x.max, this.#tickCount(plot));
         return {
             width: this.node.clientWidth || 300,
             height,
@@ -98,28 +112,35 @@ export class Chart {
             legend: { show: false },
             cursor: { show: false },
             scales: {
-                x: { range: () => [this.#points[0]?.from ?? 0, this.#points.at(-1)?.to ?? 1] },
-                y: { range: (/** @type {any} */ plot, /** @type {number} */ low, /** @type {number|null} */ high) => [0, max ?? (high || 1) * 1.08] },
+                x: { range: () => [this.#points[0]?.from ?? 0, Math.max(slots ?? 0, this.#points.at(-1)?.to ?? 1)] },
+                y: { range: (/** @type {any} */ plot, /** @type {number|null} */ low, /** @type {number|null} */ high) => range(low ?? 0, high ?? 0) },
             },
             axes: [{
                 ...style, size: 30, grid: { show: false }, ticks: { ...line, size: 5 },
-                splits: (/** @type {any} */ plot) => (this.#points.length > 0 ? ticks(plot).at : []),
-                values: (/** @type {any} */ plot, /** @type {number[]} */ times) => times.map(tickLabel),
+                splits: (/** @type {any} */ plot) => this.#ticks(plot),
+                values: (/** @type {any} */ plot, /** @type {number[]} */ ticks) => ticks.map((at) => (slots ? this.#points[Math.floor(at)].label : tickLabel(at))),
             }, {
                 ...style, grid: line, ticks: { show: false }, incrs: steps, space: 40,
-                values: (/** @type {any} */ plot, /** @type {number[]} */ values) => values.map((value) => format(value)),
+                values: (/** @type {any} */ plot, /** @type {number[]} */ values) => values.map((value) => (value === 0 ? '0' : format(value))),
                 size: (/** @type {any} */ plot, /** @type {string[]|null} */ labels) => 10 + CHARACTER_WIDTH * Math.max(2, ...(labels ?? []).map((text) => text.length)),
             }],
             series: [{}, ...(kind === 'bars'
                 ? [{ paths: () => null, points: { show: false } }]
                 : series.map((each) => ({ stroke: () => color(each.color), width: 2, points: { size: 5, fill: () => color(each.color) } })))],
-            hooks: { draw: [(/** @type {any} */ plot) => kind === 'bars' && this.#drawBars(plot)] },
+            hooks: { draw: [(/** @type {any} */ plot) => kind === 'bars' && this.#drawBars(plot), (/** @type {any} */ plot) => this.#drawRules(plot)] },
         };
     }
 
     /** As many as fit, but none within a point's period. @param {any} plot */
-    #tickCount(plot) {
-        return Math.max(1, Math.min(this.#points.length + 0.5, plot.bbox.width / devicePixelRatio / TICK_WIDTH));
+    #ticks(plot) {
+        const points = this.#points;
+        const { min, max } = plot.scales.x;
+        const fitting = plot.bbox.width / devicePixelRatio / TICK_WIDTH;
+        if (this.#options.slots) {
+            const stride = Math.ceil((max - min) / fitting);
+            return points.map(({ from }) => from + 0.5).filter((at, i) => i % stride === 0 && points[i].label !== points[i - stride]?.label);
+        }
+        return points.length > 0 ? timeTicks(min, max, Math.max(1, Math.min(points.length + 0.5, fitting))).at : [];
     }
 
     /** For bars uPlot gets only the totals, which set the scale. */
@@ -136,16 +157,35 @@ export class Chart {
         const fills = this.#options.series.map((each) => (each.hatched ? hatching(ctx, color(each.color)) : color(each.color)));
         const base = plot.valToPos(0, 'y', true);
         ctx.save();
-        for (const { from, to, values } of this.#points) {
+        for (const { from, to, values, picked } of this.#points) {
             const [left, right] = [from, to].map((at) => Math.round(plot.valToPos(at, 'x', true)));
-            const gap = Math.max(1, Math.round((right - left) * 0.16));
+            const gap = right - left < 3 ? 0 : Math.max(1, Math.round((right - left) * 0.16));
+            if (picked) {
+                ctx.fillStyle = color('--line');
+                ctx.fillRect(left, plot.bbox.top, right - left, plot.bbox.height);
+            }
             let top = Math.round(base);
             values.forEach((value, i) => {
-                const height = value ? Math.round(Math.max(MIN_SEGMENT * devicePixelRatio, base - plot.valToPos(value, 'y', true))) : 0;
+                const height = value ? Math.round(Math.max(MIN_SEGMENT * devicePixelRatio, base - plot.valToPos(Math.min(value, plot.scales.y.max), 'y', true))) : 0;
                 top -= height;
                 ctx.fillStyle = fills[i];
                 ctx.fillRect(left + Math.floor(gap / 2), top, right - left - gap, height);
             });
+            if (values.some((value) => Number(value) > plot.scales.y.max)) { // a gap marks a bar that is cut off
+                ctx.clearRect(left, plot.bbox.top + 5 * devicePixelRatio, right - left, 3 * devicePixelRatio);
+            }
+        }
+        ctx.restore();
+    }
+
+    /** @param {any} plot */
+    #drawRules(plot) {
+        const { ctx, bbox } = plot;
+        ctx.save();
+        ctx.setLineDash([5 * devicePixelRatio, 4 * devicePixelRatio]);
+        for (const rule of this.#rules.filter(({ value }) => value <= plot.scales.y.max)) {
+            Object.assign(ctx, { strokeStyle: color(rule.color), lineWidth: devicePixelRatio });
+            ctx.stroke(new Path2D(`M${bbox.left} ${Math.round(plot.valToPos(rule.value, 'y', true)) + 0.5}h${bbox.width}`));
         }
         ctx.restore();
     }
@@ -165,9 +205,10 @@ export class Chart {
 
     /** @param {number} index */
     #open(index) {
-        const href = this.#points[index]?.href;
-        if (href) {
-            navigate(href);
+        const point = this.#points[index];
+        point?.open?.();
+        if (point?.href) {
+            navigate(point.href);
         }
     }
 
@@ -191,11 +232,20 @@ export class Chart {
 
     /** @param {Point} point */
     #describe({ title, values }) {
-        return [el('p', { class: 'strong' }, title), ...this.#options.series.map((each, i) => {
+        return [el('p', { class: 'strong' }, title), ...this.#options.series.flatMap((each, i) => {
             const value = values[i];
-            return el('p', {}, swatch(each), el('span', { class: 'grow muted' }, each.label), ' ', value === null ? '\u2013' : this.#options.format(value));
+            return value === null && this.#options.kind === 'bars' ? [] : el('p', {}, swatch(each), el('span', { class: 'grow muted' }, each.label), ' ', value === null ? '\u2013' : this.#options.format(value));
         })];
     }
+}
+
+/**
+ * @param {number} low
+ * @param {number} high
+ * @returns {[number, number]}
+ */
+function fromZero(low, high) {
+    return [0, (high || 1) * 1.08];
 }
 
 /** A sample of a series' colour, for legends. @param {Series} series */

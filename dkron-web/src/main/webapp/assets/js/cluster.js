@@ -42,13 +42,20 @@ export function needsLeader(button, role = 'run') {
     return button;
 }
 
+/** Disables a button of `needsLeader` for a further reason; '' removes that reason. */
+export function setRefusal(button, reason) {
+    button.dataset.refusal = reason;
+    applyTo(button);
+    return button;
+}
+
 function applyLeader(root) {
     root.querySelectorAll('.needs-leader').forEach(applyTo);
 }
 
 function applyTo(button) {
-    const { role, title } = button.dataset;
-    const why = may(role) ? cluster.leader === '' && say('cluster.noLeader.why') : say('account.missing', role);
+    const { role, title, refusal } = button.dataset;
+    const why = may(role) ? refusal || (cluster.leader === '' && say('cluster.noLeader.why')) : say('account.missing', role);
     button.toggleAttribute('disabled', Boolean(why));
     button.title = why || title;
 }

@@ -54,15 +54,15 @@ export function confirmDelete(name, after = []) {
     });
 }
 
-/** Asks for confirmation; ask: {title, effect, go: words of the button}. Resolves to whether the user agrees. */
-export function confirmAction({ title, effect, go }) {
+/** Asks for confirmation; ask: {title, effect, go: words of the button, look: its class}. Resolves to whether the user agrees. */
+export function confirmAction({ title, effect, go, look = 'danger' }) {
     return new Promise((resolve) => {
         let answer = false;
         const form = el('form', { method: 'dialog', on: { submit: () => { answer = true; } } },
             el('div', {}, effect),
             el('div', { class: 'dialog-actions' },
                 el('button', { type: 'button', class: 'button', prop: { autofocus: true }, on: { click: () => dialog.close() } }, say('action.back')),
-                el('button', { type: 'submit', class: 'button danger' }, go)));
+                el('button', { type: 'submit', class: `button ${look}` }, go)));
         const dialog = openDialog(title, form);
         dialog.addEventListener('close', () => resolve(answer));
     });

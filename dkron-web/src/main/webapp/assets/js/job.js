@@ -1,20 +1,23 @@
-// The page of a job: definition, next firings, history, and the output of an execution.
+// The page of a job: definition, upcoming runs, history, and the output of an execution.
 
+import { may } from './account.js';
 import { actionButton, cancelRuns, deleteJob, runJob, toggleJob } from './actions.js';
 import { editPage, jobApi, jobPage, newPage, readPath, runPage } from './address.js';
 import { get } from './api.js';
 import { Cells } from './cells.js';
-import { chainGraph, chainList } from './chain-view.js';
+import { chainView } from './chain-view.js';
+import { setRefusal } from './cluster.js';
 import { agoNode, countIn } from './counting.js';
 import { masked } from './definition.js';
 import { code, definitionView, fact, pairs } from './definition-view.js';
 import { bdi, el, setChildren, setText, timeNode } from './dom.js';
-import { DurationChart, summary } from './duration-chart.js';
+import { DurationChart, statusSeries, summary } from './duration-chart.js';
 import { exportJob } from './export.js';
 import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
 import { aboutNodes, metadataLinks } from './job-about.js';
 import { loadJobFields } from './job-fields.js';
+import { roleRefusal, runRefusal } from './job-permissions.js';
 import { bind } from './keys.js';
 import { LogView } from './log-view.js';
 import { missedWords, shownStatus } from './missed.js';
@@ -22,7 +25,7 @@ import { Page } from './page.js';
 import { applyExecution, applyJob, groups, putExecution } from './patch.js';
 import { navigate, prefixed } from './prefix.js';
 import { revisionsView } from './revisions-view.js';
-import { RANGE_NAMES, inRange, readRange } from './scale.js';
+import { RANGE_NAMES, goSpan, inRange, readRange } from './scale.js';
 import { chip, setChip, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
@@ -119,6 +122,9 @@ class Job extends Page {
                 this.#gone('job.gone');
                 return;
             }
+            if (this.tab === 'chain' && this.chain?.jobs.some(({ name }) => name === (data?.job_name ?? data?.name))) {
+                this.reloadSoon(1000);
+            }
             if (type === 'job' && data.name === this.name) {
                 applyJob(this.job, data);
                 this.reloadSoon(1000);
@@ -152,7 +158,7 @@ class Job extends Page {
     #build() {
         this.chip = chip('');
         this.off = el('span', { class: 'chip is-never' }, statusIcon('disabled'), say('status.disabled'));
-        this.runButton = actionButton('run', say('action.run'), (button) => runJob(this.name, button));
+        this.runButton = actionButton('run', say('action.run'), (button) => runJob(this.job, button));
         this.runButton.classList.add('primary');
         this.toggleButton = actionButton('disabled', say('action.disable'), async (button) => {
             const job = await toggleJob(this.name, button);
@@ -163,16 +169,18 @@ class Job extends Page {
         });
         this.cancelButton = actionButton('stop', say('action.cancelRuns'), (button) => cancelRuns(this.name, null, button));
         const save = el('button', { type: 'button', class: 'button', on: { click: () => exportJob(this.job) } }, icon('download'), el('span', {}, say('action.export')));
-        const remove = actionButton('trash', say('action.delete'), async (button) => {
+        this.deleteButton = actionButton('trash', say('action.delete'), async (button) => {
             if (await deleteJob(this.name, button)) {
                 navigate('/ui/jobs');
             }
         });
         const link = (name, href) => el('a', { class: 'button', href }, icon(name), el('span', {}, say(`action.${name}`)));
-        const edit = link('edit', editPage(this.name));
-        bind('e', 'keys.edit', () => edit.click());
-        this.head = el('div', { class: 'job-head' }, this.chip, this.off,
-            el('div', { class: 'actions' }, this.runButton, this.cancelButton, edit, this.toggleButton, link('copy', newPage(this.name)), save, remove));
+        this.editLink = link('edit', editPage(this.name));
+        this.readOnly = el('span', { class: 'muted' }, say('job.readOnly'));
+        bind('e', 'keys.edit', () => !this.editLink.hidden && this.editLink.click());
+        this.head = el('div', { class: 'job-head' }, this.chip, this.off, this.readOnly,
+            el('div', { class: 'actions' }, this.runButton, this.cancelButton, this.editLink, this.toggleButton,
+                may('edit') ? link('copy', newPage(this.name)) : null, save, this.deleteButton));
         this.querySelector('.page-head').append(this.head);
         this.tabs = el('nav', { class: 'tabs', 'aria-label': say('job.tabs') });
         this.panes = {
@@ -191,7 +199,8 @@ class Job extends Page {
         this.counts = el('span', { class: 'muted count' });
         this.ranges = el('div', { class: 'ranges', role: 'group', 'aria-label': say('range.label') });
         this.timeLine = new TimeLine({ open: (group) => this.#pickGroup(group), select: (from, to) => this.#go({ rangeText: `${from}-${to}` }) });
-        this.chart = new DurationChart((group) => this.#pickGroup(group));
+        this.chart = new DurationChart(statusSeries());
+        this.chart.node.classList.add('durations');
         this.chartWords = el('p', { class: 'muted small-print chart-words' });
         const lines = el('section', { class: 'panel lines', 'aria-labelledby': 'h-lines' },
             el('div', { class: 'panel-head' }, el('h2', { id: 'h-lines' }, say('job.lines')), this.cells.node, this.counts, this.ranges),
@@ -221,7 +230,7 @@ class Job extends Page {
         this.off.hidden = !job.disabled;
         setChildren(this.toggleButton, String(job.disabled), () => [icon(job.disabled ? 'enable' : 'disabled'),
             el('span', {}, say(job.disabled ? 'action.enable' : 'action.disable'))]);
-        this.cancelButton.hidden = job.status !== 'running';
+        this.#drawActions();
         setChildren(this.about, JSON.stringify([job.description, job.links]), () => aboutNodes(job));
         this.#drawTabs();
         this.cells.show(job.recent ?? []);
@@ -231,6 +240,17 @@ class Job extends Page {
         this.#drawHistory();
         this.#follow();
         countIn(this, Date.now());
+    }
+
+    /** Offers only what the caller's grants allow for this job. */
+    #drawActions() {
+        const [mayRun, mayEdit] = ['run', 'edit'].map((role) => !roleRefusal(role, this.job));
+        setRefusal(this.runButton, runRefusal(this.job));
+        setRefusal(this.toggleButton, roleRefusal('run', this.job));
+        this.runButton.hidden = this.toggleButton.hidden = !mayRun;
+        this.cancelButton.hidden = !mayRun || this.job.status !== 'running';
+        this.editLink.hidden = this.deleteButton.hidden = !mayEdit;
+        this.readOnly.hidden = mayRun;
     }
 
     #drawTabs() {
@@ -249,9 +269,11 @@ class Job extends Page {
         if (this.tab === 'definition') {
             setChildren(this.panes.definition, JSON.stringify([{ ...job, recent: 0, next: 0, status: 0 }, this.schedule.description, this.schedule.misfire_grace]), () => definitionView(job, this.schedule, this.isSecret));
         } else if (this.tab === 'changes' && this.revisions) {
-            setChildren(this.panes.changes, JSON.stringify(this.revisions), () => revisionsView(this.name, this.revisions, () => this.reload()));
+            setChildren(this.panes.changes, JSON.stringify(this.revisions), () => revisionsView(job, this.revisions, () => this.reload()));
         } else if (this.tab === 'chain' && this.chain) {
+            const focused = this.panes.chain.querySelector('a:focus')?.dataset.job;
             setChildren(this.panes.chain, JSON.stringify(this.chain), () => chainNodes(this.chain));
+            this.panes.chain.querySelector(`a[data-job="${CSS.escape(focused ?? '')}"]`)?.focus({ preventScroll: true });
         }
     }
 
@@ -273,7 +295,7 @@ class Job extends Page {
                 ? el('p', { class: 'schedule-words strong' }, bdi(schedule.description)) : null,
             el('p', {}, job.schedule ? bdi(job.schedule, { class: 'mono' }) : [say('schedule.after'), ' ', el('a', { href: jobPage(job.parent_job) }, bdi(job.parent_job))],
                 job.timezone ? el('span', { class: 'muted' }, ' \u00b7 ', bdi(job.timezone)) : null),
-            firings(job, schedule),
+            el('h3', { class: 'firings-title muted' }, say('job.next.title')), firings(job, schedule),
         ].filter(Boolean));
     }
 
@@ -314,10 +336,12 @@ class Job extends Page {
         const from = range === null ? Math.min(oldest - (now - oldest) * 0.02, now - SHORTEST_LINE) : range.from;
         this.timeLine.show({ from, to: range?.to ?? null, marks, firings, label: sayCount('timeLine.label', marks.length, number(firings.length)) });
         const runs = [...list].reverse().filter((group) => group.finishedAt !== null && group.startedAt !== null)
-            .map((group) => ({ group: group.group, at: group.startedAt, ms: group.finishedAt - group.startedAt, status: group.status }));
-        this.chart.node.hidden = runs.length === 0;
-        this.chart.show(runs, job.timeout, String(this.#picked?.group ?? ''));
+            .map(({ group, startedAt, finishedAt, status }) => ({
+                at: startedAt, ms: finishedAt - startedAt, status, picked: group === String(this.#picked?.group), open: () => this.#pickGroup(group),
+            }));
         const { median, longest } = summary(runs);
+        this.chart.node.hidden = runs.length === 0;
+        this.chart.show(runs, sayCount('chart.label', runs.length, span(median), span(longest)), goSpan(job.timeout));
         setText(this.chartWords, [runs.length ? say('chart.words', span(median), span(longest)) : say('chart.none'),
             job.timeout ? say('chart.timeout', job.timeout) : ''].filter(Boolean).join(' \u00b7 '));
     }
@@ -488,7 +512,7 @@ function chainNodes(chain) {
         const line = `curl -X PATCH ${location.origin}${prefixed('/v1/jobs/OTHER')} -d '{"parent_job":"${plain(chain.job)}"}'`;
         return [head, el('div', { class: 'hint' }, el('p', { class: 'muted' }, say('chain.alone')), el('div', { class: 'curl' }, el('code', { tabindex: '0' }, line)))];
     }
-    return [head, el('div', { class: 'chain-sides' }, chainGraph(chain), chainList(chain))];
+    return [head, chainView(chain)];
 }
 
 customElements.define('dk-job', Job);

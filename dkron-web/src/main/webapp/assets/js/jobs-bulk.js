@@ -2,10 +2,13 @@
 
 import { actionButton } from './actions.js';
 import { ApiError, request } from './api.js';
+import { setRefusal } from './cluster.js';
 import { confirmAction } from './dialog.js';
 import { bdi, el, setChildren } from './dom.js';
 import { icon } from './icons.js';
+import { roleRefusal } from './job-permissions.js';
 import { note } from './news.js';
+import { confirmRun } from './run-confirmation.js';
 import { say, sayCount } from './words.js';
 
 const MOST = 1000; // the API's limit for one request
@@ -47,8 +50,8 @@ export async function performed(action, names, send) {
  * all jobs that match the filters.
  */
 export class Bulk {
-    /** The names of the selected jobs, on all pages of the list. */
-    names = new Set();
+    /** The selected jobs by name, on all pages of the list. */
+    jobs = new Map();
     #changed;
     #done;
     #all;
@@ -59,32 +62,38 @@ export class Bulk {
         this.#all = all;
         this.count = el('span', { class: 'strong', role: 'status' });
         this.more = el('span', {});
+        this.buttons = new Map(ACTIONS.map(([action, name]) => [action, actionButton(name, say(`bulk.${action}`), (button) => this.#perform(action, button))]));
         this.node = el('div', { class: 'bulk', role: 'group', 'aria-label': say('bulk.label'), hidden: true }, this.count, this.more,
-            ACTIONS.map(([action, name]) => actionButton(name, say(`bulk.${action}`), (button) => this.#perform(action, button))),
+            [...this.buttons.values()],
             el('button', { type: 'button', class: 'button', on: { click: () => this.#forget() } }, icon('close'), el('span', {}, say('bulk.forget'))));
     }
 
-    choose(names, on) {
-        names.forEach((name) => (on ? this.names.add(name) : this.names.delete(name)));
+    choose(jobs, on) {
+        jobs.forEach((job) => (on ? this.jobs.set(job.name, job) : this.jobs.delete(job.name)));
     }
 
     /** @param total how many jobs match the filters */
     draw(total) {
-        this.node.hidden = this.names.size === 0;
-        const words = sayCount('bulk.count', this.names.size);
+        this.node.hidden = this.jobs.size === 0;
+        this.buttons.forEach((button, action) => setRefusal(button, refusal(action, [...this.jobs.values()])));
+        const words = sayCount('bulk.count', this.jobs.size);
         setChildren(this.count, words, () => words);
-        const offered = total > this.names.size && total <= MOST ? total : 0;
+        const offered = total > this.jobs.size && total <= MOST ? total : 0;
         setChildren(this.more, String(offered), () => (offered === 0 ? []
             : el('button', { type: 'button', class: 'link', on: { click: () => this.#all() } }, sayCount('bulk.all', offered))));
     }
 
     #forget() {
-        this.names.clear();
+        this.jobs.clear();
         this.#changed();
     }
 
     async #perform(action, button) {
-        const names = [...this.names];
+        const jobs = [...this.jobs.values()].filter((job) => action !== 'run' || !job.disabled);
+        const names = jobs.map((job) => job.name);
+        if (action === 'run' && !(await confirmRun(jobs, this.jobs.size - jobs.length))) {
+            return;
+        }
         if (action === 'delete' && !(await confirmAction({ title: sayCount('bulk.delete.title', names.length), effect: deleted(names), go: sayCount('bulk.delete.go', names.length) }))) {
             return;
         }
@@ -102,7 +111,9 @@ export class Bulk {
                 note('failed', el('p', {}, sayCount(`bulk.${action}.failed`, refused.length)), namesOf(refused, ({ name, detail }) => [bdi(name, { class: 'strong' }), ': ', bdi(detail)]));
             }
             if (action === 'delete') {
-                this.choose(done, false);
+                done.forEach((name) => this.jobs.delete(name));
+            } else if (action !== 'run') { // also for jobs on other pages of the list
+                this.choose(jobs.filter(({ name }) => done.includes(name)).map((job) => ({ ...job, disabled: action === 'disable' })), true);
             }
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
@@ -115,6 +126,16 @@ export class Bulk {
         this.#changed();
         this.#done();
     }
+}
+
+/** Why an action is not possible for these jobs; '' if it is. */
+function refusal(action, jobs) {
+    const role = action === 'delete' ? 'edit' : 'run';
+    const refused = jobs.filter((job) => roleRefusal(role, job));
+    if (refused.length > 0) {
+        return sayCount('bulk.refused', refused.length, role, refused[0].name);
+    }
+    return action === 'run' && jobs.every((job) => job.disabled) ? say('bulk.allDisabled') : '';
 }
 
 function namesOf(list, row) {

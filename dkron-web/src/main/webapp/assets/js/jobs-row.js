@@ -3,8 +3,10 @@
 import { about, actionButton, deleteJob, runJob, toggleJob } from './actions.js';
 import { jobPage, listPage, readList } from './address.js';
 import { Cells } from './cells.js';
+import { setRefusal } from './cluster.js';
 import { bdi, el, setChildren, setText } from './dom.js';
 import { icon } from './icons.js';
+import { roleRefusal, runRefusal } from './job-permissions.js';
 import { shownStatus } from './missed.js';
 import { announce, note } from './news.js';
 import { navigate } from './prefix.js';
@@ -21,22 +23,23 @@ export class JobRow {
     constructor(name, list) {
         this.name = name;
         this.list = list;
-        this.chosen = el('input', { type: 'checkbox', 'aria-label': say('bulk.choose', plain(name)), on: { change: () => list.choose([name], this.chosen.checked) } });
+        this.chosen = el('input', { type: 'checkbox', 'aria-label': say('bulk.choose', plain(name)), on: { change: () => list.choose([this.job], this.chosen.checked) } });
         this.link = el('a', { href: jobPage(name), class: 'job-name' });
         this.cells = new Cells(say('cells.label', plain(name)), (group) => navigate(jobPage(name, group)));
         this.chip = chip('');
         this.schedule = el('td', { role: 'cell', class: 'c-schedule' });
         this.next = el('td', { role: 'cell', class: 'c-next' });
         this.owner = el('td', { role: 'cell', class: 'c-owner' });
-        this.runButton = actionButton('run', say('action.run.job', plain(name)), (button) => runJob(name, button), true);
+        this.runButton = actionButton('run', say('action.run.job', plain(name)), (button) => runJob(this.job, button), true);
         this.toggleButton = actionButton('disabled', say('action.disable.job', plain(name)), async (button) => {
             const job = await toggleJob(name, button);
             if (job) {
                 this.update({ ...this.job, ...job });
+                list.choose([this.job], this.chosen.checked);
                 announce(say(job.disabled ? 'toggle.off' : 'toggle.on', plain(name)));
             }
         }, true);
-        const remove = actionButton('trash', say('action.delete.job', plain(name)), async (button) => {
+        this.deleteButton = actionButton('trash', say('action.delete.job', plain(name)), async (button) => {
             if (await deleteJob(name, button)) {
                 note('done', about('delete.done', name));
                 this.gone();
@@ -50,7 +53,7 @@ export class JobRow {
             this.schedule,
             el('td', { role: 'cell', class: 'c-recent' }, this.cells.node),
             this.next, this.owner,
-            el('td', { role: 'cell', class: 'c-actions' }, this.runButton, this.toggleButton, remove));
+            el('td', { role: 'cell', class: 'c-actions' }, this.runButton, this.toggleButton, this.deleteButton));
     }
 
     update(job) {
@@ -67,9 +70,11 @@ export class JobRow {
         if (this.toggleButton.getAttribute('aria-label') !== words) {
             this.toggleButton.setAttribute('aria-label', words);
             this.toggleButton.dataset.title = words;
-            this.toggleButton.title = words;
             this.toggleButton.replaceChildren(icon(job.disabled ? 'enable' : 'disabled'));
         }
+        setRefusal(this.runButton, runRefusal(job));
+        setRefusal(this.toggleButton, roleRefusal('run', job));
+        setRefusal(this.deleteButton, roleRefusal('edit', job));
         this.count(Date.now());
     }
 

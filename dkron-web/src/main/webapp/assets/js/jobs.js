@@ -1,5 +1,6 @@
 // The list of jobs. The server filters, sorts and pages; the address contains the state.
 
+import { may } from './account.js';
 import { listApi, listPage, newPage, pageNumbers, PAGE_SIZE, readList, STATUSES } from './address.js';
 import { ApiError, get, request } from './api.js';
 import { el, setChildren, setNodes, setText } from './dom.js';
@@ -96,15 +97,16 @@ class Jobs extends Page {
     }
 
     /** Selects or deselects jobs for actions on several at once. */
-    choose(names, on) {
-        this.bulk.choose(names, on);
+    choose(jobs, on) {
+        this.bulk.choose(jobs, on);
         this.#drawChosen();
     }
 
     #drawChosen() {
-        const { names } = this.bulk;
-        this.#rows.forEach((row) => { row.chosen.checked = names.has(row.name); });
-        const here = [...this.#rows.keys()].filter((name) => names.has(name)).length;
+        this.#rows.forEach((row) => { row.chosen.checked = this.bulk.jobs.has(row.name); });
+        const chosen = [...this.#rows.values()].filter((row) => row.chosen.checked).map((row) => row.job);
+        this.bulk.choose(chosen, true); // as they are now
+        const here = chosen.length;
         this.all.checked = here > 0 && here === this.#rows.size;
         this.all.indeterminate = here > 0 && here < this.#rows.size;
         this.bulk.draw(this.#total);
@@ -115,7 +117,7 @@ class Jobs extends Page {
             const row = this.#rows.get(type === 'execution' ? data.job_name : data?.name);
             if (type === 'job-deleted') {
                 row?.gone();
-                this.bulk.choose([data?.name], false);
+                this.bulk.jobs.delete(data?.name);
                 this.reloadSoon(3000);
             } else if (type === 'job' && row) {
                 const edited = String(data.revision) !== String(row.revision ?? data.revision);
@@ -171,8 +173,10 @@ class Jobs extends Page {
         this.count = el('p', { class: 'muted list-count' });
         const bar = el('div', { class: 'bar' }, el('div', { class: 'search-box' }, icon('search'), this.search), this.status, this.enabled, this.owner, this.metadata.node, this.clear, this.count);
         const create = el('a', { class: 'button primary new-job', href: newPage() }, icon('add'), el('span', {}, say('jobs.new')));
-        this.querySelector('.page-head').append(create);
-        bind('n', 'keys.new', () => create.click());
+        if (may('edit')) {
+            this.querySelector('.page-head').append(create);
+            bind('n', 'keys.new', () => create.click());
+        }
         this.bulk = new Bulk({ changed: () => this.#drawChosen(), done: () => this.reload(), all: () => this.#chooseAll() });
         this.body.before(bar, this.bulk.node);
         this.#fields();
@@ -201,7 +205,7 @@ class Jobs extends Page {
     async #chooseAll() {
         const state = { ...this.state, page: 1 };
         const jobs = await get(listApi(state, this.#total));
-        this.choose(jobs.map(({ name }) => name), true);
+        this.choose(jobs, true);
     }
 
     #filtered() {
@@ -210,7 +214,7 @@ class Jobs extends Page {
 
     #buildTable() {
         this.tbody = el('tbody', { role: 'rowgroup' });
-        this.all = el('input', { type: 'checkbox', 'aria-label': say('bulk.choosePage'), on: { change: () => this.choose([...this.#rows.keys()], this.all.checked) } });
+        this.all = el('input', { type: 'checkbox', 'aria-label': say('bulk.choosePage'), on: { change: () => this.choose([...this.#rows.values()].map((row) => row.job), this.all.checked) } });
         this.heads = COLUMNS.map(([sort, name]) => {
             if (name === 'choose') {
                 return el('th', { scope: 'col', role: 'columnheader', class: 'c-choose' }, el('label', {}, this.all));
@@ -292,6 +296,9 @@ class Jobs extends Page {
 function emptyList(filtered) {
     if (filtered) {
         return [el('h2', {}, say('jobs.noMatch')), el('p', { class: 'muted' }, say('jobs.noMatch.what'))];
+    }
+    if (!may('edit')) {
+        return [el('h2', {}, say('jobs.empty'))];
     }
     const job = '{"name":"hello","schedule":"@every 10s","executor":"shell","executor_config":{"command":"date"}}';
     const line = `curl ${location.origin}${prefixed('/v1/jobs')} -d '${job}'`;

@@ -1,5 +1,6 @@
 // The page of the cluster: store, members, Raft group.
 
+import { may } from './account.js';
 import { doing } from './actions.js';
 import { get, request } from './api.js';
 import { cluster, needsLeader } from './cluster.js';
@@ -65,7 +66,7 @@ class Members extends Page {
         this.peerBody = el('tbody', { role: 'rowgroup' });
         this.peerTable = table('peers', say('raft.title'), PEER_COLUMNS, 'raft.column', this.peerBody);
         this.noRaft = el('p', { class: 'none muted' });
-        this.howToLeave = el('p', { class: 'muted small-print' }, say('members.leave.others'));
+        this.howToLeave = el('p', { class: 'muted small-print' }, say(may('admin') ? 'members.leave.others' : 'members.readOnly'));
         this.store = el('dl', { class: 'run-facts store-facts' });
         this.storeChip = el('span', { class: 'count' });
         this.body.append(this.line,
@@ -186,6 +187,9 @@ class MemberRow {
     }
 
     #actions(member, status, here, refusal) {
+        if (!may('admin')) {
+            return [];
+        }
         const name = member.Name;
         if (status === 'failed') {
             return button('trash', 'members.forget', name, (node) => this.page.act({
@@ -226,6 +230,9 @@ class PeerRow {
     }
 
     #actions(peer, raft) {
+        if (!may('admin')) {
+            return [];
+        }
         const name = peer.node || peer.id;
         const url = `/v1/raft/${encodeURIComponent(peer.id)}`;
         if (peer.state === 'failed' || !peer.node) {

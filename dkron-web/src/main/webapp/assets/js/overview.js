@@ -1,11 +1,12 @@
 // The overview: what needs attention, all runs over time, and what runs now and next.
 
+import { may } from './account.js';
 import { get } from './api.js';
 import { jobPage, listPage, newPage, readList, runPage } from './address.js';
 import { cluster } from './cluster.js';
 import { countIn } from './counting.js';
-import { DelayChart, delayOf, delays } from './delay-chart.js';
 import { bdi, el, setChildren, setNodes, setText, timeNode } from './dom.js';
+import { DurationChart } from './duration-chart.js';
 import { icon } from './icons.js';
 import { Attention } from './overview-attention.js';
 import { RunChart } from './overview-chart.js';
@@ -14,7 +15,9 @@ import { panel } from './panels.js';
 import { putExecution, unfinished } from './patch.js';
 import { prefixed } from './prefix.js';
 import { runsPage } from './runs-address.js';
+import { delayOf, delays } from './start-delay.js';
 import { lookOf, statusIcon, statusWord } from './status.js';
+import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
 import { everyZone, instant, span } from './time.js';
 import { number, say, sayCount } from './words.js';
@@ -24,7 +27,7 @@ const PROBLEMS = 20; // of each kind; same as in the page's preload
 const ALERTS = 100;
 const SHARES = ['success', 'partially_failed', 'failed', 'running', 'cancelled', 'untriggered'];
 const DELAYS = 40; // loaded first, since each may need a read from the store; later ones come as events
-const MOST_DELAYS = 400;
+const MOST_DELAYS = 80;
 const DELAY_RANGE = 24 * 3_600_000;
 const IDLE_REFRESH = 60_000; // a run begins to hang, and an hour ends, without an event
 
@@ -43,7 +46,7 @@ class Overview extends Page {
             this.#delaysRead ? [] : get(`/v1/executions?_end=${DELAYS}&output_size_limit=0`, { signal }),
         ]);
         this.#delaysRead = true;
-        started.forEach((execution) => this.#delay(execution));
+        started.reverse().forEach((execution) => this.#delay(execution));
         return { overview, alerts, running, upcoming };
     }
 
@@ -110,7 +113,7 @@ class Overview extends Page {
         this.total = el('a', { class: 'figure', href: '/ui/jobs' });
         const jobs = panel('h-status', say('overview.jobs'), this.total, this.shares, this.legend);
         jobs.classList.add('jobs-panel');
-        this.delayChart = new DelayChart();
+        this.delayChart = new DurationChart([{ label: say('overview.delay'), color: '--edge' }]);
         this.delayCount = el('span', { class: 'count muted' });
         const late = panel('h-delay', say('overview.delay'), this.delayCount, el('div', { class: 'drawings' }, this.delayChart.node));
         const list = (id, words, count) => {
@@ -121,7 +124,7 @@ class Overview extends Page {
         this.upcomingList = list('h-next', 'overview.next');
         this.tiles.append(this.runningList.section, this.upcomingList.section, el('div', { class: 'tile-column' }, jobs, late));
         this.empty = el('div', { class: 'panel empty' }, el('h2', {}, say('jobs.empty')), el('p', { class: 'muted' }, say('jobs.empty.what')),
-            el('a', { class: 'button primary', href: newPage() }, icon('add'), el('span', {}, say('jobs.new'))),
+            el('a', { class: 'button primary', href: newPage(), hidden: !may('edit') }, icon('add'), el('span', {}, say('jobs.new'))),
             el('div', { class: 'curl' }, el('code', { tabindex: '0' }, firstJob())));
         this.body.append(this.empty, this.#attention.node, this.#chart.node, this.tiles);
     }
@@ -143,10 +146,11 @@ class Overview extends Page {
 
     #showDelays() {
         const from = Date.now() - DELAY_RANGE;
-        const points = [...this.#delays.values()].filter((point) => point.at >= from);
+        const points = [...this.#delays.values()].filter((point) => point.at >= from).sort((a, b) => a.at - b.at);
         const { median, most, count } = delays(points);
         setText(this.delayCount, count ? say('delay.figures', span(median), span(most)) : '');
-        this.delayChart.show(points, from);
+        this.delayChart.show(points.map(({ at, ms, job }) => ({ at, ms, name: plain(job), href: jobPage(job) })),
+            count ? sayCount('delay.label', count, span(median), span(most)) : say('delay.none'));
     }
 
     #cluster() {

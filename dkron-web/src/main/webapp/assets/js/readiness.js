@@ -1,5 +1,6 @@
 // The readiness of the answering server, and the banner for a store that went back in time.
 
+import { may } from './account.js';
 import { doing } from './actions.js';
 import { ApiError, get, request } from './api.js';
 import { cluster, readCluster } from './cluster.js';
@@ -32,7 +33,8 @@ export function watchRollback() {
         setChildren(banner, reason, () => (reason === '' ? [] : [
             el('div', { class: 'grow' }, el('p', { class: 'strong' }, say('rollback.title')), el('p', {}, say('rollback.what')),
                 el('p', { class: 'small-print' }, bdi(reason))),
-            el('button', { type: 'button', class: 'button', on: { click: (event) => accept(event.currentTarget) } }, say('rollback.accept')),
+            el('button', { type: 'button', class: 'button', disabled: !may('admin'), title: may('admin') ? null : say('account.missing', 'admin'),
+                on: { click: (event) => accept(event.currentTarget) } }, say('rollback.accept')),
         ]));
     });
 }

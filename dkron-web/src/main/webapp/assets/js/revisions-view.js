@@ -3,11 +3,12 @@
 import { doing, about } from './actions.js';
 import { jobApi } from './address.js';
 import { request } from './api.js';
-import { needsLeader } from './cluster.js';
+import { needsLeader, setRefusal } from './cluster.js';
 import { SECRET_BY_NAME } from './definition.js';
 import { confirmAction } from './dialog.js';
 import { bdi, el, longText, timeNode } from './dom.js';
 import { icon } from './icons.js';
+import { roleRefusal, saveRefusal } from './job-permissions.js';
 import { note } from './news.js';
 import { instant } from './time.js';
 import { say } from './words.js';
@@ -16,14 +17,14 @@ const LONGEST = 300;
 const ACTIONS = ['created', 'changed', 'enabled', 'disabled', 'deleted', 'restored'];
 
 /** The nodes of the list. restored: called after the job was saved as it was in a revision. */
-export function revisionsView(name, revisions, restored) {
+export function revisionsView(job, revisions, restored) {
     return [
         el('div', { class: 'panel-head' }, el('h2', { id: 'h-changes' }, say('changes.title'))),
-        el('ol', { class: 'changes' }, revisions.map((revision, i) => row(name, revision, i === 0, restored))),
+        el('ol', { class: 'changes' }, revisions.map((revision, i) => row(job, revision, i === 0, restored))),
     ];
 }
 
-function row(name, revision, present, restored) {
+function row(job, revision, present, restored) {
     const at = instant(revision.at);
     const how = [revision.login === 'none' ? '' : revision.login, revision.address, revision.client].filter(Boolean).join(', ');
     const action = ACTIONS.includes(revision.action) ? say(`changes.${revision.action}`) : bdi(revision.action ?? '');
@@ -31,7 +32,7 @@ function row(name, revision, present, restored) {
         ? el('span', { class: 'muted' }, say('changes.unknown'))
         : [timeNode(at), ' ', action, ' ', bdi(revision.caller, { class: 'strong' }), el('span', { class: 'muted' }, ' ', bdi(how))];
     return el('li', {},
-        el('div', { class: 'change-head' }, el('span', {}, who), present || !revision.job ? null : restoreButton(name, revision, restored)),
+        el('div', { class: 'change-head' }, el('span', {}, who), present || !revision.job ? null : restoreButton(job, revision, restored)),
         revision.changes.length ? el('dl', {}, revision.changes.map(difference)) : null);
 }
 
@@ -42,7 +43,8 @@ export function difference({ field, before, after }) {
     return el('div', {}, el('dt', {}, bdi(field, { class: 'mono' })), el('dd', {}, value('del', before), ' ', value('ins', after)));
 }
 
-function restoreButton(name, revision, restored) {
+function restoreButton(job, revision, restored) {
+    const { name } = job;
     const button = el('button', { type: 'button', class: 'button small', on: { click: async () => {
         const ask = { title: say('changes.restore.title'), effect: [...about('changes.restore.effect', name)], go: say('changes.restore') };
         if (!(await confirmAction(ask))) {
@@ -54,5 +56,5 @@ function restoreButton(name, revision, restored) {
             restored();
         }
     } } }, icon('edit'), say('changes.restore'));
-    return needsLeader(button, 'edit');
+    return setRefusal(needsLeader(button, 'edit'), roleRefusal('edit', job) || saveRefusal({ ...revision.job, name }));
 }

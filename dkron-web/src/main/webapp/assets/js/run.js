@@ -3,13 +3,15 @@
 import { actionButton, cancelRuns, runJob } from './actions.js';
 import { jobApi, jobPage, readPath, runPage } from './address.js';
 import { ApiError, get } from './api.js';
+import { setRefusal } from './cluster.js';
 import { countIn } from './counting.js';
 import { fact } from './definition-view.js';
 import { bdi, el, setChildren, timeNode } from './dom.js';
+import { roleRefusal, runRefusal } from './job-permissions.js';
 import { bind } from './keys.js';
 import { LogView, lineOf } from './log-view.js';
 import { Page } from './page.js';
-import { groups, putExecution, unfinished } from './patch.js';
+import { applyJob, groups, putExecution, unfinished } from './patch.js';
 import { navigate } from './prefix.js';
 import { limitWords, reasonOf } from './reason.js';
 import { nodeTimeline } from './runs-address.js';
@@ -37,11 +39,12 @@ class Run extends Page {
     }
 
     async read(signal) {
-        const [execution, executions] = await Promise.all([
+        const [execution, executions, definition] = await Promise.all([
             get(`${jobApi(this.job, 'executions', this.id)}?output_size_limit=0`, { signal }),
             get(`${jobApi(this.job, 'executions')}?_end=${EXECUTIONS}&output_size_limit=0`, { signal }),
+            get(jobApi(this.job), { signal }),
         ]);
-        return { execution, executions };
+        return { execution, executions, definition };
     }
 
     gone(failure) {
@@ -52,9 +55,8 @@ class Run extends Page {
         return true;
     }
 
-    show({ execution, executions }) {
-        this.execution = execution;
-        this.executions = executions;
+    show(data) {
+        Object.assign(this, data);
         if (!this.chip) {
             this.#build();
             eachSecond((now) => countIn(this, now));
@@ -68,6 +70,9 @@ class Run extends Page {
                 this.#gone('job.gone');
             } else if (type === 'execution' && data.job_name === this.job) {
                 this.#take(data);
+            } else if (type === 'job' && data.name === this.job) {
+                applyJob(this.definition, data);
+                this.#draw();
             }
         }
     }
@@ -114,7 +119,7 @@ class Run extends Page {
 
     /** Runs the job again and opens the new execution, on the same node if possible. */
     async #runAgain(button) {
-        const group = await runJob(this.job, button);
+        const group = await runJob(this.definition, button);
         for (let tries = 0; group !== null && tries < NEW_RUN_TRIES; tries++) {
             const newest = await get(`${jobApi(this.job, 'executions')}?_end=${NEWEST}&output_size_limit=0`).catch(noneYet);
             const members = newest.filter((execution) => String(execution.group) === group);
@@ -134,6 +139,8 @@ class Run extends Page {
         const { execution } = this;
         setChip(this.chip, execution.state);
         this.cancelButton.hidden = !unfinished(execution.state);
+        setRefusal(this.runButton, runRefusal(this.definition));
+        setRefusal(this.cancelButton, roleRefusal('run', this.definition));
         setChildren(this.facts, JSON.stringify([execution.state, execution.started_at, execution.finished_at, execution.cancelled_by]), () => factsOf(execution));
         const group = groups(this.executions).find((candidate) => candidate.group === String(execution.group));
         const members = group?.members ?? [];

@@ -23,15 +23,6 @@ export function pitch(places) {
     return quantile(sorted.slice(1).map((place, i) => place - sorted[i]), 0.5) ?? Infinity;
 }
 
-/** The end of an axis of durations: the longest one, rounded up, at least 10 ms. */
-export function niceSpan(longest) {
-    const units = [[1, SECOND], [SECOND, MINUTE], [MINUTE, HOUR], [HOUR, DAY], [DAY, Infinity]];
-    const [unit] = units.find(([, below]) => longest <= below);
-    const steps = unit === MINUTE || unit === SECOND ? [1, 2, 3, 4, 5, 10, 15, 20, 30, 45, 60] : [1, 2, 3, 4, 5, 6, 8, 10, 12, 18, 20, 24, 50, 100, 200, 500, 1000];
-    const step = steps.find((n) => n * unit >= longest);
-    return Math.max(10, step === undefined ? Math.ceil(longest / unit) * unit : step * unit);
-}
-
 /** A linear function from one range of numbers to another. */
 export function linear(from, to, start, end) {
     const span = to - from || 1;

@@ -20,6 +20,7 @@ const LOOKS = {
     leader: { look: 'success', icon: 'leader' },
     follower: { look: 'success', icon: 'success' },
     disabled: { look: 'never', icon: 'disabled' },
+    not_run: { look: 'never', icon: 'never' },
     untriggered: { look: 'never', icon: 'never' },
     '': { look: 'never', icon: 'never' },
 };

@@ -141,7 +141,11 @@ function format(kind, zone, options) {
     return formats.get(key);
 }
 
-/** A date such as 2026-12-25 in words, the same in every zone; parts: options of Intl, by default day and month. */
+/**
+ * A date such as 2026-12-25 in words, the same in every zone.
+ * @param {string} date
+ * @param {Intl.DateTimeFormatOptions} [parts] by default day and month
+ */
 export function dateWords(date, parts = { day: 'numeric', month: 'long' }) {
     return new Date(`${date}T00:00:00Z`).toLocaleDateString(lang(), { ...parts, timeZone: 'UTC' });
 }

@@ -35,8 +35,8 @@ class ChangesTabIT {
         assertThat(visitor.at(".changes li").first()).containsText("127.0.0.");
         assertThat(visitor.at(".changes del")).hasText("echo <b>one</b>");
         assertThat(visitor.at(".changes ins")).hasText("echo two");
-        visitor.at(".changes >> text=Restore this one").click();
-        visitor.at("dialog >> button:has-text('Restore this one')").click();
+        visitor.at(".changes >> button:has-text('Restore')").click();
+        visitor.at("dialog >> button:has-text('Restore')").click();
         assertThat(visitor.at(".changes li")).hasCount(3);
         assertThat(api.job("changes-tab").at("/executor_config/command").asText())
                 .isEqualTo("echo <b>one</b>");

@@ -91,13 +91,14 @@ class ClusterPageIT {
             assertThat(visitor.at(".state-line")).containsText("leader " + leader);
             assertThat(visitor.at(".state-line")).containsText("node " + server.name());
             assertThat(visitor.at("table.members tbody tr")).hasCount(5);
-            assertThat(row(visitor, "members", leader)).containsText("leads");
+            assertThat(row(visitor, "members", leader)).containsText("leader");
             Locator here = row(visitor, "members", server.name());
-            for (String words : List.of("answers this page", "server", "alive", server.address() + ":")) {
+            for (String words : List.of("serves this page", "server", "alive", server.address() + ":")) {
                 assertThat(here).containsText(words);
             }
             assertThat(row(visitor, "members", Site.AGENT)).containsText("role=web");
-            assertThat(visitor.at("section[aria-labelledby=h-raft]")).containsText("3 of 3 votes alive: one may fail");
+            assertThat(visitor.at("section[aria-labelledby=h-raft]"))
+                    .containsText("3 of 3 voters alive: tolerates 1 failure");
             visitor.heardNoComplaint();
         }
     }
@@ -126,7 +127,8 @@ class ClusterPageIT {
             assertThat(row(visitor, "members", "s1").locator(".c-clock")).hasText("\u22121.7 s");
             assertThat(row(visitor, "members", "s1").locator(".c-clock")).hasClass("c-clock is-off");
             assertThat(row(visitor, "members", "a-node").locator(".c-tags")).containsText("rack=<b>[U+202E]1</b>");
-            assertThat(visitor.at("section[aria-labelledby=h-raft]")).containsText("2 of 3 votes alive: none may fail");
+            assertThat(visitor.at("section[aria-labelledby=h-raft]"))
+                    .containsText("2 of 3 voters alive: no redundancy");
             assertThat(row(visitor, "peers", "s6#9")).containsText("not yet");
             visitor.open("/ui/");
             assertThat(visitor.at(".state-line")).containsText("1 failed");
@@ -186,7 +188,7 @@ class ClusterPageIT {
             assertThat(here).containsText("left without a server");
             Locator dead = row(visitor, "peers", "s2#7f3a");
             assertThat(button(dead, "Remove")).isDisabled();
-            assertThat(dead).containsText("Without a majority");
+            assertThat(dead).containsText("Without a quorum");
             assertThat(row(visitor, "peers", "s6#9")).containsText("no vote yet");
             assertThat(button(row(visitor, "peers", "s3#9"), "Make leader")).isDisabled();
             visitor.findsItAccessible();
@@ -250,9 +252,9 @@ class ClusterPageIT {
             button(visitor.at("dialog"), "Transfer leadership").click();
             assertThat(visitor.at(".note")).containsText("transferred to " + other);
             assertThat(visitor.at("#cluster")).containsText("leader " + other);
-            assertThat(row(visitor, "members", other)).containsText("leads");
+            assertThat(row(visitor, "members", other)).containsText("leader");
             assertThat(row(visitor, "peers", other)).containsText("leader");
-            assertThat(row(visitor, "members", leader)).not().containsText("leads");
+            assertThat(row(visitor, "members", leader)).not().containsText("leader");
             Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
         }
     }

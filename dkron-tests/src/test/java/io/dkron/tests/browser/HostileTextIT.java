@@ -73,6 +73,17 @@ class HostileTextIT {
     }
 
     @Test
+    void inTheQuestionBeforeARunAndInReports() {
+        visitor.open("/ui/jobs/hostile").at("text=Run now").click();
+        assertThat(visitor.at("dialog h2")).containsText(MARKUP + "txt[U+202E]exe.");
+        assertThat(visitor.at("dialog img")).hasCount(0);
+        visitor.open("/ui/reports?group=owner&q=hostile");
+        assertThat(visitor.at("[aria-labelledby=h-unreliable]"))
+                .containsText("\"><svg onload=alert(3)>txt[U+202E]exe.");
+        nothingCameAlive();
+    }
+
+    @Test
     void inTheOverview() {
         visitor.open("/ui/");
         Locator broken = visitor.at(".problem").filter(new Locator.FilterOptions().setHasText("hostile"));

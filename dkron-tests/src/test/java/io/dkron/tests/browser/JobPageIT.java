@@ -63,6 +63,7 @@ class JobPageIT {
         jobs.manual("one-live", "echo first; " + more.awaited() + "; echo second; " + end.awaited());
         visitor.open("/ui/jobs/one-live");
         visitor.at("text=Run now").click();
+        visitor.confirmsRun("one-live");
         assertThat(visitor.at(".log .line").first()).hasText("first");
         assertThat(visitor.at(".job-head .chip").first()).hasText("running");
         assertThat(visitor.at(".history tbody .chip").first()).hasText("running");
@@ -169,7 +170,7 @@ class JobPageIT {
         assertThat(visitor.at("#cluster")).containsText("live");
         assertThat(visitor.at("text=Run now")).isVisible();
         api.delete("/v1/jobs/one-gone");
-        assertThat(visitor.at(".gone-note")).containsText("deleted meanwhile");
+        assertThat(visitor.at(".gone-note")).containsText("has been deleted");
         assertThat(visitor.at("text=Run now")).hasCount(0);
     }
 
@@ -179,7 +180,7 @@ class JobPageIT {
         assertThat(visitor.at(".gone-note")).containsText("There is no such job");
         jobs.manual("one-there", "true");
         visitor.open("/ui/jobs/one-there/runs/1-node1");
-        assertThat(visitor.at(".gone-note")).containsText("There is no such execution");
+        assertThat(visitor.at(".gone-note")).containsText("There is no such run");
         assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
@@ -192,11 +193,9 @@ class JobPageIT {
         visitor.open("/ui/jobs/one-lines");
         assertThat(visitor.at(".time-line .result")).hasCount(3);
         assertThat(visitor.at(".time-line")).containsText("next in");
-        assertThat(visitor.at(".durations .run")).hasCount(3);
-        assertThat(visitor.at(".durations .timeout")).hasCount(0); // far above what they took
         assertThat(visitor.at(".durations"))
-                .hasAttribute("aria-label", Pattern.compile("How long 3 runs took: median .*"));
-        visitor.at(".durations .run").first().click();
+                .hasAttribute("aria-label", Pattern.compile("Duration of 3 runs: median .*"));
+        visitor.at(".durations .u-over").click(new Locator.ClickOptions().setPosition(5, 50)); // the oldest bar
         assertThat(visitor.at(".history tbody tr").last()).hasClass(Pattern.compile("picked"));
 
         visitor.at(".ranges button:has-text('1 h')").click();
@@ -230,7 +229,8 @@ class JobPageIT {
                         .lines()
                         .toList()
                         .get(1));
-        visitor.at(".durations .run").last().click();
+        visitor.at(".durations:has(canvas)").press("End");
+        visitor.page.keyboard().press("Enter");
         assertThat(visitor.at(".history tr.picked a"))
                 .hasAttribute("data-id", executions.get(0).get("id").asText());
         visitor.at(".time-line .result").last().click(); // both began in one moment: the older lies on top
@@ -250,6 +250,7 @@ class JobPageIT {
         visitor.open("/ui/jobs/one-keys");
         assertThat(visitor.at("text=Run now")).isVisible();
         visitor.page.keyboard().press("r");
+        visitor.confirmsRun("one-keys");
         assertThat(visitor.at(".log .line").first()).hasText("again");
         Locator follow = visitor.at(".log-bar button:has-text('Follow')");
         assertThat(follow).hasAttribute("aria-pressed", "true");
@@ -257,6 +258,9 @@ class JobPageIT {
         assertThat(follow).hasAttribute("aria-pressed", "false");
         visitor.page.keyboard().press("t");
         assertThat(visitor.at(".job-head")).containsText("disabled");
+        assertThat(visitor.at("button:has-text('Run now')")).isDisabled();
+        assertThat(visitor.at("button:has-text('Run now')"))
+                .hasAttribute("title", "This job is disabled. Enable it to run it.");
         visitor.page.keyboard().press("e");
         assertThat(visitor.at("h1")).hasText("Edit one-keys");
         assertThat(visitor.complaintsButRequests()).isEmpty();
@@ -290,11 +294,13 @@ class JobPageIT {
         assertThat(visitor.page).hasURL(Pattern.compile(".*#L2$"));
         assertThat(visitor.at(".line.target")).hasText("two");
         visitor.at(".job-head button:has-text('Run again')").click();
+        visitor.confirmsRun("one-again");
         visitor.page.waitForURL(url -> url.contains("/runs/") && !url.contains(id));
         String second = api.executions("one-again").get(0).get("id").asText();
         assertThat(visitor.at(".run-id")).hasText(second);
         assertThat(visitor.at(".page-head .chip")).hasText("success");
         visitor.page.keyboard().press("r");
+        visitor.confirmsRun("one-again");
         visitor.page.waitForURL(url -> url.contains("/runs/") && !url.contains(id) && !url.contains(second));
         visitor.heardNoComplaint();
     }
@@ -328,8 +334,8 @@ class JobPageIT {
         visitor.open("/ui/jobs/one-export");
         visitor.at(".tabs a:has-text('Definition')").click();
         assertThat(visitor.page).hasURL(Pattern.compile(".*tab=definition"));
-        assertThat(visitor.at(".definition")).containsText("up to 2 more attempts; pauses from 5s");
-        assertThat(visitor.at(".definition")).containsText("not while it still runs");
+        assertThat(visitor.at(".definition")).containsText("up to 2 more attempts; delay from 5s");
+        assertThat(visitor.at(".definition")).containsText("skipped while it is running");
         assertThat(visitor.at(".definition .json")).containsText("\"timezone\": \"Europe/Berlin\"");
         visitor.page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
         visitor.at(".definition-json button:has-text('Copy')").click();
@@ -363,8 +369,9 @@ class JobPageIT {
         visitor.open("/ui/jobs/chain-b?tab=chain");
         assertThat(visitor.at(".chain-node")).hasCount(4);
         assertThat(visitor.at(".chain-node.self")).containsText("chain-b");
-        assertThat(visitor.at(".chain-list > li > a")).hasText("chain-a");
-        assertThat(visitor.at(".chain-list li[aria-current] li")).hasCount(2);
+        assertThat(visitor.at(".chain-node .strong").first()).hasText("chain-a");
+        assertThat(visitor.at("li:has(> .chain-node[aria-current]) .chain-node:not(.self)"))
+                .hasCount(2);
         visitor.findsItAccessible();
         visitor.at(".chain-node.self").focus();
         visitor.page.keyboard().press("ArrowRight");
@@ -381,6 +388,54 @@ class JobPageIT {
         visitor.at("dialog button[type=submit]").click();
         assertThat(visitor.at("h1")).hasText("Jobs");
         assertThat(api.get("/v1/jobs/chain-d").status()).isEqualTo(404);
+        visitor.heardNoComplaint();
+    }
+
+    @Test
+    void theJobsAfterAFailedStepAreShownAsNotRun(@TempDir Path files) throws IOException {
+        Path broken = files.resolve("broken");
+        jobs.manual("step-0", "test ! -e " + broken);
+        jobs.save(Api.shell("step-1", "", "true").put("parent_job", "step-0"));
+        jobs.save(Api.shell("step-2", "", "true").put("parent_job", "step-1"));
+        visitor.open("/ui/jobs/step-0?tab=chain");
+        jobs.run("step-0");
+        assertThat(visitor.at(".chain-node .chip")).hasText(new String[] {"success", "success", "success"});
+        Files.createFile(broken);
+        jobs.run("step-0");
+        assertThat(visitor.at(".chain-node .chip")).hasText(new String[] {"failed", "not run", "not run"});
+        assertThat(visitor.at(".chain-node").last()).containsText("step-0 failed.");
+        visitor.findsItAccessible();
+
+        for (int i = 3; i < 55; i++) { // deeper than the nested list of the API
+            jobs.save(Api.shell("step-" + i, "", "true").put("parent_job", "step-" + (i - 1)));
+        }
+        visitor.page.setViewportSize(390, 844);
+        visitor.page.reload();
+        assertThat(visitor.at(".chain-node")).hasCount(55);
+        Locator last = visitor.at(".chain-node").last();
+        assertThat(last).containsText("not run");
+        assertThat(last.boundingBox().x + last.boundingBox().width).isLessThan(390);
+        visitor.heardNoComplaint();
+    }
+
+    @Test
+    void aSecondCopyOfAForbidJobStartsOnlyAfterAWarning() {
+        jobs.save(Api.shell("one-forbid", "@manually", "sleep 60").put("concurrency", "forbid"));
+        String id = Running.begin(api, "one-forbid");
+        visitor.open("/ui/jobs/one-forbid");
+        visitor.at("text=Run now").click();
+        assertThat(visitor.at("dialog .active-runs a")).hasAttribute("href", "/ui/jobs/one-forbid/runs/" + id);
+        assertThat(visitor.at("dialog .forbid-warning")).containsText("starts a second copy");
+        visitor.findsItAccessible();
+        visitor.page.keyboard().press("Enter"); // the focus is not on the button that starts it
+        assertThat(visitor.at("dialog")).hasCount(0);
+
+        visitor.page.keyboard().press("r");
+        assertThat(visitor.at("dialog")).containsText("1 run is already in progress");
+        visitor.confirmsRun("one-forbid");
+        assertThat(visitor.at(".history tbody .chip")).hasText(new String[] {"running", "running"});
+        api.post("/v1/jobs/one-forbid/cancel");
+        assertThat(visitor.at(".history tbody .chip")).hasText(new String[] {"cancelled", "cancelled"});
         visitor.heardNoComplaint();
     }
 

@@ -96,6 +96,9 @@ class JobsPageIT {
         visitor.open("/ui/jobs?q=list-a");
         assertThat(visitor.row("list-a").locator(".chip")).hasText("never ran");
         visitor.row("list-a").locator("button[aria-label='Run list-a now']").click();
+        assertThat(visitor.at("dialog")).containsText("It is not running at the moment.");
+        assertThat(api.executions("list-a")).isEmpty();
+        visitor.confirmsRun("list-a");
         assertThat(visitor.at(".note")).containsText("Started list-a");
         assertThat(visitor.row("list-a").locator(".chip")).hasText("success");
         assertThat(visitor.row("list-a").locator(".cell.is-success")).hasCount(1);
@@ -161,9 +164,12 @@ class JobsPageIT {
         assertThat(visitor.row("list-a").locator(".c-next")).hasText("disabled");
         assertThat(visitor.row("list-c").locator(".c-next")).hasText("disabled");
         assertThat(visitor.row("list-b").locator(".c-next")).not().hasText("disabled");
+        assertThat(visitor.at(".bulk button:has-text('Run now')")).isDisabled();
         visitor.at(".bulk button:has-text('Enable')").click();
         assertThat(visitor.at(".note").last()).containsText("2 jobs are enabled.");
         visitor.at(".bulk button:has-text('Run now')").click();
+        assertThat(visitor.at("dialog .names li")).hasText(new String[] {"list-a", "list-c"});
+        visitor.confirmsRun("2 jobs");
         assertThat(visitor.at(".note").last()).containsText("Started 2 jobs.");
         assertThat(visitor.row("list-c").locator(".chip")).hasText("success");
         visitor.findsItAccessible();
@@ -299,6 +305,7 @@ class JobsPageIT {
         visitor.page.keyboard().press("t");
         assertThat(visitor.row("list-a").locator(".c-next")).not().hasText("disabled");
         visitor.page.keyboard().press("r");
+        visitor.confirmsRun("list-a");
         assertThat(visitor.row("list-a").locator(".chip")).hasText("success");
         visitor.page.keyboard().press("?");
         assertThat(visitor.at("dialog")).containsText("Keyboard");

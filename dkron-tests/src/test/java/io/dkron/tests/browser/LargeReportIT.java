@@ -25,8 +25,18 @@ class LargeReportIT {
         ReportedPast.write(base.resolve("data"), 10_000, 399, "Platform");
         System.out.println("report: store of " + (Files.size(base.resolve("data/store/dkron.store")) >> 20) + " MB");
         try (DkronProcess server = DkronProcess.in(base).start()) {
-            for (String query :
-                    List.of("400d&group=owner", "400d", "200d", "200d", "200d&_end=200", "200d&format=csv")) {
+            for (String query : List.of(
+                    "400d&group=owner",
+                    "400d",
+                    "200d",
+                    "200d",
+                    "200d&_end=200",
+                    "200d&format=csv",
+                    "7d&_end=200",
+                    "7d&sort=slowdown&_end=6",
+                    "7d&group=day",
+                    "30d&group=day",
+                    "365d&group=month")) {
                 long begun = System.nanoTime();
                 Api.Answer answer = server.api().get("/v1/reports?range=" + query);
                 System.out.println("report: " + query + " in " + (System.nanoTime() - begun) / 1_000_000 + " ms");

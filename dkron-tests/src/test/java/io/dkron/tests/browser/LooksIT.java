@@ -50,8 +50,9 @@ class LooksIT {
     void eachPageIsWell(int width, List<ColorScheme> schemes) {
         String failed = api.executions(Shop.FAILED).get(0).get("id").asText();
         List<String> pages = List.of(
-                "overview /ui/ .dot-of-run",
+                "overview /ui/ [aria-label^='Start delay of'] canvas",
                 "jobs /ui/jobs table.jobs tbody tr",
+                "reports /ui/reports [aria-labelledby=h-duration] canvas",
                 "cluster /ui/cluster table.members tbody tr",
                 "api /ui/api#op-createOrUpdateJob #op-createOrUpdateJob .reference-table tr",
                 "job /ui/jobs/" + Shop.FAILED + " .log .line",

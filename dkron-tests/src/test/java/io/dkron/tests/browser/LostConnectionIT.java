@@ -77,7 +77,7 @@ class LostConnectionIT {
             visitor.at(".rail a[href='/ui/cluster']").click();
             assertThat(visitor.at(".state-line")).containsText("leader node1 term");
             assertThat(visitor.at("table.members tbody tr")).hasCount(1);
-            assertThat(visitor.at("table.members tbody tr")).containsText("answers this page");
+            assertThat(visitor.at("table.members tbody tr")).containsText("serves this page");
             assertThat(visitor.at(".hint code")).containsText("dkron agent --server --join 127.0.0.1:");
             visitor.heardNoComplaint();
         }

@@ -122,9 +122,10 @@ class PagesIT {
         try (Visitor visitor = new Visitor(server.url())) {
             visitor.open("/ui/");
             assertThat(visitor.at("#cluster")).containsText("live");
-            int before = visitor.at(".dot-of-run").count();
+            Locator chart = visitor.at("section[aria-labelledby=h-delay] .chart[aria-label]:has(canvas)");
+            String before = chart.getAttribute("aria-label");
             jobs.save(Api.shell("pages-often", "@every 1s", "true"));
-            assertThat(visitor.at(".dot-of-run").nth(before)).isVisible();
+            assertThat(chart).not().hasAttribute("aria-label", before);
             assertThat(visitor.at("section[aria-labelledby=h-delay] .count")).containsText("p95");
             visitor.heardNoComplaint();
         }

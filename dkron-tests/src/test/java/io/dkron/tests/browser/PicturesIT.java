@@ -51,8 +51,9 @@ class PicturesIT {
         String failed = api.executions(Shop.FAILED).get(0).get("id").asText();
         String job = "/ui/jobs/" + Shop.FAILED;
         return List.of(
-                new Picture("overview", "/ui/", ".dot-of-run", 1280, 1010, ColorScheme.LIGHT),
-                new Picture("overview-dark", "/ui/", ".dot-of-run", 1280, 1010, ColorScheme.DARK),
+                new Picture("overview", "/ui/", "[aria-label^='Start delay of'] canvas", 1280, 1010, ColorScheme.LIGHT),
+                new Picture(
+                        "overview-dark", "/ui/", "[aria-label^='Start delay of'] canvas", 1280, 1010, ColorScheme.DARK),
                 new Picture("jobs", "/ui/jobs", "table.jobs tbody tr", 1280, 760, ColorScheme.LIGHT),
                 new Picture("jobs-dark", "/ui/jobs", "table.jobs tbody tr", 1280, 760, ColorScheme.DARK),
                 new Picture("job", job, ".log .line", 1280, 900, ColorScheme.LIGHT),
@@ -61,8 +62,8 @@ class PicturesIT {
                         "chain",
                         "/ui/jobs/" + Shop.CHAINED + "?tab=chain",
                         ".chain-node",
-                        1440,
-                        500,
+                        1280,
+                        760,
                         ColorScheme.LIGHT),
                 new Picture(
                         "editor",
@@ -72,7 +73,7 @@ class PicturesIT {
                         1180,
                         ColorScheme.LIGHT),
                 new Picture("cluster", "/ui/cluster", "table.members tbody tr", 1280, 960, ColorScheme.DARK),
-                new Picture("phone", "/ui/", ".dot-of-run", 390, 844, ColorScheme.DARK));
+                new Picture("phone", "/ui/", "[aria-label^='Start delay of'] canvas", 390, 844, ColorScheme.DARK));
     }
 
     @Test

@@ -78,6 +78,12 @@ final class Visitor implements AutoCloseable {
                         .setHas(page.locator(".job-name", new Page.LocatorOptions().setHasText(job))));
     }
 
+    /** Agrees to the question that precedes a manual run, once it names this job or number of jobs. */
+    void confirmsRun(String named) {
+        at("dialog:has(h2:has-text('Run " + named + " now?')) button[type=submit]")
+                .click();
+    }
+
     /** Nothing was blocked by the policy, nothing was thrown, nothing was reported as an error. */
     void heardNoComplaint() {
         assertThat(complaints).isEmpty();

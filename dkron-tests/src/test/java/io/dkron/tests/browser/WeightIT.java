@@ -88,6 +88,7 @@ class WeightIT {
         "/ui/, .chart canvas",
         "/ui/runs, .run-results",
         "/ui/jobs, table.jobs tbody tr:nth-child(50)",
+        "/ui/reports, [aria-labelledby=h-duration] canvas",
         "/ui/cluster, table.members tbody tr:nth-child(100)",
         "/ui/jobs/crowd-00007, .firings li",
         "/ui/jobs/crowd-00007/edit, .group-schedule .next li"

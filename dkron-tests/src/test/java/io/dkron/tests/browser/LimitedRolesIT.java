@@ -1,0 +1,77 @@
+package io.dkron.tests.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.Locator;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.LoginServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Pages offer only what the caller's grants allow for each job. */
+@ResourceLock(Chromium.ONE_AT_A_TIME)
+@ResourceLock(LoginServer.ONE_AT_A_TIME)
+class LimitedRolesIT {
+    private static final List<String> JOBS = List.of("offer-mine", "offer-theirs");
+
+    private final Visitor visitor = new Visitor(LoginServer.get().url());
+
+    @AfterEach
+    void gone() {
+        visitor.close();
+        LoginServer.dkron("", "user", "revoke", "olga");
+        JOBS.forEach(job -> LoginServer.dkron("", "job", "delete", job, "--yes"));
+    }
+
+    private Locator button(String label) {
+        return visitor.at("button[aria-label='" + label + "']");
+    }
+
+    @Test
+    void refusedActionsAreHiddenOrSayWhy(@TempDir Path files) throws IOException {
+        for (String job : JOBS) {
+            Files.writeString(
+                    files.resolve(job + ".json"),
+                    Api.shell(job, "@manually", "true").toString());
+        }
+        assertThat(LoginServer.dkron("", "apply", "-f", files.toString()).exit())
+                .isZero();
+        LoginServer.dkron("correct horse\n", "user", "add", "olga", "--role", "read", "--role", "run:*-mine");
+        visitor.open("/ui/jobs?q=offer-");
+        visitor.at("input[name=name]").fill("olga");
+        visitor.at("input[name=password]").fill("correct horse");
+        visitor.at(".login button[type=submit]").click();
+
+        assertThat(button("Run offer-mine now")).isEnabled();
+        assertThat(button("Delete offer-mine")).isDisabled();
+        for (String label : List.of("Run offer-theirs now", "Disable offer-theirs")) {
+            assertThat(button(label)).isDisabled();
+            assertThat(button(label))
+                    .hasAttribute("title", "This needs the role run for this job, which you do not have.");
+        }
+        assertThat(visitor.at(".new-job")).hasCount(0);
+        visitor.at("th.c-choose input").check();
+        assertThat(visitor.at(".bulk button:has-text('Run now')"))
+                .hasAttribute("title", "You do not have the role run for offer-theirs.");
+        visitor.row("offer-theirs").locator("input").uncheck();
+        assertThat(visitor.at(".bulk button:has-text('Run now')")).isEnabled();
+
+        Locator offered = visitor.at(".job-head .actions > :visible");
+        visitor.open("/ui/jobs/offer-mine");
+        assertThat(offered).hasText(new String[] {"Run now", "Disable", "Export"});
+        visitor.open("/ui/jobs/offer-theirs");
+        assertThat(offered).hasText(new String[] {"Export"});
+        assertThat(visitor.at("text=read-only access")).isVisible();
+        visitor.open("/ui/cluster");
+        assertThat(visitor.at("table.members tbody tr")).hasCount(1);
+        assertThat(visitor.at("table.members button")).hasCount(0);
+        assertThat(visitor.complaintsButRequests()).isEmpty();
+    }
+}
