@@ -41,6 +41,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class BackupIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int BUSY_JOBS = 5;
+    private static final int SERVERS = 2; // a job without tags runs on each
 
     /** What the load does not change. */
     private static final List<String> STABLE = List.of(
@@ -176,7 +177,7 @@ class BackupIT {
         send(api, "POST", "/v1/jobs/report/run", "");
         await().atMost(TIMEOUT).untilAsserted(() -> {
             assertThat(get(api, "/v1/jobs/report").path("success_count").asInt())
-                    .isEqualTo(2);
+                    .isEqualTo(1 + SERVERS);
             assertThat(get(api, "/v1/jobs/busy0").path("success_count").asInt()).isGreaterThan(before);
         });
         assertThat(get(api, "/v1/jobs/busy0").path("missed").findValuesAsText("reason"))
@@ -224,6 +225,6 @@ class BackupIT {
                 "--backend-machine=" + store.machine(),
                 "--keyspace=restored",
                 "--encrypt=" + SharedCluster.KEY));
-        return Cluster.of(base, 2, 0, Optional.empty(), flags.toArray(String[]::new));
+        return Cluster.of(base, SERVERS, 0, Optional.empty(), flags.toArray(String[]::new));
     }
 }
