@@ -171,7 +171,8 @@ public final class Server {
                 clocks.engine(),
                 life,
                 this::stuck,
-                () -> copy.commits().incomplete().or(caughtUp::trouble),
+                caughtUp::trouble,
+                copy.commits()::incomplete,
                 settings.string(Setting.REGION));
         jobs = new JobService(copy.model(), route);
         records = new RecordService(copy.records(), route);

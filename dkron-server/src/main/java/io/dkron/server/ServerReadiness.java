@@ -36,12 +36,14 @@ final class ServerReadiness implements Readiness {
     private final LifeCycle life;
     private final Supplier<List<String>> stuck;
     private final Supplier<Optional<String>> behind;
+    private final Supplier<Optional<String>> incomplete;
     private final String region;
     private volatile boolean draining;
 
     /**
      * @param stuck vital threads that have ended or make no progress, a sentence each
      * @param behind why this server's copy may lack changes that clients were told are stored; empty if it has them all
+     * @param incomplete why no server may lead on this store yet; empty unless a restore or migration is unfinished
      * @param region see {@link TargetSelector}
      */
     ServerReadiness(
@@ -53,6 +55,7 @@ final class ServerReadiness implements Readiness {
             LifeCycle life,
             Supplier<List<String>> stuck,
             Supplier<Optional<String>> behind,
+            Supplier<Optional<String>> incomplete,
             String region) {
         this.guard = guard;
         this.writer = writer;
@@ -62,6 +65,7 @@ final class ServerReadiness implements Readiness {
         this.life = life;
         this.stuck = stuck;
         this.behind = behind;
+        this.incomplete = incomplete;
         this.region = region;
     }
 
@@ -107,7 +111,9 @@ final class ServerReadiness implements Readiness {
         cluster.trouble().ifPresent(why -> reasons.add("cluster: " + why));
         Optional<String> tooMuch = model.tooMuch();
         tooMuch.ifPresent(reasons::add);
-        leadership()
+        incomplete
+                .get()
+                .or(this::leadership)
                 .map(why -> "no leader: " + why)
                 .or(() -> behind.get().map(why -> "copy: " + why))
                 .filter(why -> !tooMuch.map(same -> "no leader: " + same).equals(Optional.of(why)))

@@ -20,7 +20,9 @@ public final class BackupException extends RuntimeException {
         NEEDS_UPGRADE,
         /** Another backup or restore is in progress. */
         BUSY,
-        /** Leader or store are unavailable. Nothing was changed. */
+        /** No leader is elected, or this server is behind it. Nothing was changed. */
+        NO_LEADER,
+        /** The store or a temporary file cannot be used, or the store is incomplete. Nothing was changed. */
         UNAVAILABLE,
         /** The restore began, and may be incomplete. */
         INTERRUPTED

@@ -142,7 +142,7 @@ public final class StoreRestorer {
             throw new BackupException(Reason.NEEDS_UPGRADE, why);
         });
         if (!claim.follows().test(stored)) {
-            throw new BackupException(Reason.UNAVAILABLE, "another server took the leadership");
+            throw new BackupException(Reason.NO_LEADER, "another server took the leadership");
         }
         fenceVersion = found.map(Entry::version).orElse(Batch.ABSENT);
         fence = TakeoverAttempt.succeeding(stored, claim.accept(), nonces, clock.instant())

@@ -1,10 +1,8 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
-import io.dkron.core.backup.BackupException;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
-import io.dkron.jaxrs.problem.BackupProblems;
 import io.dkron.server.backup.BackupService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -26,11 +24,7 @@ public class BackupResource {
     @Needs(Role.ADMIN)
     public Response backup(@Context HttpServletRequest http) {
         Call call = Call.of(http);
-        try {
-            backups.requireReady();
-        } catch (BackupException e) {
-            throw BackupProblems.of(e);
-        }
+        backups.requireReady();
         StreamingOutput file = out -> backups.write(out, call.origin());
         return Response.ok(file, "application/gzip")
                 .header("Content-Disposition", "attachment; filename=\"dkron-backup.gz\"")

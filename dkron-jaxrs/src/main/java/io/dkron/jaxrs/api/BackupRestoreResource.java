@@ -1,7 +1,6 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
-import io.dkron.core.backup.BackupException;
 import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestoreSummary;
 import io.dkron.core.config.Setting;
@@ -11,7 +10,6 @@ import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
-import io.dkron.jaxrs.problem.BackupProblems;
 import io.dkron.server.backup.RestoreService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -46,13 +44,9 @@ public class BackupRestoreResource {
                 call.query().flag("ignore_missing_keys"),
                 call.query().flag("dry_run"),
                 call.origin());
-        try {
-            Response.ResponseBuilder response =
-                    call.ok(json(restores.restore(body, settings.bytes(Setting.HTTP_MAX_RESTORE), options)));
-            return (options.dryRun() ? response.header("Dkron-Dry-Run", "true") : response).build();
-        } catch (BackupException e) {
-            throw BackupProblems.of(e);
-        }
+        Response.ResponseBuilder response =
+                call.ok(json(restores.restore(body, settings.bytes(Setting.HTTP_MAX_RESTORE), options)));
+        return (options.dryRun() ? response.header("Dkron-Dry-Run", "true") : response).build();
     }
 
     /** Other flags take any value but false and 0 for true. Here {@code replace=no} would delete all data. */

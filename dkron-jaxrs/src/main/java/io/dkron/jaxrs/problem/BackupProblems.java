@@ -3,10 +3,10 @@ package io.dkron.jaxrs.problem;
 import io.dkron.core.backup.BackupException;
 
 /** Maps failures of backups and restores to problems. Stateless. */
-public final class BackupProblems {
+final class BackupProblems {
     private BackupProblems() {}
 
-    public static ApiProblem of(BackupException failure) {
+    static ApiProblem of(BackupException failure) {
         ProblemType type = switch (failure.reason()) {
             case INVALID_FILE -> ProblemType.INVALID_BACKUP;
             case NOT_EMPTY -> ProblemType.NOT_EMPTY;
@@ -14,6 +14,7 @@ public final class BackupProblems {
             case TOO_LARGE -> ProblemType.TOO_LARGE;
             case NEEDS_UPGRADE -> ProblemType.NEEDS_UPGRADE;
             case BUSY -> ProblemType.BUSY;
+            case NO_LEADER -> ProblemType.NO_LEADER;
             case UNAVAILABLE -> ProblemType.STORE_UNAVAILABLE;
             case INTERRUPTED -> ProblemType.RESTORE_INTERRUPTED;
         };

@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.problem;
 
+import io.dkron.core.backup.BackupException;
 import io.dkron.core.json.ProblemJson;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.store.StoreException;
@@ -37,6 +38,9 @@ public final class Failures {
         }
         if (failure instanceof NotLoadedException || failure instanceof StoreException) {
             return ProblemAnswers.of(call, ProblemType.STORE_UNAVAILABLE, failure.getMessage());
+        }
+        if (failure instanceof BackupException e) {
+            return of(call, BackupProblems.of(e));
         }
         if (failure instanceof BusyException) {
             return ProblemAnswers.of(call, ProblemType.BUSY, failure.getMessage());

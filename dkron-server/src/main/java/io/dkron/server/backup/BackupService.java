@@ -51,8 +51,11 @@ public final class BackupService {
         if (running.availablePermits() == 0) {
             throw busy();
         }
-        parts.feed().incomplete().or(this::stale).ifPresent(why -> {
+        parts.feed().incomplete().ifPresent(why -> {
             throw new BackupException(Reason.UNAVAILABLE, why);
+        });
+        stale().ifPresent(why -> {
+            throw new BackupException(Reason.NO_LEADER, why);
         });
     }
 
@@ -85,6 +88,9 @@ public final class BackupService {
                     Level.INFO,
                     "backup taken took={0}ms",
                     Long.toString(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun)));
+        } catch (BackupException e) { // the response may have begun, so nothing else would log it
+            LOG.log(Level.WARNING, "backup given up reason=\"{0}\"", e.getMessage());
+            throw e;
         } finally {
             running.release();
         }

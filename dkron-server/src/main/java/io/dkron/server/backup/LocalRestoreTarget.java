@@ -168,7 +168,7 @@ public final class LocalRestoreTarget implements RestoreTarget {
                 throw failure;
             }
             if (e.getCause() instanceof StoreWriter.OvertakenException notBegun) {
-                throw new BackupException(Reason.UNAVAILABLE, notBegun.getMessage(), e);
+                throw new BackupException(Reason.NO_LEADER, notBegun.getMessage(), e);
             }
             throw e;
         }

@@ -43,7 +43,7 @@ public final class RestoreService {
         try (UploadedBackup file = local.newUpload()) {
             receive(upload, maxBytes, file);
             RestoreSummary summary = await(ELECTION_TIMEOUT, this::elected)
-                    .orElseThrow(() -> new BackupException(Reason.UNAVAILABLE, "no leader is elected"))
+                    .orElseThrow(() -> new BackupException(Reason.NO_LEADER, "no leader is elected"))
                     .restore(file, options);
             if (!options.dryRun()) {
                 await(TAKEOVER_TIMEOUT, () -> Optional.of(summary).filter(done -> isUpToDate()));

@@ -180,8 +180,7 @@ class BackupIT {
                     .isEqualTo(1 + SERVERS);
             assertThat(get(api, "/v1/jobs/busy0").path("success_count").asInt()).isGreaterThan(before);
         });
-        assertThat(get(api, "/v1/jobs/busy0").path("missed").findValuesAsText("reason"))
-                .contains("rollback");
+        assertThat(get(api, "/v1/jobs/busy0/missed").findValuesAsText("reason")).contains("rollback");
     }
 
     private List<JsonNode> read(Api api) {
