@@ -2,7 +2,7 @@ package io.dkron.core.backup;
 
 import io.dkron.core.access.Account;
 import io.dkron.core.engine.StoredKinds;
-import io.dkron.core.engine.state.SizeLimits;
+import io.dkron.core.engine.leader.TakeoverAttempt;
 import io.dkron.core.job.Footprint;
 import io.dkron.core.job.Job;
 import io.dkron.core.kind.StoredKind;
@@ -32,7 +32,7 @@ public final class RestorePlan {
     private final BackupArchive archive;
     private final Layout layout;
     private final BackupScope scope;
-    private final SizeLimits sizes;
+    private final Limits limits;
     private final ValueFitter fitter;
     private final UnfinishedRuns unfinished;
     private final Map<String, Long> counts = new HashMap<>();
@@ -53,7 +53,7 @@ public final class RestorePlan {
         this.archive = archive;
         this.layout = Layout.json(keyspace);
         this.scope = new BackupScope(layout.keys());
-        this.sizes = new SizeLimits(limits);
+        this.limits = limits;
         this.fitter = new ValueFitter(layout, limits);
         this.unfinished = new UnfinishedRuns(archive.info().taken());
         forEachIncluded(this::inspect);
@@ -97,7 +97,7 @@ public final class RestorePlan {
 
     private void inspect(Job job) {
         footprint += Footprint.of(job.definition());
-        if (!sizes.holds(job, layout.jobs())) { // a leader would ignore it
+        if (TakeoverAttempt.ignores(job, layout, limits)) {
             throw tooLarge("the job " + job.name() + " is too large for this store: make it smaller and take another"
                     + " backup, or choose another backend");
         }

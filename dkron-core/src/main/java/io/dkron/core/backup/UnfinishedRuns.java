@@ -1,12 +1,13 @@
 package io.dkron.core.backup;
 
 import io.dkron.core.engine.RemainingWork;
-import io.dkron.core.engine.run.Outputs;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,8 @@ import java.util.Optional;
  * leader closes their groups as usual. Not thread-safe.
  */
 final class UnfinishedRuns {
-    private static final String REASON = "outcome unknown: it was unfinished in the backup that was restored";
+    private static final OutputTail OUTPUT = OutputTail.whole(
+            "outcome unknown: it was unfinished in the backup that was restored\n".getBytes(StandardCharsets.UTF_8));
 
     private final Instant taken;
     private final Map<JobName, Integer> newErrors = new HashMap<>();
@@ -59,7 +61,7 @@ final class UnfinishedRuns {
     private Execution end(Execution execution) {
         Instant start = execution.startedAt().isAfter(taken) ? taken : execution.startedAt();
         return execution
-                .ended(ExecutionState.FAILED, start, execution.finishedAt().orElse(taken), Outputs.reason(REASON))
+                .ended(ExecutionState.FAILED, start, execution.finishedAt().orElse(taken), OUTPUT)
                 .because(Termination.Reason.OUTCOME_UNKNOWN);
     }
 

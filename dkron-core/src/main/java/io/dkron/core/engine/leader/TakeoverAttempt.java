@@ -5,12 +5,15 @@ import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.cluster.Progress;
 import io.dkron.core.engine.Claim;
 import io.dkron.core.engine.Takeover;
+import io.dkron.core.engine.state.SizeLimits;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.CopyMarker;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Layout;
+import io.dkron.core.store.Limits;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import java.time.Instant;
@@ -115,6 +118,11 @@ public final class TakeoverAttempt {
                 return new Takeover.Result.Failed(u.reason());
             }
         });
+    }
+
+    /** Whether a takeover ignores this job, because its record is too large for a store with these limits. */
+    public static boolean ignores(Job job, Layout layout, Limits limits) {
+        return !new SizeLimits(limits).holds(job, layout.jobs());
     }
 
     /** The leader record of the next term, which is above all terms that were seen of this cluster. */
