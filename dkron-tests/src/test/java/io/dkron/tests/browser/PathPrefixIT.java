@@ -95,6 +95,8 @@ class PathPrefixIT {
                     "jobs/parent/edit",
                     "calendars",
                     "reports",
+                    "runs",
+                    "runs?view=nodes",
                     "cluster",
                     "access",
                     "alerts",
