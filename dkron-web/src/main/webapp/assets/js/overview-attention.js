@@ -101,7 +101,7 @@ class ProblemGroup {
 function row({ name, displayname, owner, owner_email: email, alert }, { href, cause, when, links }) {
     const whose = owner ? el('a', { class: 'problem-owner', href: listPage({ ...readList(''), owner }), title: email ? plain(email) : null }, bdi(owner)) : null;
     const seen = alert && isSeen(alert) ? alert.acknowledged : null;
-    const button = alert && !seen ? needsLeader(el('button', { type: 'button', class: 'button small', on: { click: () => acknowledge(alert) } }, say('alerts.acknowledge'))) : null;
+    const button = alert?.may_acknowledge && !seen ? needsLeader(el('button', { type: 'button', class: 'button small', on: { click: () => acknowledge(alert) } }, say('alerts.acknowledge'))) : null;
     return el('li', { class: 'problem' },
         el('div', { class: 'problem-job' }, el('a', { href, class: 'row-name', title: plain(displayname || name) }, bdi(name)), whose),
         el('div', { class: 'problem-cause' }, cause, seen ? el('span', { class: 'muted below' }, say('overview.acknowledged'), ' ', bdi(seen.by), seen.note ? [': ', bdi(seen.note)] : null) : null),

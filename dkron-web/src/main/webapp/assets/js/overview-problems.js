@@ -1,7 +1,7 @@
 // Sorts what needs attention into groups. Pure.
 
 /**
- * @typedef {{job: string, kind: string, text: string, opened_at: string, acknowledged: {by: string, note: string, until: string|null}|null}} Alert
+ * @typedef {{job: string, kind: string, text: string, opened_at: string, may_acknowledge: boolean, acknowledged: {by: string, note: string, until: string|null}|null}} Alert
  * @typedef {{name: string, owner?: string, [field: string]: any}} ListedJob an entry of `broken`, `missed` or `overdue` of the API's overview
  * @typedef {{total: number, jobs: ListedJob[]}} Listed
  * @typedef {ListedJob & {alert?: Alert}} Problem
