@@ -113,9 +113,7 @@ function goToLogin() {
 }
 
 function showNavigation() {
-    document.querySelectorAll('.rail [data-needs]').forEach((entry) => {
-        entry.hidden = !may(entry.dataset.needs);
-    });
+    document.querySelector('.rail-admin').hidden = !may('admin');
     document.body.classList.add('caller-known');
 }
 

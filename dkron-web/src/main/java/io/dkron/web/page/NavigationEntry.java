@@ -1,10 +1,8 @@
 package io.dkron.web.page;
 
-import io.dkron.core.access.Role;
 import io.dkron.web.page.Route.Page;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * An entry of the navigation. Its label is the title of its page.
@@ -18,7 +16,9 @@ public record NavigationEntry(Group group, Page page, String path, String icon) 
         /** Always in view, also on a phone, which has room for four. */
         MAIN,
         RESOURCES,
-        ADMINISTRATION
+        ADMINISTRATION,
+        /** Hidden from callers without the role admin. Last, so that nothing moves when a script reveals it. */
+        ADMINS_ONLY
     }
 
     private static final List<NavigationEntry> ALL = List.of(
@@ -44,16 +44,13 @@ public record NavigationEntry(Group group, Page page, String path, String icon) 
                     "cluster",
                     "M2.5 2.5h11v4h-11zM2.5 9.5h11v4h-11zM5 4.5h.5M5 11.5h.5"),
             new NavigationEntry(
-                    Group.ADMINISTRATION, Page.ACCESS, "access", "M3.5 7h9v6.5h-9zM5.5 7V5a2.5 2.5 0 0 1 5 0v2"),
+                    Group.ADMINS_ONLY, Page.ACCESS, "access", "M3.5 7h9v6.5h-9zM5.5 7V5a2.5 2.5 0 0 1 5 0v2"),
             new NavigationEntry(
-                    Group.ADMINISTRATION,
+                    Group.ADMINS_ONLY,
                     Page.SECRETS,
                     "secrets",
                     "M5.2 8a2.8 2.8 0 1 0 0 5.6 2.8 2.8 0 1 0 0-5.6M7.2 8.8 13 3M11 5l2 2"),
-            new NavigationEntry(Group.ADMINISTRATION, Page.AUDIT, "audit", "M3.5 2.5h9v11h-9zM6 5.5h4M6 8h4M6 10.5h2"));
-
-    /** Their entries come last, so that no other one moves when a script reveals them. */
-    private static final Set<Page> FOR_ADMINS = Set.of(Page.ACCESS, Page.SECRETS, Page.AUDIT);
+            new NavigationEntry(Group.ADMINS_ONLY, Page.AUDIT, "audit", "M3.5 2.5h9v11h-9zM6 5.5h4M6 8h4M6 10.5h2"));
 
     static List<NavigationEntry> in(Group group) {
         return ALL.stream().filter(entry -> entry.group == group).toList();
@@ -61,11 +58,6 @@ public record NavigationEntry(Group group, Page page, String path, String icon) 
 
     static Optional<NavigationEntry> at(String path) {
         return ALL.stream().filter(entry -> entry.path.equals(path)).findFirst();
-    }
-
-    /** The role that a caller needs to be offered this entry. */
-    public Role role() {
-        return FOR_ADMINS.contains(page) ? Role.ADMIN : Role.READ;
     }
 
     /** Whether this entry is marked as the current one while that page is shown. */
