@@ -88,9 +88,7 @@ public class CalendarsResource {
     @Needs(Role.READ)
     public Response get(@Context HttpServletRequest http, @PathParam("name") String name) {
         Call call = Call.of(http);
-        Parameters in = new Parameters(call.query());
-        int year = in.number("year", 1970, 9998, 0);
-        in.check();
+        int year = requestedYear(call);
         Map<String, List<String>> users = users(call);
         WorkCalendar calendar = found(name);
         Map<String, Object> shown = shown(calendar, users);
@@ -135,16 +133,15 @@ public class CalendarsResource {
     @Needs(Role.READ)
     public Response validate(@Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
         Call call = Call.of(http);
+        int year = requestedYear(call);
         List<String> warnings = new ArrayList<>();
         WorkCalendar calendar = read(name, body, warnings);
-        return call.ok(Json.write(new TreeMap<>(Map.of(
-                        "calendar",
-                        calendar.fields(),
-                        "etag",
-                        Headers.etag(calendar.revision()),
-                        "warnings",
-                        warnings))))
-                .build();
+        Map<String, Object> checked = new TreeMap<>(
+                Map.of("calendar", calendar.fields(), "etag", Headers.etag(calendar.revision()), "warnings", warnings));
+        if (year > 0) {
+            checked.put("year", yearFrom(LocalDate.of(year, 1, 1), calendar));
+        }
+        return call.ok(Json.write(checked)).build();
     }
 
     @DELETE
@@ -156,6 +153,14 @@ public class CalendarsResource {
                 found(name).name(),
                 Optional.empty(),
                 () -> Response.noContent().build());
+    }
+
+    /** The year whose days the response lists; 0 for none. */
+    private static int requestedYear(Call call) {
+        Parameters in = new Parameters(call.query());
+        int year = in.number("year", 1970, 9998, 0);
+        in.check();
+        return year;
     }
 
     private WorkCalendar read(String name, InputStream body, List<String> warnings) {

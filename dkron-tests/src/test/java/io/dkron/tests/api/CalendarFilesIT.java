@@ -45,6 +45,10 @@ class CalendarFilesIT {
         assertThat(shown.path("days")).isEmpty();
         assertThat(shown.path("year").size()).isEqualTo(12);
         assertThat(shown.at("/year/2090-01-06").asText()).isEqualTo("whole");
+        assertThat(checked.has("year")).isFalse();
+        assertThat(api.post(PATH + "/validate?year=2090", body).json().get("year"))
+                .isEqualTo(shown.get("year"));
+        assertThat(api.post(PATH + "/validate?year=soon", body).status()).isEqualTo(400);
         assertThat(put("{\"holidays\":\"DE-XX\"}").text()).contains("invalid-calendar", "DE-BY");
     }
 
