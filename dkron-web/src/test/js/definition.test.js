@@ -99,6 +99,7 @@ test('a fault stands at its field, or at the nearest around it', () => {
     assert.equal(placeOf('tags.a.b', places), 'tags');
     assert.equal(placeOf('executor_config.command', places), 'executor_config.command');
     assert.equal(placeOf('executor_config.env', places), 'executor_config');
+    assert.equal(placeOf('tags[0].url', places), 'tags');
     assert.equal(placeOf('wat', places), null);
 });
 

@@ -1,9 +1,10 @@
 // The draft that form and JSON share, what is asked about it, and the words of its fields.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { ASSETS, loadWords, useSampleJobFields } from './support.js';
+import { loadWords, useSampleJobFields } from './support.js';
 import { Draft } from '../../main/webapp/assets/js/editor-draft.js';
+import { CONTROLS, PRESETS } from '../../main/webapp/assets/js/editor-controls.js';
+import { controlKind, keyLabel, settingsSummary, summaryOf, withLabels } from '../../main/webapp/assets/js/editor-layout.js';
 import { Check } from '../../main/webapp/assets/js/editor-check.js';
 
 const words = loadWords();
@@ -28,22 +29,35 @@ test('the draft is written by path, and never changed in place', () => {
     assert.deepEqual(told, ['form executor_config.a.b', 'form processors.log.forward', 'form retries', 'form executor_config.a.b', 'form executor_config.command', 'json ']);
 });
 
-test('every field has a place in the form, with label and help', () => {
-    const form = readFileSync(new URL('editor-form.js', ASSETS), 'utf8');
-    const expectations = ['start_within', 'done_by', 'longest', 'unusual'].map((name) => `expect.${name}`);
-    for (const field of [...fields.map(({ name }) => name).filter((name) => !['executor_config', 'keep_logs', 'expect'].includes(name)), ...expectations]) {
-        assert.ok(`editor.f.${field}` in words && `editor.h.${field}` in words, field);
-        assert.ok(field === 'processors' || form.includes(`'${field}'`), field);
+test('every field has a control of its own kind, and every preset has words', () => {
+    for (const field of fields.flatMap((each) => [each, ...(each.keys ?? [])])) {
+        assert.ok(controlKind(field) in CONTROLS && controlKind(field) !== 'json', field.name);
     }
-    for (const [, values] of form.matchAll(/#section\('([^']+)'/g)) {
-        assert.ok(`editor.group.${values}` in words && `editor.group.${values}.help` in words, values);
-    }
-    for (const preset of /PRESETS = \[(.*?)\]/s.exec(form)[1].matchAll(/'([^']+)'/g)) {
-        assert.ok(`editor.preset.${preset[1].replaceAll(' ', '_')}` in words, preset[1]);
-    }
-    for (const { name, choices = [] } of fields) {
-        choices.forEach(({ value }) => assert.ok(`editor.o.${name}.${value}` in words, value));
-    }
+    PRESETS.forEach((preset) => assert.ok(`editor.preset.${preset.replaceAll(' ', '_')}` in words, preset));
+});
+
+test('a field of an unknown format gets the control of its type, and at worst that for JSON', () => {
+    const text = { type: 'string' };
+    const kinds = [{ type: 'string', format: 'queue' }, { type: 'integer' }, { type: 'boolean' }, { type: 'object', items: text }, { type: 'array', items: text },
+        { type: 'array', items: { type: 'object', keys: [text] } }, { type: 'array', items: { type: 'object', keys: [{ type: 'number' }] } }, { type: 'tensor' }].map(controlKind);
+    assert.deepEqual(kinds, ['text', 'number', 'switch', 'map', 'list', 'records', 'json', 'json']);
+    assert.ok(kinds.every((kind) => kind in CONTROLS));
+});
+
+test('summaries name what differs from the default, and no secret', () => {
+    const summary = (name, value) => summaryOf(fields.find((field) => field.name === name), value);
+    assert.deepEqual(summary('misfire', 'once'), []);
+    assert.deepEqual(summary('misfire', 'all'), ['Missed runs: Run all']);
+    assert.deepEqual(summary('disabled', true), ['Disabled']);
+    assert.deepEqual(summary('expect', { longest: '1h', unusual: 3 }), ['Takes at most: 1h', 'Unusual by a factor of: 3']);
+    assert.deepEqual(summary('metadata', { team: 'a', token: 'x' }), ['Metadata: team=a, token']);
+    assert.deepEqual(summary('processors', { log: { password: 'x' } }), ['Processors: log']);
+    assert.deepEqual(settingsSummary({ env: 'A=x', apiToken: 'x', cwd: '/srv' }, [{ name: 'env', secret: true }]), ['Environment variables', 'Api token', 'Working directory: /srv']);
+});
+
+test('keys and fields are named by labels', () => {
+    assert.deepEqual(['cwd', 'brokerAddress', 'message.content_type'].map(keyLabel), ['Working directory', 'Broker address', 'Message content type']);
+    assert.equal(withLabels('from starts_at, not other_key'), 'from \u201cNot before\u201d, not other_key');
 });
 
 /** Answers as the API would, and remembers what was asked. */
@@ -69,9 +83,15 @@ test('a job that cannot be saved yet shows its firings all the same', async (t) 
             : { status: 400, data: { errors: [{ field: 'name', message: 'name cannot be empty' }] } };
     });
     const result = await new Promise((resolve) => { new Check(() => ({ schedule: '@hourly', tags: { role: 'web:2' } }), resolve).soon(); });
-    assert.deepEqual(result, { faults: [{ field: 'name', message: 'name cannot be empty' }], warnings: [], schedule, failure: null, targets: { names: ['n1', 'n2', 'n3'], run: 2 } });
+    assert.deepEqual(result, { faults: [{ field: 'name', message: 'name cannot be empty' }], warnings: [], schedule, failure: null, refusal: '', targets: { names: ['n1', 'n2', 'n3'], run: 2 } });
     assert.deepEqual(asked, ['/v1/jobs/validate {"schedule":"@hourly","tags":{"role":"web:2"}}', '/v1/members/match {"role":"web:2"}',
-        '/v1/jobs/validate {"schedule":"@hourly","timezone":null,"starts_at":null,"expires_at":null,"name":"preview"}']);
+        '/v1/jobs/validate {"schedule":"@hourly","timezone":null,"starts_at":null,"expires_at":null,"name":"preview","tags":{"role":"web:2"}}']);
+});
+
+test('a refusal that names no field is told as such, not as a failed check', async (t) => {
+    server(t, (url) => (url.startsWith('/v1/members') ? { data: [] } : { status: 403, data: { detail: 'not your secret' } }));
+    const result = await new Promise((resolve) => { new Check(() => ({ name: 'a' }), resolve).soon(); });
+    assert.deepEqual([result.refusal, result.failure], ['not your secret', null]);
 });
 
 test('a schedule that is wrong has no firings, and is asked for once', async (t) => {

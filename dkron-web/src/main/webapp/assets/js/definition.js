@@ -233,7 +233,7 @@ export function masked(job, secretKeys) {
 
 /** The place that shows the faults of a field: its own, or that of its nearest parent; null if there is none. */
 export function placeOf(field, places) {
-    for (let path = field; path !== ''; path = path.slice(0, Math.max(0, path.lastIndexOf('.')))) {
+    for (let path = field; path !== ''; path = path.slice(0, Math.max(0, path.lastIndexOf('.'), path.lastIndexOf('[')))) {
         if (places.has(path)) {
             return path;
         }

@@ -1,4 +1,4 @@
-// Lets the server check the job while the user types: faults, warnings, next firings, matching members.
+// Lets the server check the job while the user types: faults, warnings, upcoming runs, matching nodes.
 
 import { ApiError, request } from './api.js';
 import { chosen, mapOf } from './definition.js';
@@ -6,6 +6,7 @@ import { chosen, mapOf } from './definition.js';
 const PAUSE = 200;
 const AGAIN = 2000;
 const FIRINGS = 6;
+const REFUSALS = [400, 403, 404, 409, 413, 422];
 const SCHEDULE_FIELDS = ['schedule', 'timezone', 'starts_at', 'expires_at'];
 
 /** The faults {field, message} in an ApiError; empty if the error is not about the job. */
@@ -15,8 +16,8 @@ export function faultsOf(failure) {
 
 /**
  * Runs one check at a time; a new one cancels the one before. Calls back with
- * {faults, warnings, schedule, targets, failure}: schedule and targets are null if unknown, failure is an ApiError or
- * null. A check that the server could not answer is repeated.
+ * {faults, warnings, schedule, targets, failure, refusal}: schedule and targets are null if unknown, failure is an
+ * ApiError or null, refusal is why a save would be refused although no field is invalid, or empty. A check that the server could not answer is repeated.
  */
 export class Check {
     #job;
@@ -75,7 +76,7 @@ export class Check {
     }
 
     async #validate(job, signal) {
-        const clean = { faults: [], warnings: [], schedule: null, failure: null };
+        const clean = { faults: [], warnings: [], schedule: null, failure: null, refusal: '' };
         try {
             const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}`, job, signal);
             return { ...clean, warnings: data.warnings, schedule: job.disabled ? await this.#schedule(job, [], signal) : data.schedule };
@@ -84,20 +85,23 @@ export class Check {
                 throw failure;
             }
             const faults = faultsOf(failure);
-            const schedule = faults.length > 0 ? await this.#schedule(job, faults, signal) : null;
-            return { ...clean, faults, schedule, failure: faults.length > 0 ? null : failure };
+            if (faults.length === 0 && !REFUSALS.includes(failure.status)) {
+                return { ...clean, failure };
+            }
+            return { ...clean, faults, schedule: await this.#schedule(job, faults, signal), refusal: faults.length > 0 ? '' : failure.message };
         }
     }
 
-    /** The next firings of a job with faults, if its schedule is valid. */
+    /** The upcoming runs of a job with faults, if its schedule is valid. */
     async #schedule(job, faults, signal) {
         const wrong = new Set(faults.map(({ field }) => field));
         if (SCHEDULE_FIELDS.some((field) => wrong.has(field))) {
             return null;
         }
         const only = Object.fromEntries(SCHEDULE_FIELDS.map((field) => [field, job[field] ?? null]));
+        const tags = [...wrong].some((field) => field.startsWith('tags')) ? undefined : job.tags; // a grant may demand them
         try {
-            const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}`, { ...only, name: wrong.has('name') ? 'preview' : job.name }, signal);
+            const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}`, { ...only, name: wrong.has('name') ? 'preview' : job.name, tags }, signal);
             return data.schedule;
         } catch (failure) {
             if (!(failure instanceof ApiError)) {

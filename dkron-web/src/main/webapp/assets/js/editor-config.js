@@ -1,34 +1,38 @@
-// The settings of an executor or a processor: a control for each known key, rows for all others.
+// The choice of executor and processors, and their settings: a control for each known key, rows for all others.
 
 import { environmentRows, environmentText, headerRows, headerText, mapFrom, mapOf, rowFaults } from './definition.js';
 import { bdi, el } from './dom.js';
 import { areaField, choiceField, field, rowsField, switchField, textField } from './editor-fields.js';
+import { keyLabel, sayOr } from './editor-layout.js';
 import { icon } from './icons.js';
 import { say } from './words.js';
 
 const TRUTH = [['', 'editor.truth.unset'], ['true', 'editor.truth.true'], ['false', 'editor.truth.false']];
 const METHODS = ['', 'GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'HEAD', 'OPTIONS'];
 
-/** Controls other than a line of text, by owner and key. These keys are always visible, unless marked as later. */
+/** Controls other than a line of text, by owner and key. */
 const SUITED = {
-    shell: { command: 'area', shell: 'switch', env: 'environment', cwd: 'text' },
-    http: { url: 'text', method: 'method', headers: 'headers', body: 'area', expectCode: 'text', tlsNoVerifyPeer: 'truth later' },
-    grpc: { url: 'text', body: 'area', headers: 'headers', tlsNoVerifyPeer: 'truth later' },
-    kafka: { key: 'text', message: 'area', tlsEnable: 'truth later' },
-    nats: { message: 'area' },
-    rabbitmq: { 'message.body': 'area', 'queue.create': 'truth' },
+    shell: { command: 'area', shell: 'switch', env: 'environment' },
+    http: { method: 'method', headers: 'headers', body: 'area', tlsNoVerifyPeer: 'truth' },
+    grpc: { body: 'area', headers: 'headers', tlsNoVerifyPeer: 'truth' },
+    kafka: { message: 'area', tlsEnable: 'truth', tlsInsecureSkipVerify: 'truth', debug: 'truth' },
+    nats: { message: 'area', debug: 'truth' },
+    rabbitmq: { 'message.body': 'area', 'queue.create': 'truth', 'queue.durable': 'truth', 'queue.auto_delete': 'truth', 'queue.exclusive': 'truth' },
     gcppubsub: { data: 'area', attributes: 'area' },
     fluent: { ack: 'truth' },
 };
 
+/** Optional keys that say what is run, and so are shown with the required ones. */
+const MAIN_KEYS = { shell: ['shell'], kafka: ['message'], nats: ['message'], rabbitmq: ['url', 'message.body'], gcppubsub: ['data'] };
+
 function controlOf(draft, path, owner, key, value) {
-    const suited = (SUITED[owner]?.[key.name] ?? (key.name === 'forward' ? 'switch' : 'text')).split(' ')[0];
-    const about = { label: key.name, help: key.required ? [el('span', { class: 'needed' }, say('editor.needed')), ' ', key.text] : key.text };
+    const suited = SUITED[owner]?.[key.name] ?? (key.name === 'forward' ? 'switch' : 'text');
+    const about = { label: keyLabel(key.name), help: key.required ? [el('span', { class: 'needed' }, say('editor.needed')), ' ', key.text] : key.text };
     const rows = suited === 'environment' ? environmentRows(value) : suited === 'headers' ? headerRows(value) : null;
     if (rows !== null) {
         const environment = suited === 'environment';
         return rowsField({
-            place: path.join('.'), ...about, secret: key.secret, add: say('editor.add'),
+            place: path.join('.'), label: about.label, help: say(`editor.help.${suited}`), secret: key.secret, add: say('editor.add'),
             columns: [{ label: say('editor.column.name') }, { label: say('editor.column.value') }],
             read: () => (environment ? environmentRows : headerRows)(String(draft.get(path) ?? '')) ?? [],
             write: (changed) => draft.set(path, (environment ? environmentText : headerText)(changed) || undefined),
@@ -40,7 +44,7 @@ function controlOf(draft, path, owner, key, value) {
         return areaField(draft, path, about);
     }
     if (suited === 'switch' && ['', 'true', 'false'].includes(value)) {
-        return switchField(draft, path, { ...about, on: 'true' });
+        return switchField(draft, path, { ...about, help: sayOr(`editor.help.${key.name}`, key.text), on: 'true', wide: true });
     }
     if (suited === 'truth') {
         return choiceField(draft, path, { ...about, options: TRUTH.map(([known, words]) => [known, say(words)]) });
@@ -53,10 +57,9 @@ function controlOf(draft, path, owner, key, value) {
 
 /** Identifies the layout of the form; if it changes, the form is built again. */
 function shapeOf(owner, keys, config) {
-    const foreign = Object.keys(config).filter((name) => !keys.some((key) => key.name === name));
     const odd = keys.filter(({ name }) => (SUITED[owner]?.[name] === 'environment' && environmentRows(String(config[name] ?? '')) === null)
         || (SUITED[owner]?.[name] === 'headers' && headerRows(String(config[name] ?? '')) === null));
-    return JSON.stringify([owner, keys.map(({ name }) => name), foreign.length > 0 || keys.length === 0, odd.map(({ name }) => name)]);
+    return JSON.stringify([owner, keys.map(({ name }) => name), odd.map(({ name }) => name)]);
 }
 
 /** The settings below a path of the draft. The form is built again for another executor or processor. */
@@ -68,7 +71,11 @@ export class ConfigForm {
     #shape = '';
     #owned = null;
     #fields = [];
-    node = el('div', { class: 'config' });
+    #mainKeys = [];
+    /** The settings that are needed to run it. */
+    main = el('div', { class: 'config' });
+    /** All other settings. */
+    rest = el('div', { class: 'config' });
 
     /**
      * @param owner returns the name of the executor or processor; keys(owner): its known keys, empty if it is unknown
@@ -82,6 +89,11 @@ export class ConfigForm {
 
     get fields() {
         return this.#fields;
+    }
+
+    /** The values of the settings in rest. */
+    restValues() {
+        return Object.fromEntries(Object.entries(mapOf(this.#draft.get(this.#path))).filter(([name]) => !this.#mainKeys.includes(name)));
     }
 
     /** Updates all controls from the draft. */
@@ -100,23 +112,16 @@ export class ConfigForm {
 
     /** Whether the user types in these settings, or left invalid input. Then the controls must stay. */
     #inUse() {
-        return this.node.contains(document.activeElement) || this.#fields.some((each) => (each.own?.() ?? '') !== '');
+        return this.#fields.some((each) => each.node.contains(document.activeElement) || (each.own?.() ?? '') !== '');
     }
 
     #build(owner, keys, config) {
-        const made = keys.map((key) => ({ key, field: controlOf(this.#draft, [...this.#path, key.name], owner, key, String(config[key.name] ?? '')) }));
-        const first = ({ key }) => key.required || keys.length <= 6 || key.name in config
-            || (key.name in (SUITED[owner] ?? {}) && !SUITED[owner][key.name].endsWith('later'));
-        const later = made.filter((each) => !first(each)).map((each) => each.field.node);
-        const known = new Set(keys.map(({ name }) => name));
-        const others = this.#others(known);
-        const foreign = keys.length === 0 || Object.keys(config).some((name) => !known.has(name));
-        this.#fields = [...made.map((each) => each.field), others];
-        this.node.replaceChildren(
-            el('div', { class: 'fields' }, made.filter(first).map((each) => each.field.node), foreign ? others.node : null),
-            later.length > 0 || !foreign
-                ? el('details', { class: 'later' }, el('summary', {}, say('editor.later', [...made.filter((each) => !first(each)).map((each) => each.key.name)].join(', ') || say('editor.others.short'))),
-                    el('div', { class: 'fields' }, later, foreign ? null : others.node)) : '');
+        const made = keys.map((key) => controlOf(this.#draft, [...this.#path, key.name], owner, key, String(config[key.name] ?? '')));
+        this.#mainKeys = keys.filter((key) => key.required || MAIN_KEYS[owner]?.includes?.(key.name)).map(({ name }) => name);
+        this.#fields = [...made, this.#others(new Set(keys.map(({ name }) => name)))];
+        const isMain = (i) => keys.length === 0 || this.#mainKeys.includes(keys[i]?.name);
+        this.main.replaceChildren(...this.#fields.filter((each, i) => isMain(i)).map(({ node }) => node));
+        this.rest.replaceChildren(...this.#fields.filter((each, i) => !isMain(i)).map(({ node }) => node));
     }
 
     #others(known) {
@@ -134,6 +139,32 @@ export class ConfigForm {
     }
 }
 
+/** The choice of the executor: an installed one, or any name. An executor's settings return if it is chosen again. */
+export function executorField(draft, label, installed) {
+    const settings = new Map();
+    const other = textField(draft, ['executor'], { label: say('editor.executor.name'), help: say('editor.executor.name.help'), mono: true });
+    const choice = el('select', { on: { change: () => {
+        const name = choice.value === '*' ? '' : choice.value;
+        other.node.hidden = choice.value !== '*';
+        if (choice.value === '*') {
+            other.control.focus();
+        }
+        settings.set(draft.job.executor ?? '', draft.job.executor_config);
+        draft.set(['executor'], name || undefined);
+        draft.set(['executor_config'], settings.get(name));
+    } } }, el('option', { value: '' }, say('editor.executor.none')), installed.map((name) => el('option', { value: name }, name)), el('option', { value: '*' }, say('editor.another')));
+    const made = field({ place: 'executor', label, control: choice, refresh: () => {
+        const name = String(draft.get(['executor']) ?? '');
+        if (choice.value !== '*' || ![other.control, choice].includes(document.activeElement)) {
+            choice.value = name === '' || installed.includes(name) ? name : '*';
+            other.node.hidden = choice.value !== '*';
+        }
+        other.refresh();
+    } });
+    made.node.append(other.node);
+    return made;
+}
+
 /** The processors of a job, in the order in which they run. */
 export class ProcessorsForm {
     #draft;
@@ -141,7 +172,7 @@ export class ProcessorsForm {
     #forms = [];
     #names = null;
 
-    constructor(draft, installed) {
+    constructor(draft, about, installed) {
         this.#draft = draft;
         this.#installed = installed;
         this.list = el('ol', { class: 'steps' });
@@ -152,7 +183,7 @@ export class ProcessorsForm {
         this.choice.addEventListener('change', () => { this.other.hidden = this.choice.value !== ''; });
         const add = el('button', { type: 'button', class: 'button small', on: { click: () => this.#add() } }, icon('add'), say('editor.processor.add'));
         this.field = field({
-            place: 'processors', label: say('editor.f.processors'), help: say('editor.h.processors'), wide: true, group: true,
+            place: 'processors', ...about, wide: true, group: true,
             control: el('div', { class: 'pairs' }, this.list, el('div', { class: 'pairs-foot' }, this.choice, this.other, add)), refresh: () => this.refresh(),
         });
     }
@@ -171,7 +202,7 @@ export class ProcessorsForm {
                     el('span', { class: 'grow' }),
                     this.#button('up', 'editor.earlier', name, at > 0, () => this.#move(name, -1)), this.#button('down', 'editor.laterOne', name, at < names.length - 1, () => this.#move(name, 1)),
                     this.#button('close', 'editor.remove', name, true, () => this.#put(this.#entries().filter(([other]) => other !== name), this.choice))),
-                this.#forms[at].node)));
+                el('div', { class: 'fields' }, this.#forms[at].main, this.#forms[at].rest))));
         }
         this.#forms.forEach((form) => form.refresh());
     }

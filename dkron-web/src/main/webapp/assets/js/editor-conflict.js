@@ -3,6 +3,7 @@
 import { differences } from './definition.js';
 import { openDialog } from './dialog.js';
 import { bdi, el } from './dom.js';
+import { jobField } from './job-fields.js';
 import { say } from './words.js';
 
 const LONGEST = 400;
@@ -28,7 +29,7 @@ export function askConflict(before, theirs, mine) {
             el('table', { class: 'versions' },
                 el('thead', {}, el('tr', {}, ['field', 'theirs', 'mine'].map((name) => el('th', { scope: 'col' }, say(`editor.conflict.${name}`))))),
                 el('tbody', {}, rows.map(({ field, theirs: t, mine: m, by }) => el('tr', {},
-                    el('th', { scope: 'row' }, bdi(field), by === 'both' ? el('span', { class: 'chip is-waiting' }, say('editor.conflict.both')) : null),
+                    el('th', { scope: 'row' }, bdi(jobField(field)?.label ?? field), by === 'both' ? el('span', { class: 'chip is-waiting' }, say('editor.conflict.both')) : null),
                     el('td', { class: by === 'mine' ? '' : 'changed' }, shown(t)), el('td', { class: by === 'theirs' ? '' : 'changed' }, shown(m)))))));
         const dialog = openDialog(say('editor.conflict.title'), [
             el('p', { class: 'dialog-text' }, say(rows.length === 0 ? 'editor.conflict.same' : 'editor.conflict.what')), table,

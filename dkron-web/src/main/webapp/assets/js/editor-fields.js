@@ -6,14 +6,30 @@ import { icon } from './icons.js';
 import { instant, stamp } from './time.js';
 import { say } from './words.js';
 
+/**
+ * @typedef {object} Field
+ * @property {HTMLElement} node
+ * @property {any} control
+ * @property {string} label
+ * @property {string} place the server's name of the field
+ * @property {(text: string) => void} fault shows a text, or removes it if empty
+ * @property {() => void} refresh updates the control from the draft
+ * @property {() => string} [own] what is wrong with input that the draft cannot hold
+ * @property {(part: string) => string|undefined} [partLabel] words for a part such as [0].url
+ * @property {() => void} [unfolded] called when its section is opened
+ */
+/** @typedef {{label: string, help?: any, wide?: boolean} & Record<string, any>} Options */
+/** @typedef {{label: string, name?: string, narrow?: boolean, placeholder?: string}} Column */
+
 let count = 0;
 
 /**
- * Label, control, help and fault as one block. Returns {node, control, label, place, fault(text), refresh()}: place is
- * the server's name of the field, fault shows a text or removes it if empty, refresh updates the control from the
- * draft.
+ * Label, control, help and fault as one block.
+ * @param {Options} options
+ * @returns {Field}
  */
-export function field({ place, label, help, control, wide = false, group = false, beside = null, refresh = () => {} }) {
+export function field(options) {
+    const { place, label, help, control, wide = false, group = false, beside = null, refresh = () => {} } = options;
     const id = `f-${++count}`;
     const faultLine = el('p', { class: 'fault', id: `${id}-fault`, hidden: true });
     const helpLine = el('p', { class: 'help', id: `${id}-help`, hidden: !help }, help);
@@ -25,7 +41,7 @@ export function field({ place, label, help, control, wide = false, group = false
         control.setAttribute('aria-labelledby', `${id}-label`);
         control.setAttribute('tabindex', '-1');
     }
-    const node = el('div', { class: `f ${wide ? 'wide' : ''}` }, name, beside ? el('div', { class: 'beside' }, control, beside) : control, faultLine, helpLine);
+    const node = el('div', { class: `f ${wide ? 'wide' : ''}`, 'data-field': place }, name, beside ? el('div', { class: 'beside' }, control, beside) : control, faultLine, helpLine);
     const fault = (text) => {
         setText(faultLine, text);
         faultLine.hidden = text === '';
@@ -43,8 +59,12 @@ function write(control, value) {
     }
 }
 
-/** A field for one line of text. Options: number (with initial), list (id of suggestions), mono, secret, readOnly. */
-export function textField(draft, path, { label, help, wide, number = false, initial = '', list, mono, secret, placeholder, readOnly }) {
+/**
+ * A field for one line of text.
+ * @param {Options} options number, initial, list (id of suggestions), mono, secret, placeholder
+ */
+export function textField(draft, path, options) {
+    const { label, help, wide, number = false, initial = '', list, mono, secret, placeholder } = options;
     const read = () => {
         const value = draft.get(path);
         return value === undefined || value === null ? String(initial) : typeof value === 'object' ? JSON.stringify(value) : String(value);
@@ -54,7 +74,7 @@ export function textField(draft, path, { label, help, wide, number = false, init
         draft.set(path, typed === '' || typed === initial ? undefined : typed);
     };
     const control = el('input', {
-        type: secret ? 'password' : 'text', autocomplete: 'off', spellcheck: 'false', class: mono ? 'mono' : '', list, placeholder, readonly: readOnly,
+        type: secret ? 'password' : 'text', autocomplete: 'off', spellcheck: 'false', class: mono ? 'mono' : '', list, placeholder,
         inputmode: number ? 'decimal' : null, on: { input: change },
     });
     return field({ place: path.join('.'), label, help, wide, control, beside: secret ? showButton([control], label) : null, refresh: () => {
@@ -65,26 +85,35 @@ export function textField(draft, path, { label, help, wide, number = false, init
     } });
 }
 
-/** A list of names, typed with commas between them; list: id of suggestions. */
-export function namesField(draft, path, { label, help, list }) {
-    const typed = () => control.value.split(',').map((name) => name.trim()).filter(Boolean);
-    const control = el('input', { type: 'text', class: 'mono', autocomplete: 'off', spellcheck: 'false', list, on: {
-        input: () => draft.set(path, typed().length === 0 ? undefined : typed()),
-    } });
-    return field({ place: path.join('.'), label, help, control, refresh: () => {
-        const names = [draft.get(path) ?? []].flat().join(', ');
-        if (names !== typed().join(', ')) {
-            write(control, names);
+/** A field for any value as JSON. */
+export function jsonField(draft, path, { label, help }) {
+    let written;
+    let readable = true;
+    const control = el('textarea', { rows: '3', spellcheck: 'false', on: { input: () => {
+        try {
+            written = control.value.trim() === '' ? undefined : JSON.parse(control.value);
+            readable = true;
+        } catch (notJson) {
+            readable = false;
+        }
+        draft.set(path, written);
+    } } });
+    const made = field({ place: path.join('.'), label, help, wide: true, control, refresh: () => {
+        if (JSON.stringify(draft.get(path)) !== JSON.stringify(written)) {
+            written = draft.get(path);
+            readable = true;
+            control.value = JSON.stringify(written, null, 2) ?? '';
         }
     } });
+    return { ...made, own: () => (readable ? '' : say('editor.state.json')) };
 }
 
 /** A field for several lines of text, which grows with them. */
-export function areaField(draft, path, { label, help }) {
+export function areaField(draft, path, { label, help, mono = true }) {
     const fit = () => {
-        control.rows = Math.min(24, Math.max(3, control.value.split('\n').length + 1));
+        control.rows = Math.min(24, Math.max(mono ? 2 : 3, control.value.split('\n').length + 1));
     };
-    const control = el('textarea', { class: 'mono', rows: '3', spellcheck: 'false', autocomplete: 'off', on: {
+    const control = el('textarea', { class: mono ? 'mono' : 'prose', rows: '3', spellcheck: String(!mono), autocomplete: 'off', on: {
         input: () => {
             fit();
             draft.set(path, control.value === '' ? undefined : control.value);
@@ -96,8 +125,12 @@ export function areaField(draft, path, { label, help }) {
     } });
 }
 
-/** A selection from options [value, words]. If the present value is not among them, it is added. */
-export function choiceField(draft, path, { label, help, options, initial = '' }) {
+/**
+ * A selection. If the present value is not among the options, it is added.
+ * @param {Options} settings options ([value, words]), initial
+ */
+export function choiceField(draft, path, settings) {
+    const { label, help, options, initial = '' } = settings;
     const control = el('select', { on: { change: () => draft.set(path, control.value === initial ? undefined : control.value) } });
     return field({ place: path.join('.'), label, help, control, refresh: () => {
         const value = String(draft.get(path) || initial);
@@ -109,11 +142,15 @@ export function choiceField(draft, path, { label, help, options, initial = '' })
     } });
 }
 
-/** A switch that writes the value on or off; undefined removes the field. */
-export function switchField(draft, path, { label, help, on = true, off = undefined, wide }) {
+/**
+ * A switch that writes the value on or off; undefined removes the field.
+ * @param {Options} options on, off, initial
+ */
+export function switchField(draft, path, options) {
+    const { label, help, on = true, off = undefined, initial = false, wide } = options;
     const control = el('input', { type: 'checkbox', on: { change: () => draft.set(path, control.checked ? on : off) } });
     const made = field({ place: path.join('.'), label, help, control, wide, refresh: () => {
-        control.checked = String(draft.get(path)) === String(on);
+        control.checked = String(draft.get(path) ?? initial) === String(on);
     } });
     made.node.classList.add('switch');
     return made;
@@ -145,10 +182,12 @@ function showButton(inputs, label) {
 }
 
 /**
- * Rows of short texts. Columns: [{label, mono, list, narrow, placeholder}]. read() returns the rows, write(rows) stores
- * them, faults(rows) returns [{row, fault}] to show. Enter adds a row.
+ * Rows of short texts. Enter adds a row.
+ * @param {Options & {columns: Column[], read: () => string[][], write: (rows: string[][]) => void,
+ *     faults?: (rows: string[][]) => {row: number, fault: string}[]}} options
  */
-export function rowsField({ place, label, help, columns, read, write: save, faults, add, secret = false }) {
+export function rowsField(options) {
+    const { place, label, help, columns, read, write: save, faults = () => [], add, secret = false } = options;
     let rows = [];
     let told = '';
     let saving = false; // ignore our own change of the draft: drawing again would lose the focus
@@ -193,7 +232,7 @@ export function rowsField({ place, label, help, columns, read, write: save, faul
                 const masked = secret && i === columns.length - 1;
                 const input = el('input', {
                     type: masked && hidden ? 'password' : 'text', autocomplete: 'off', spellcheck: 'false', class: `mono ${column.narrow ? 'narrow' : ''}`,
-                    'aria-label': say('editor.cell', column.label, at + 1), placeholder: column.placeholder ?? column.label, list: column.list, prop: { value: row[i] },
+                    'aria-label': say('editor.cell', column.label, at + 1), placeholder: column.placeholder ?? column.label, prop: { value: row[i] },
                     inputmode: column.narrow ? 'numeric' : null,
                     on: {
                         input: () => { row[i] = input.value; changed(); },
@@ -214,5 +253,10 @@ export function rowsField({ place, label, help, columns, read, write: save, faul
     }
     /** The faults of the rows as sentences; empty if there are none. */
     made.own = () => faults(rows).map(({ row, fault }) => say(`editor.row.${fault}`, row + 1, rows[row][0])).join(' ');
+    made.partLabel = (part) => {
+        const [, index, key] = /^\[(\d+)\]\.?(.*)$/.exec(part) ?? [];
+        const row = rows.filter((cells) => cells.some(Boolean))[index]; // empty rows are not sent
+        return row && say('editor.cell', columns.find(({ name }) => name === key)?.label ?? label, rows.indexOf(row) + 1);
+    };
     return made;
 }

@@ -1,5 +1,6 @@
 // The editor of a job: form and JSON of one draft, checked by the server while the user types, saved without overwriting others' changes.
 
+import { account } from './account.js';
 import { editPage, jobApi, jobPage, readPath } from './address.js';
 import { about } from './actions.js';
 import { ApiError, request } from './api.js';
@@ -9,7 +10,8 @@ import { bdi, el, setChildren, setText } from './dom.js';
 import { Check, faultsOf } from './editor-check.js';
 import { askConflict, askLeave } from './editor-conflict.js';
 import { Draft } from './editor-draft.js';
-import { Form } from './editor-form.js';
+import { Form, unfold } from './editor-form.js';
+import { covers, editGrants, grantFaults, limitsText, prefilled } from './editor-grants.js';
 import { exportJob } from './export.js';
 import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
@@ -17,6 +19,7 @@ import { loadJobFields } from './job-fields.js';
 import { announce, note } from './news.js';
 import { Page } from './page.js';
 import { navigate, prefixed } from './prefix.js';
+import { confirmRun } from './run-confirmation.js';
 import { plain } from './text.js';
 import { clock, viewerZone } from './time.js';
 import { say, sayCount } from './words.js';
@@ -34,7 +37,7 @@ class Editor extends Page {
     #saving = false;
     #leaving = false;
     #attempt = { text: null, key: null }; // a save without an answer is repeated with the same idempotency key
-    #told = { faults: [], warnings: [] };
+    #told = { faults: [], warnings: [], refusal: '' };
     #refused = []; // faults of the last save, until something is changed
     #taken = new Set(); // names of other jobs, learned from refused saves, since the check does not report them
     #insists = false; // after a refused save, all faults are shown
@@ -93,20 +96,24 @@ class Editor extends Page {
             this.#readAgain(job, etag);
             return;
         }
-        const start = job === null ? NEW_JOB : this.copied === null ? job : { ...job, name: '' };
-        this.before = this.name === null ? NEW_JOB : definitionOf(job);
+        const blank = prefilled(editGrants(account), NEW_JOB);
+        const start = job === null ? blank : this.copied === null ? job : prefilled(editGrants(account), { ...job, name: '' });
+        this.before = this.name === null ? blank : definitionOf(job);
         this.etag = this.name === null ? null : etag;
         this.isSecret = secretKeysOf([...executors, ...processors]);
         this.draft = new Draft(start);
-        this.form = new Form(this.draft, { executors, processors, fixedName: this.name !== null, isNew: job === null, dependents: job?.dependent_jobs && this.name !== null ? job.dependent_jobs : [] });
+        this.form = new Form({ draft: this.draft, executors, processors, dependents: (this.name !== null && job.dependent_jobs) || [] }, () => this.#draw());
         this.check = new Check(() => this.draft.job, (result) => this.#checked(result));
         this.#build();
         this.draft.addEventListener('change', (event) => this.#changed(event.detail));
         this.#offerKept();
         this.#draw();
         this.check.soon();
+        document.addEventListener('dk-account', () => this.#draw());
         if (this.name === null) {
             this.form.placeOf('name').control.focus({ preventScroll: true });
+        } else {
+            this.#fixName();
         }
     }
 
@@ -118,6 +125,12 @@ class Editor extends Page {
         if (list.some(({ type }) => type === 'member')) {
             this.check.soon();
         }
+    }
+
+    #fixName() {
+        const { control, node } = this.form.placeOf('name');
+        control.readOnly = true;
+        setText(node.querySelector('.help'), say('editor.nameFixed'));
     }
 
     #dirty() {
@@ -139,13 +152,16 @@ class Editor extends Page {
             el('div', { class: 'panel-head' }, el('h2', { id: 'g-json' }, el('label', { for: 'job-json' }, say('editor.json'))), el('span', { class: 'grow' }),
                 el('button', { type: 'button', class: 'button small', on: { click: () => this.#readable() && exportJob(this.draft.job) } }, icon('download'), say('action.export'))),
             el('p', { class: 'help', id: 'json-help' }, say('editor.json.help')), this.text, this.textFault);
-        this.state = el('p', { class: 'editor-state', role: 'status' });
+        this.state = el('p', { class: 'editor-state', id: 'editor-state', role: 'status' });
+        this.limits = el('p', { class: 'editor-limits muted' });
         const save = el('button', { type: 'button', class: 'button primary', title: 'Ctrl+S', 'aria-keyshortcuts': 'Control+S Meta+S', on: { click: () => this.#save(false) } }, icon('save'), el('span', {}, say('editor.save')));
-        const run = el('button', { type: 'button', class: 'button', on: { click: () => this.#save(true) } }, icon('run'), el('span', {}, say('editor.saveRun')));
+        const run = el('button', { type: 'button', class: 'button', on: { click: () => this.#saveAndRun() } }, icon('run'), el('span', {}, say('editor.saveRun')));
         this.saveButtons = [save, run].map((button) => needsLeader(button, 'edit'));
+        this.saveButtons.forEach((button) => button.setAttribute('aria-describedby', this.state.id));
+        this.runButton = run;
         const cancel = el('a', { class: 'button', href: this.name === null ? '/ui/jobs' : jobPage(this.name) }, say('action.cancel'));
         this.body.classList.add('editor');
-        this.body.append(this.news, this.summary, this.doubts, this.form.node, this.json, el('div', { class: 'editor-bar' }, this.state, cancel, run, save));
+        this.body.append(this.news, this.limits, this.summary, this.form.node, this.json, this.doubts, el('div', { class: 'editor-bar' }, this.state, cancel, run, save));
         this.#writeJson();
     }
 
@@ -173,6 +189,7 @@ class Editor extends Page {
         }
         this.form.refresh();
         this.#refused = [];
+        this.#told = { ...this.#told, refusal: '' };
         this.#message = '';
         this.#draw();
         this.check.soon();
@@ -225,10 +242,24 @@ class Editor extends Page {
 
     #faults() {
         const own = this.form.own();
-        const renamed = this.name !== null && this.draft.job.name !== this.name ? [{ field: 'name', message: say('editor.h.nameFixed') }] : [];
+        const renamed = this.name !== null && this.draft.job.name !== this.name ? [{ field: 'name', message: say('editor.nameFixed') }] : [];
         const known = this.#refused.length > 0 ? this.#refused : this.#told.faults;
         const taken = this.#taken.has(this.draft.job.name) ? [{ field: 'name', message: say('editor.taken') }] : [];
-        return [...renamed, ...taken, ...own, ...known];
+        return [...renamed, ...taken, ...own, ...this.#grantFaults(), ...known];
+    }
+
+    #grantFaults() {
+        return this.#readOnly() ? [] : grantFaults(editGrants(account), this.draft.job).map((fault) => ({ ...fault, immediate: true }));
+    }
+
+    /** Whether no change of the draft would let the caller save it. */
+    #readOnly() {
+        return !editGrants(account).some((grant) => this.etag === null || covers(grant, this.before));
+    }
+
+    /** Why the caller's grants do not allow this save; empty if they do. */
+    #forbidden() {
+        return this.#readOnly() ? say(this.etag === null ? 'editor.grant.none' : 'editor.grant.readOnly') : plain(this.#grantFaults().map(({ message }) => message).join(' '));
     }
 
     #draw() {
@@ -236,12 +267,18 @@ class Editor extends Page {
         const dirty = this.#dirty();
         this.form.faults(faults);
         this.unsaved.hidden = !dirty;
-        const visible = faults.filter(({ field }) => this.#inJson || this.form.wants(field));
+        const visible = faults.filter((fault) => this.#inJson || this.form.wants(fault));
         const warnings = visible.length > 0 ? [] : this.#told.warnings;
-        const words = this.#saving ? say('editor.state.saving') : this.fault !== null ? say('editor.state.json') : visible.length > 0 ? sayCount('editor.state.faults', visible.length)
-            : dirty ? say('editor.state.unsaved') : say(this.name === null ? 'editor.state.new' : 'editor.state.saved');
-        setText(this.state, words);
-        this.state.classList.toggle('is-wrong', visible.length > 0 || this.fault !== null);
+        const forbidden = this.#forbidden();
+        const obstacle = forbidden || (this.fault !== null ? say('editor.state.json') : visible.length > 0 ? sayCount('editor.state.faults', visible.length)
+            : this.#told.refusal && say('editor.state.refusal', plain(this.#told.refusal)));
+        const progress = dirty && warnings.length > 0 ? sayCount('editor.state.warnings', warnings.length)
+            : say(dirty ? 'editor.state.unsaved' : this.name === null ? 'editor.state.new' : 'editor.state.saved');
+        setText(this.state, this.#saving ? say('editor.state.saving') : obstacle || progress);
+        this.state.classList.toggle('is-wrong', obstacle !== '');
+        this.saveButtons.forEach((button) => button.setAttribute('aria-disabled', String(forbidden !== '')));
+        this.runButton.hidden = this.draft.job.disabled === true;
+        setText(this.limits, plain(limitsText(editGrants(account))));
         this.#summarize(this.#insists || this.#inJson ? visible : []);
         setChildren(this.doubts, JSON.stringify([warnings, this.name === null && !dirty]), () =>
             (warnings.length === 0 || (this.name === null && !dirty) ? [] : [el('p', { class: 'strong' }, say('editor.doubts')), el('ul', {}, warnings.map((text) => el('li', {}, bdi(text))))]));
@@ -253,12 +290,12 @@ class Editor extends Page {
         this.summary.hidden = faults.length === 0 && message === '';
         setChildren(this.summary, JSON.stringify([faults, message]), () => [
             el('h2', {}, message || sayCount('editor.faults', faults.length)),
-            faults.length === 0 ? null : el('ul', {}, faults.map(({ field, message: text }) => {
-                const at = this.form.placeOf(field);
-                return el('li', {}, at === null ? [bdi(field, { class: 'mono' }), ': '] : [el('a', { href: '#content', on: { click: (event) => {
+            faults.length === 0 ? null : el('ul', {}, faults.map((fault) => {
+                const at = this.form.placeOf(fault.field);
+                return el('li', {}, at === null ? null : [el('a', { href: '#content', on: { click: (event) => {
                     event.preventDefault();
                     this.#lead(at);
-                } } }, bdi(at.label)), at.place === field ? ': ' : [' ', bdi(field.slice(at.place.length + 1), { class: 'mono' }), ': ']], bdi(text));
+                } } }, bdi(at.label)), ': '], bdi(this.form.describe(fault)));
             })),
         ].filter(Boolean));
     }
@@ -267,18 +304,29 @@ class Editor extends Page {
         if (this.#inJson) {
             this.#view('form');
         }
-        at.control.closest('details')?.setAttribute('open', '');
+        unfold(at.node);
         at.control.scrollIntoView({ block: 'center' });
         at.control.focus();
     }
 
     // ------------------------------------------------------------------ saving
 
+    /** A stored job may be running already, so that is asked first. */
+    async #saveAndRun() {
+        if (this.etag === null || this.#forbidden() || (await confirmRun([{ ...this.draft.job, name: this.name }]))) {
+            await this.#save(true);
+        }
+    }
+
     async #save(run) {
         if (this.#saving || !this.draft || !this.#readable()) {
             return;
         }
-        const own = [...this.form.own(), ...this.#faults().filter(({ field }) => this.name !== null && field === 'name')];
+        if (this.#readOnly()) {
+            this.#complain(this.#forbidden());
+            return;
+        }
+        const own = [...this.form.own(), ...this.#grantFaults(), ...this.#faults().filter(({ field }) => this.name !== null && field === 'name')];
         if (own.length > 0) {
             this.#refuse([]);
             return;
@@ -360,8 +408,7 @@ class Editor extends Page {
     #afterSave() {
         this.querySelector('h1').replaceChildren(say('editor.edit'), ' ', bdi(this.name));
         document.title = `${say('editor.edit')} ${plain(this.name)} \u00b7 Dkron`;
-        const name = this.form.placeOf('name').control;
-        name.readOnly = true;
+        this.#fixName();
         this.querySelector('.editor-bar a').href = prefixed(jobPage(this.name));
     }
 

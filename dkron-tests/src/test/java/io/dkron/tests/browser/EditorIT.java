@@ -2,7 +2,9 @@ package io.dkron.tests.browser;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -10,6 +12,7 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(Site.USED)
 class EditorIT {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
+    private static final String CALENDAR = "/v1/calendars/form-days";
     private final Node server = Site.get().follower();
     private final Api api = server.api();
     private final Jobs jobs = new Jobs(api);
@@ -35,6 +39,7 @@ class EditorIT {
         jobs.close();
         api.delete("/v1/jobs/form-made");
         api.delete("/v1/jobs/new");
+        api.delete(CALENDAR);
     }
 
     private Locator field(String label) {
@@ -65,9 +70,139 @@ class EditorIT {
         visitor.page.keyboard().press(keys);
     }
 
-    private void opened(String path) {
+    private void opened(String path, String... groups) {
         visitor.open(path);
         assertThat(visitor.at(".editor-bar")).isVisible();
+        unfold(groups);
+    }
+
+    private Locator section(String group) {
+        return visitor.at(".section[data-group=" + group + "]");
+    }
+
+    private Locator summary(String group) {
+        return section(group).locator("> summary");
+    }
+
+    private void unfold(String... groups) {
+        for (String group : groups) {
+            summary(group).click();
+        }
+    }
+
+    @Test
+    void theFormStartsSmallSummarizesTheRestAndOpensWhatHasAnError() {
+        ObjectNode job =
+                Api.shell("form-small", "@hourly", "true").put("retries", 2).put("concurrency", "forbid");
+        ((ObjectNode) job.get("executor_config")).put("env", "WORD=hidden").put("cwd", "/tmp");
+        jobs.save(job);
+        opened("/ui/jobs/form-small/edit");
+        assertThat(visitor.at(".editor-form label:visible"))
+                .hasText(new String[] {"Name", "Executor", "Command", "Run in a shell", "Schedule"});
+        assertThat(summary("retries")).containsText("Retries: 2");
+        assertThat(summary("concurrency")).containsText("If still running: Skip the run");
+        assertThat(summary("executor")).containsText("Working directory: /tmp");
+        assertThat(summary("executor")).not().containsText("hidden");
+        assertThat(summary("calendars")).containsText("No days excluded");
+
+        button("JSON").click();
+        field("The job as JSON").fill(job.put("retry_delay", "soon").toString());
+        button("Form").click();
+        assertThat(fault("First delay")).isVisible();
+        assertThat(summary("retries")).containsText("1 error");
+        assertThat(visitor.at(".section[open]")).hasCount(1);
+        assertThat(visitor.page).hasURL(Pattern.compile("/edit#retries$"));
+        field("First delay").fill("1m");
+        assertThat(summary("retries").locator(".chip")).isHidden();
+        assertThat(summary("retries")).containsText("First delay: 1m");
+    }
+
+    @Test
+    void everyFieldOfTheTableHasAControlAndSoHasANewOne() throws JsonProcessingException {
+        JsonNode table = api.get("/v1/job-fields").json();
+        ((ArrayNode) table.get("groups")).addObject().put("name", "later").put("label", "Later");
+        for (String schema : List.of(
+                "{'name':'flag','type':'boolean','default':true}",
+                "{'name':'words','type':'array','items':{'type':'string'},'default':null}",
+                "{'name':'matrix','type':'array','items':{'type':'array'},'default':null}")) {
+            ObjectNode added = (ObjectNode) Api.JSON.readTree(schema.replace('\'', '"'));
+            added.put("label", "New " + added.get("name").asText()).put("help", "");
+            ((ArrayNode) table.get("fields")).add(added.put("group", "later").put("advanced", false));
+        }
+        visitor.page.route(
+                "**/v1/job-fields", route -> route.fulfill(new Route.FulfillOptions().setBody(table.toString())));
+        saveCalendar();
+        opened("/ui/jobs/new");
+        for (JsonNode group : table.get("groups")) {
+            unfold(group.get("name").asText());
+        }
+        visitor.at(".advanced > summary").all().forEach(Locator::click);
+        for (JsonNode field : table.get("fields")) {
+            String name = field.get("name").asText();
+            List<String> places = new ArrayList<>(List.of(name));
+            field.path("keys")
+                    .forEach(key -> places.add(name + "." + key.get("name").asText()));
+            for (String place : places) {
+                assertThat(visitor.at("[data-field='" + place + "'] :is(input, select, textarea, button)")
+                                .first())
+                        .isVisible();
+            }
+        }
+        visitor.findsItAccessible();
+        field("New flag").uncheck();
+        visitor.at("[data-field=words] button").click();
+        visitor.page.keyboard().type("one");
+        field("New matrix").fill("[[1]]");
+        button("JSON").click();
+        JsonNode job = Api.JSON.readTree(field("The job as JSON").inputValue());
+        Assertions.assertThat(job.get("flag") + " " + job.get("words") + " " + job.get("matrix"))
+                .isEqualTo("false [\"one\"] [[1]]");
+        Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
+    }
+
+    private void saveCalendar() {
+        Assertions.assertThat(api.send("PUT", CALENDAR, "{\"days\":[\"12-25\"]}".getBytes(StandardCharsets.UTF_8))
+                        .status())
+                .isEqualTo(201);
+    }
+
+    @Test
+    void parentAndCalendarsAreChosenAndLinksAreEdited() {
+        jobs.manual("form-parent-a", "true");
+        jobs.manual("form-parent-b", "true");
+        jobs.save(Api.shell("form-chosen", "@daily", "true"));
+        saveCalendar();
+        opened("/ui/jobs/form-chosen/edit", "general", "calendars");
+        visitor.at("[data-field=exclude]").getByLabel("form-days").check();
+        assertThat(summary("calendars")).containsText("Exclude days of: form-days");
+        field("Description").fill("First line\nSecond line");
+        visitor.at("[data-field=links] button").click();
+        field("Title, row 1").fill("Runbook");
+        field("URL, row 1").fill("ftp://wiki.example/");
+        field("URL, row 1").blur();
+        assertThat(visitor.at("[data-field=links] .fault")).containsText("URL, row 1: must be an http or https URL");
+        field("URL, row 1").fill("https://wiki.example/");
+        button("Save").click();
+        visitor.page.waitForURL("**/ui/jobs/form-chosen");
+        JsonNode job = stored("form-chosen");
+        Assertions.assertThat(job.get("exclude")).hasToString("[\"form-days\"]");
+        Assertions.assertThat(job.get("description").asText()).isEqualTo("First line\nSecond line");
+        Assertions.assertThat(job.get("links"))
+                .hasToString("[{\"title\":\"Runbook\",\"url\":\"https://wiki.example/\"}]");
+
+        opened("/ui/jobs/new", "dependencies");
+        field("Runs after").fill("form-parent");
+        assertThat(visitor.at("[role=option]")).hasText(new String[] {"form-parent-a", "form-parent-b"});
+        visitor.findsItAccessible();
+        press("ArrowDown");
+        press("ArrowDown");
+        press("Enter");
+        assertThat(field("Runs after")).hasValue("form-parent-b");
+        assertThat(visitor.at("[role=listbox]")).isHidden();
+        field("Runs after").fill("form-parent-");
+        visitor.at("[role=option]").first().click();
+        assertThat(summary("dependencies")).containsText("Runs after: form-parent-a");
+        Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
     @Test
@@ -78,10 +213,12 @@ class EditorIT {
         assertThat(field("Name")).isFocused();
         visitor.page.keyboard().type("form-made");
         field("Schedule").fill("@manually");
-        field("command").fill("echo made by a form; printenv WORD");
-        field("shell").check();
+        field("Command").fill("echo made by a form; printenv WORD");
+        field("Run in a shell").check();
+        unfold("executor", "targets", "output");
         assertThat(field("Time zone")).hasValue("America/New_York"); // that of the browser
-        assertThat(visitor.at(".group-where .preview")).containsText("3 members match now, and 1 of them runs it.");
+        assertThat(visitor.at("[data-group=targets] .preview"))
+                .containsText("3 nodes match now, and 1 of them runs it.");
         button("Remove dkron_server").click();
         button("Add a tag").click();
         visitor.page.keyboard().type("role");
@@ -89,10 +226,11 @@ class EditorIT {
         visitor.page.keyboard().type("web");
         press("Tab");
         visitor.page.keyboard().type("1");
-        assertThat(visitor.at(".group-where .preview")).containsText("1 member matches now, and all of them run it.");
-        assertThat(visitor.at(".group-where .preview .chip")).hasText(Site.AGENT);
-        Locator environment =
-                visitor.at(".group-what .f").filter(new Locator.FilterOptions().setHasText("added to the environment"));
+        assertThat(visitor.at("[data-group=targets] .preview"))
+                .containsText("1 node matches now, and all of them run it.");
+        assertThat(visitor.at("[data-group=targets] .preview .chip")).hasText(Site.AGENT);
+        Locator environment = visitor.at("[data-group=executor] .f")
+                .filter(new Locator.FilterOptions().setHasText("added to the environment"));
         environment
                 .locator("button", new Locator.LocatorOptions().setHasText("Add"))
                 .click();
@@ -116,7 +254,7 @@ class EditorIT {
 
     @Test
     void faultsStandBesideTheirFieldsAndAboveThemAllAndNothingIsLost() {
-        opened("/ui/jobs/new");
+        opened("/ui/jobs/new", "general", "schedule");
         field("Name").fill("Form Made");
         field("Time zone").fill("Mars/Base");
         assertThat(visitor.at(".summary")).isHidden();
@@ -162,7 +300,7 @@ class EditorIT {
 
     @Test
     void theScheduleIsShownInWordsWithItsFiringsWhileItIsTyped() {
-        opened("/ui/jobs/new");
+        opened("/ui/jobs/new", "schedule", "dependencies");
         field("Time zone").fill("Europe/Berlin");
         field("Schedule").fill("0 0 3 * * *");
         assertThat(visitor.at(".group-schedule .next li")).hasCount(6);
@@ -182,7 +320,7 @@ class EditorIT {
     @Test
     void formAndJsonShowTheSameJob() {
         jobs.save(Api.shell("form-json", "@hourly", "echo 1"));
-        opened("/ui/jobs/form-json/edit");
+        opened("/ui/jobs/form-json/edit", "retries");
         field("Retries").fill("3");
         button("JSON").click();
         Locator text = field("The job as JSON");
@@ -215,7 +353,7 @@ class EditorIT {
     void ofTwoWhoChangeAJobNeitherIsOverwrittenUnasked() {
         ObjectNode job = Api.shell("form-two", "@hourly", "true");
         jobs.save(job);
-        opened("/ui/jobs/form-two/edit");
+        opened("/ui/jobs/form-two/edit", "general", "retries");
         field("Retries").fill("3");
         field("Owner").fill("me");
         visitor.at(".editor-state").getByText("Changes are not saved yet").waitFor();
@@ -241,7 +379,7 @@ class EditorIT {
         Assertions.assertThat(both.get("owner").asText()).isEqualTo("me");
         Assertions.assertThat(both.get("displayname").asText()).isEqualTo("Theirs");
 
-        opened("/ui/jobs/form-two/edit");
+        opened("/ui/jobs/form-two/edit", "general", "retries");
         assertThat(visitor.at("#cluster")).containsText("live");
         field("Retries").fill("5");
         jobs.save(job.put("owner", "they again"));
@@ -250,7 +388,7 @@ class EditorIT {
         visitor.page.waitForURL("**/ui/jobs/form-two");
         Assertions.assertThat(stored("form-two").get("owner").asText()).isEqualTo("me");
 
-        opened("/ui/jobs/form-two/edit");
+        opened("/ui/jobs/form-two/edit", "general", "retries");
         assertThat(visitor.at("#cluster")).containsText("live");
         jobs.save(job.put("owner", "third"));
         assertThat(field("Owner")).hasValue("third");
@@ -259,7 +397,7 @@ class EditorIT {
     @Test
     void nobodyLeavesUnsavedChangesUnasked() {
         jobs.save(Api.shell("form-leave", "@hourly", "true"));
-        opened("/ui/jobs/form-leave/edit");
+        opened("/ui/jobs/form-leave/edit", "general");
         field("Owner").fill("unsaved");
         visitor.at(".rail a[href='/ui/jobs']").click();
         assertThat(visitor.at("dialog")).containsText("Leave without saving?");
@@ -288,9 +426,20 @@ class EditorIT {
     }
 
     @Test
+    void saveAndRunAsksFirstIfTheJobIsStored() {
+        jobs.manual("form-again", "true");
+        opened("/ui/jobs/form-again/edit");
+        field("Command").fill("echo changed");
+        button("Save and run").click();
+        visitor.confirmsRun("form-again");
+        visitor.page.waitForURL("**/ui/jobs/form-again");
+        assertThat(visitor.at(".log")).containsText("changed");
+    }
+
+    @Test
     void aSaveWhoseAnswerIsLostIsSavedOnce() {
         jobs.save(Api.shell("form-lost", "@hourly", "true"));
-        opened("/ui/jobs/form-lost/edit");
+        opened("/ui/jobs/form-lost/edit", "general");
         field("Owner").fill("kept");
         visitor.page.route("**/v1/jobs/form-lost", route -> {
             if (route.request().method().equals("PUT")) {
@@ -320,11 +469,12 @@ class EditorIT {
             dialog.dismiss();
             throw new AssertionError("a script of the job ran: " + dialog.message());
         });
-        opened("/ui/jobs/form-hostile/edit");
+        opened("/ui/jobs/form-hostile/edit", "general", "targets");
         assertThat(field("Display name")).hasValue(MARKUP + "\u202e");
-        assertThat(field("command")).hasValue("echo " + MARKUP);
-        assertThat(visitor.at(".group-where .doubt")).containsText("No member matches now");
-        assertThat(visitor.at(".editor-state")).hasText("As it is stored.");
+        assertThat(summary("general")).containsText("<b>key</b>=" + MARKUP);
+        assertThat(field("Command")).hasValue("echo " + MARKUP);
+        assertThat(visitor.at("[data-group=targets] .doubt")).containsText("No node matches now");
+        assertThat(visitor.at(".editor-state")).hasText("No unsaved changes.");
         field("Executor").selectOption("*");
         field("Name of the executor").fill(MARKUP);
         assertThat(visitor.at(".doubts")).containsText(MARKUP);
@@ -333,8 +483,8 @@ class EditorIT {
         visitor.needsNoSidewaysScrolling();
         Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
         field("Executor").selectOption("shell");
-        assertThat(field("command")).hasValue("echo " + MARKUP);
-        assertThat(visitor.at(".editor-state")).hasText("As it is stored.");
+        assertThat(field("Command")).hasValue("echo " + MARKUP);
+        assertThat(visitor.at(".editor-state")).hasText("No unsaved changes.");
     }
 
     @Test
@@ -355,7 +505,7 @@ class EditorIT {
         Assertions.assertThat(file).isEqualTo("new.json");
         visitor.at(".actions").getByText("Copy").click();
         assertThat(visitor.at("h1")).hasText("New job");
-        assertThat(field("command")).hasValue("true");
+        assertThat(field("Command")).hasValue("true");
         assertThat(field("Name")).hasValue("");
         Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();
     }
@@ -369,14 +519,18 @@ class EditorIT {
         processors.putObject("log").put("forward", "true");
         processors.putObject("files").put("forward", "true");
         jobs.save(job);
-        opened("/ui/jobs/form-rows/edit");
-        Locator secret = visitor.at(".group-what .pairs-row input").nth(1);
+        opened("/ui/jobs/form-rows/edit", "executor", "targets", "output");
+        Locator secret = visitor.at("[data-group=executor] .pairs-row input").nth(1);
         assertThat(secret).hasAttribute("type", "password");
-        button("Show env").click();
+        button("Show Environment variables").click();
         assertThat(secret).hasAttribute("type", "text");
         assertThat(secret).hasValue("first");
-        visitor.at(".group-what").locator("button[aria-label='Remove ONE']").click();
-        visitor.at(".group-where").locator("button[aria-label='Remove dc']").click();
+        visitor.at("[data-group=executor]")
+                .locator("button[aria-label='Remove ONE']")
+                .click();
+        visitor.at("[data-group=targets]")
+                .locator("button[aria-label='Remove dc']")
+                .click();
         assertThat(visitor.at(".step-head").first()).containsText("log");
         button("Move files up").click();
         assertThat(visitor.at(".step-head").first()).containsText("files");
@@ -397,7 +551,7 @@ class EditorIT {
     @Test
     void aDraftIsExportedAndCancelledWithoutATrace() {
         jobs.save(Api.shell("form-export", "@hourly", "true"));
-        opened("/ui/jobs/form-export/edit");
+        opened("/ui/jobs/form-export/edit", "general");
         field("Owner").fill("nobody yet");
         button("JSON").click();
         visitor.findsItAccessible();
@@ -408,7 +562,7 @@ class EditorIT {
         button("Leave").click();
         visitor.page.waitForURL("**/ui/jobs/form-export");
         Assertions.assertThat(stored("form-export").get("owner").asText()).isEmpty();
-        opened("/ui/jobs/form-export/edit");
+        opened("/ui/jobs/form-export/edit", "general");
         assertThat(field("Owner")).hasValue("");
         assertThat(visitor.at(".banner[role=alert]:not(.rollback)")).hasCount(0);
         Assertions.assertThat(visitor.complaintsButRequests()).isEmpty();

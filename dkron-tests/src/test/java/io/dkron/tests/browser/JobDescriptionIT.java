@@ -54,7 +54,7 @@ class JobDescriptionIT {
         about.locator("button").click();
         assertThat(about).containsText("Last line");
 
-        visitor.open("/ui/jobs/about-pay/edit");
+        visitor.open("/ui/jobs/about-pay/edit#general");
         visitor.page.getByLabel("Display name").first().fill("Salaries");
         visitor.at("text='Save'").first().click();
         assertThat(visitor.at("h1")).hasText("Salaries");

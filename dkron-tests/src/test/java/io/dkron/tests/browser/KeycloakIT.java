@@ -73,6 +73,7 @@ class KeycloakIT {
         visitor.at("#password").fill("correct horse");
         visitor.at("#kc-login").click();
         assertThat(visitor.at("#account")).containsText("oidc:anna");
+        visitor.at("[data-group=general] > summary").click();
         visitor.page
                 .getByLabel("Owner", new Page.GetByLabelOptions().setExact(true))
                 .fill("operations");

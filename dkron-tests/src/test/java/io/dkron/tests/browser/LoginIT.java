@@ -75,6 +75,34 @@ class LoginIT {
     }
 
     @Test
+    void theEditorPrefillsWhatAGrantDemandsAndSaysWhyItCannotSave() {
+        LoginServer.dkron("correct horse\n", "user", "add", "ben", "--role", "edit:granted-*", "--nodes", "team=shop");
+        visitor.open("/ui/jobs/new");
+        logIn("ben", "correct horse");
+        Locator name = visitor.at("[data-field=name] input");
+        Locator save = visitor.at(".editor-bar .primary");
+        assertThat(name).hasValue("granted-");
+        assertThat(visitor.at(".editor-limits")).containsText("jobs named granted-* on nodes tagged team=shop");
+        name.fill("other");
+        assertThat(save).isDisabled();
+        assertThat(visitor.at(".editor-state")).hasText("Your role requires a name that matches granted-*.");
+        name.fill("granted-job");
+        visitor.at("[data-field=schedule] input").fill("@manually");
+        visitor.at("[data-group=targets] > summary").click();
+        visitor.page.getByLabel("Value, row 1").fill("billing");
+        assertThat(save).isDisabled();
+        assertThat(visitor.at("[data-field=tags] .fault")).hasText("Your role requires the tags team=shop.");
+        visitor.page.getByLabel("Value, row 1").fill("shop");
+        save.click();
+        assertThat(visitor.at("#notes")).containsText("granted-job is saved"); // with a warning: it has no command
+        visitor.open("/ui/calendars");
+        assertThat(visitor.at(".page-head button")).isDisabled();
+        assertThat(visitor.at(".page-head button"))
+                .hasAttribute("title", "Changing calendars needs the role edit for all jobs.");
+        LoginServer.dkron("", "job", "delete", "granted-job", "--yes");
+    }
+
+    @Test
     void theLoginLeadsOnlyToPagesOfTheDashboard() {
         visitor.open("/ui/login?next=/v1/jobs");
         logIn("", LoginServer.admin());

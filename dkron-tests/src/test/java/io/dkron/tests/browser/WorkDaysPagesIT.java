@@ -51,6 +51,7 @@ class WorkDaysPagesIT {
     private void look(String name) {
         for (int width : Distribution.longRuns() ? List.of(390, 1024, 1920) : List.of(390)) {
             visitor.page.setViewportSize(width, 900);
+            visitor.page.evaluate("scrollTo(0, 0)"); // axe counts what is half below the top bar as too small
             for (ColorScheme scheme : Distribution.longRuns()
                     ? List.of(ColorScheme.LIGHT, ColorScheme.DARK)
                     : List.of(ColorScheme.DARK)) {
@@ -93,13 +94,15 @@ class WorkDaysPagesIT {
     private void editor() {
         visitor.open("/ui/jobs/new");
         field("Name").fill("salaries");
-        field("command").fill("true");
-        press("every two weeks");
+        field("Command").fill("true");
+        press("every 2 weeks");
         assertThat(visitor.at(".preview-words")).containsText("on Monday, every 2 weeks");
         press("last working day");
         field("Schedule").fill("0 0 9 25 12 *");
+        visitor.at("[data-group=alerts] > summary").click();
         field("Takes at most").fill("2h");
-        field("Not on the days of").fill("de");
+        visitor.at("[data-group=calendars]:not([open]) > summary").all().forEach(Locator::click);
+        visitor.at("[data-field=exclude] input[value=de]").check();
         assertThat(visitor.at(".group-schedule .preview"))
                 .containsText(Pattern.compile("moved from (25 December|December 25)"));
         look("editor");
