@@ -204,7 +204,7 @@ class JobPageIT {
         assertThat(visitor.at(".lines .count")).hasText("3 succeeded, 0 failed");
         long now = System.currentTimeMillis();
         visitor.open("/ui/jobs/one-lines?range=" + (now - 9_000_000) + "-" + (now - 8_000_000));
-        assertThat(visitor.at(".history-panel")).containsText("No run began in the time shown");
+        assertThat(visitor.at(".history-panel")).containsText("No run started in this period");
         assertThat(visitor.at(".lines .count")).hasText("0 succeeded, 0 failed");
         visitor.at(".ranges button:has-text('All')").click();
         assertThat(visitor.at(".history tbody tr")).hasCount(3);
@@ -538,7 +538,7 @@ class JobPageIT {
         jobs.save(Api.shell("one-act", "@every 1h", "true"));
         visitor.open("/ui/jobs/one-act");
         visitor.at("button:has-text('Disable')").click();
-        assertThat(visitor.at(".planned")).containsText("does not fire until it is enabled");
+        assertThat(visitor.at(".planned")).containsText("does not run until it is enabled");
         visitor.at("button:has-text('Enable')").click();
         assertThat(visitor.at(".firings li")).hasCount(10);
         visitor.at("button:has-text('Delete')").click();

@@ -117,19 +117,20 @@ class OnCallIT {
     void aBarOfTheChartLeadsToItsRunsByMouseAndByKeyboard() {
         visitor.open("/ui/");
         assertThat(visitor.at(".run-rate")).containsText("runs succeeded");
-        visitor.at(".chart .u-over").hover();
-        String title = visitor.at(".chart-tip .strong").textContent();
-        visitor.at(".chart .u-over").click();
+        visitor.at("[aria-labelledby=h-results] .chart .u-over").hover();
+        String title =
+                visitor.at("[aria-labelledby=h-results] .chart-tip .strong").textContent();
+        visitor.at("[aria-labelledby=h-results] .chart .u-over").click();
         assertThat(visitor.at(ROWS).first()).isVisible();
         assertThat(title).contains(visitor.at("input[name=from]").inputValue().substring(11) + " \u2013");
 
         visitor.open("/ui/?range=7d");
         assertThat(visitor.at(".run-rate"))
                 .containsText(Pattern.compile("of \\d,\\d{3} runs")); // far more than 20 of each job
-        assertThat(visitor.at(".chart canvas")).isVisible();
-        visitor.at(".chart").press("End");
-        assertThat(visitor.at(".chart-tip")).containsText("success");
-        visitor.at(".chart").press("Enter");
+        assertThat(visitor.at("[aria-labelledby=h-results] .chart canvas")).isVisible();
+        visitor.at("[aria-labelledby=h-results] .chart").press("End");
+        assertThat(visitor.at("[aria-labelledby=h-results] .chart-tip")).containsText("success");
+        visitor.at("[aria-labelledby=h-results] .chart").press("Enter");
         assertThat(visitor.page).hasURL(Pattern.compile("/ui/runs\\?range=\\d+-\\d+$"));
     }
 

@@ -56,7 +56,7 @@ class PagesIT {
             assertThat(broken(visitor, "pages-good")).hasCount(0);
             assertThat(visitor.at("section[aria-labelledby=h-next]")).containsText("pages-later");
             assertThat(visitor.at(".jobs-panel .legend")).containsText("failed");
-            assertThat(visitor.at(".chart canvas")).isVisible();
+            assertThat(visitor.at("[aria-labelledby=h-results] .chart canvas")).isVisible();
             assertThat(visitor.at(".run-rate")).containsText("runs succeeded");
             visitor.at(".ranges button:has-text('6 h')").click();
             assertThat(visitor.page).hasURL(Pattern.compile(".*range=6h"));

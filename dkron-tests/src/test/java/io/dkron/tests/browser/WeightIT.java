@@ -85,7 +85,7 @@ class WeightIT {
 
     @ParameterizedTest
     @CsvSource({
-        "/ui/, .chart canvas",
+        "/ui/, [aria-labelledby=h-results] canvas",
         "/ui/runs, .run-results",
         "/ui/jobs, table.jobs tbody tr:nth-child(50)",
         "/ui/reports, [aria-labelledby=h-duration] canvas",
