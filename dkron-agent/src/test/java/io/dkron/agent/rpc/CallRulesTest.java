@@ -38,6 +38,8 @@ class CallRulesTest {
             Map.entry("dkron.rpc.Operator/RemovePeer", SERVERS),
             Map.entry("dkron.rpc.Operator/Promote", SERVERS),
             Map.entry("dkron.rpc.Operator/AcceptRollback", SERVERS),
+            Map.entry("dkron.rpc.Restore/Describe", SERVERS),
+            Map.entry("dkron.rpc.Restore/Run", SERVERS),
             Map.entry("dkron.rpc.Group/About", SERVERS),
             Map.entry("dkron.rpc.Group/Found", SERVERS),
             Map.entry("dkron.rpc.Group/Admit", SERVERS),
