@@ -63,7 +63,7 @@ class PicturesIT {
                         "/ui/jobs/" + Shop.CHAINED + "?tab=chain",
                         ".chain-node",
                         1280,
-                        760,
+                        810,
                         ColorScheme.LIGHT),
                 new Picture(
                         "editor",
