@@ -63,8 +63,12 @@ public final class ShellExecutor implements Executor, AutoCloseable {
                 new ConfigKey("cwd", false, false, "Working directory."),
                 new ConfigKey("payload", false, false, "Its standard input, in base64."),
                 new ConfigKey("su", false, false, "user or user:group to run as; the node must run as root."),
-                new ConfigKey("timeout", false, false, "Longest run, such as 30s; then it is ended."),
-                new ConfigKey("mem_limit", false, false, "Most resident memory, such as 512MB; above it is ended."));
+                new ConfigKey("timeout", false, false, "Time limit, such as 30s; the process is stopped after it."),
+                new ConfigKey(
+                        "mem_limit",
+                        false,
+                        false,
+                        "Limit of resident memory, such as 512MB; the process is stopped above it."));
     }
 
     @Override

@@ -36,13 +36,17 @@ public final class HttpExecutor implements Executor, AutoCloseable {
     @Override
     public List<ConfigKey> keys() {
         List<ConfigKey> keys = new ArrayList<>(List.of(
-                new ConfigKey("url", true, false, "What to ask, http:// or https://."),
+                new ConfigKey("url", true, false, "The address to request, with http:// or https://."),
                 new ConfigKey("method", true, false, "GET, POST or another method."),
                 new ConfigKey("body", false, false, "The body of the request."),
                 new ConfigKey("headers", false, true, "JSON array of \"Name: value\"."),
-                new ConfigKey("timeout", false, false, "Most seconds until the answer is whole; 30, 0 for no limit."),
+                new ConfigKey(
+                        "timeout",
+                        false,
+                        false,
+                        "Seconds to wait for the whole response; 30 by default, 0 for no limit."),
                 new ConfigKey("expectCode", false, false, "Accepted codes or classes, 200,3xx; empty for any."),
-                new ConfigKey("expectBody", false, false, "RE2 expression that must be found in the answer."),
+                new ConfigKey("expectBody", false, false, "RE2 expression that the response must contain."),
                 new ConfigKey("debug", false, false, "If not empty, the output begins with the configuration.")));
         keys.addAll(CallTls.keys());
         return List.copyOf(keys);
