@@ -1,5 +1,6 @@
 // Who changed a job and what, with a button to go back to each revision.
 
+import { may } from './account.js';
 import { doing, about } from './actions.js';
 import { jobApi } from './address.js';
 import { request } from './api.js';
@@ -19,7 +20,8 @@ const ACTIONS = ['created', 'changed', 'enabled', 'disabled', 'deleted', 'restor
 /** The nodes of the list. restored: called after the job was saved as it was in a revision. */
 export function revisionsView(job, revisions, restored) {
     return [
-        el('div', { class: 'panel-head' }, el('h2', { id: 'h-changes' }, say('changes.title'))),
+        el('div', { class: 'panel-head' }, el('h2', { id: 'h-changes' }, say('changes.title')),
+            may('admin') ? el('a', { href: `/ui/audit?job=${encodeURIComponent(job.name)}` }, say('changes.audit')) : null),
         el('ol', { class: 'changes' }, revisions.map((revision, i) => row(job, revision, i === 0, restored))),
     ];
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -40,6 +41,8 @@ class ChangesTabIT {
         assertThat(visitor.at(".changes li")).hasCount(3);
         assertThat(api.job("changes-tab").at("/executor_config/command").asText())
                 .isEqualTo("echo <b>one</b>");
+        visitor.at("a:has-text('Audit log')").click();
+        assertThat(visitor.page).hasURL(Pattern.compile("/ui/audit\\?job=changes-tab$"));
         visitor.heardNoComplaint();
     }
 }
