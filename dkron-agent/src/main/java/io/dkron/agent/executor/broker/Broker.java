@@ -37,7 +37,7 @@ public enum Broker {
 
     List<ConfigKey> keys() {
         List<ConfigKey> keys = new ArrayList<>(ownKeys());
-        keys.add(key("timeout", "Most seconds until the broker has acknowledged; 30."));
+        keys.add(key("timeout", "Seconds to wait for the acknowledgement; 30 by default."));
         if (this != GCPPUBSUB) {
             keys.addAll(CallTls.keys());
         }

@@ -28,7 +28,11 @@ public final class GrpcExecutor implements Executor, AutoCloseable {
                 new ConfigKey("url", true, false, "What to call: host:port/package.Service/Method."),
                 new ConfigKey("body", false, false, "The request as JSON; an array of requests for a stream."),
                 new ConfigKey("headers", false, true, "JSON array of \"Name: value\"."),
-                new ConfigKey("timeout", false, false, "Most seconds until the call has ended; 30, 0 for no limit."),
+                new ConfigKey(
+                        "timeout",
+                        false,
+                        false,
+                        "Seconds to wait for the end of the call; 30 by default, 0 for no limit."),
                 new ConfigKey("expectCode", false, false, "The status that is a success, 0 to 16; 0.")));
         keys.addAll(CallTls.keys());
         return List.copyOf(keys);
