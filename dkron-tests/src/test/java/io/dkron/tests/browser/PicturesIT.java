@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** The pictures of docs/dashboard.md. With {@code -Ddkron.write=true} they are put there, else beside the test reports. */
 @ResourceLock(Chromium.ONE_AT_A_TIME)
 @ResourceLock(Site.USED)
+@ResourceLock(Company.USED)
 @WholeRun
 class PicturesIT {
     private static final long MOST_BYTES = 1_500_000;
@@ -32,6 +34,9 @@ class PicturesIT {
     private static final Path KEPT = Distribution.root().resolve("docs/images");
     private static Api api;
     private static String running;
+
+    /** These need a month of history, which the cluster does not have. */
+    private static final Set<String> OF_THE_COMPANY = Set.of("overview", "overview-dark", "phone", "runs", "reports");
 
     /** @param ready what is there once the page is */
     private record Picture(String name, String page, String ready, int width, int height, ColorScheme colours) {}
@@ -51,11 +56,12 @@ class PicturesIT {
         String failed = api.executions(Shop.FAILED).get(0).get("id").asText();
         String job = "/ui/jobs/" + Shop.FAILED;
         return List.of(
-                new Picture("overview", "/ui/", "[aria-label^='Start delay of'] canvas", 1280, 1010, ColorScheme.LIGHT),
+                new Picture("overview", "/ui/", "[aria-label^='Start delay of'] canvas", 1440, 1130, ColorScheme.LIGHT),
                 new Picture(
-                        "overview-dark", "/ui/", "[aria-label^='Start delay of'] canvas", 1280, 1010, ColorScheme.DARK),
+                        "overview-dark", "/ui/", "[aria-label^='Start delay of'] canvas", 1440, 1130, ColorScheme.DARK),
+                new Picture("runs", "/ui/runs?view=jobs&range=24h", ".lane-rows li", 1280, 860, ColorScheme.LIGHT),
+                new Picture("reports", "/ui/reports", ".chart canvas", 1280, 960, ColorScheme.LIGHT),
                 new Picture("jobs", "/ui/jobs", "table.jobs tbody tr", 1280, 760, ColorScheme.LIGHT),
-                new Picture("jobs-dark", "/ui/jobs", "table.jobs tbody tr", 1280, 760, ColorScheme.DARK),
                 new Picture("job", job, ".log .line", 1280, 900, ColorScheme.LIGHT),
                 new Picture("execution", job + "/runs/" + failed, ".log .line", 1280, 900, ColorScheme.DARK),
                 new Picture(
@@ -70,7 +76,7 @@ class PicturesIT {
                         "/ui/jobs/" + Shop.RICH + "/edit",
                         ".group-schedule .next li",
                         1440,
-                        1180,
+                        880,
                         ColorScheme.LIGHT),
                 new Picture("cluster", "/ui/cluster", "table.members tbody tr", 1280, 960, ColorScheme.DARK),
                 new Picture("phone", "/ui/", "[aria-label^='Start delay of'] canvas", 390, 844, ColorScheme.DARK));
@@ -82,8 +88,10 @@ class PicturesIT {
                 ? KEPT
                 : Distribution.root().resolve("dkron-tests/target/screenshots/docs");
         Files.createDirectories(folder);
-        String url = Site.get().follower().url();
         for (Picture picture : pictures()) {
+            String url = OF_THE_COMPANY.contains(picture.name())
+                    ? Company.get().server().url()
+                    : Site.get().follower().url();
             try (Visitor visitor = new Visitor(url, picture.width(), picture.colours(), "Europe/Berlin")) {
                 visitor.page.setViewportSize(picture.width(), picture.height());
                 visitor.open(picture.page());
