@@ -179,7 +179,7 @@ public enum ChatFormat {
     public byte[] render(NoticeSummary summary) {
         List<JobLink> links = new ArrayList<>(summary.allLinks().stream()
                 .map(link -> new JobLink(
-                        Excerpts.start(link.title(), MAX_TITLE),
+                        TextExcerpts.start(link.title(), MAX_TITLE),
                         URI.create(link.url()).toASCIIString()))
                 .toList());
         boolean hasPage = summary.page().isPresent() && links.get(0).url().length() <= MAX_URL;
@@ -194,13 +194,13 @@ public enum ChatFormat {
 
     private static NoticeSummary shortened(NoticeSummary summary, List<JobLink> links, boolean firstIsPage) {
         return new NoticeSummary(
-                Excerpts.start(summary.title(), MAX_TITLE),
+                TextExcerpts.start(summary.title(), MAX_TITLE),
                 summary.state(),
                 summary.facts().stream()
-                        .map(fact -> new Fact(fact.label(), Excerpts.start(fact.value(), MAX_VALUE)))
+                        .map(fact -> new Fact(fact.label(), TextExcerpts.start(fact.value(), MAX_VALUE)))
                         .toList(),
-                Excerpts.lastLines(String.join("\n", summary.output()), MAX_LINES, MAX_OUTPUT),
-                Excerpts.start(summary.description(), MAX_DESCRIPTION),
+                TextExcerpts.lastLines(String.join("\n", summary.output()), MAX_LINES, MAX_OUTPUT),
+                TextExcerpts.start(summary.description(), MAX_DESCRIPTION),
                 firstIsPage ? Optional.of(links.get(0)) : Optional.empty(),
                 links.subList(firstIsPage ? 1 : 0, links.size()));
     }

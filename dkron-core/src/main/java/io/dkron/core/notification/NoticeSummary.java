@@ -99,22 +99,22 @@ public record NoticeSummary(
         }
         add(facts, "Owner", job.map(JobDefinition::owner).orElse(""));
         return new NoticeSummary(
-                Excerpts.line(title(notice)),
+                TextExcerpts.line(title(notice)),
                 subject.state(),
                 facts,
-                Excerpts.lastLines(printed, MAX_LINES, MAX_OUTPUT),
-                Excerpts.plain(
+                TextExcerpts.lastLines(printed, MAX_LINES, MAX_OUTPUT),
+                TextExcerpts.plain(
                         job.map(known -> known.get(JobFields.DESCRIPTION)).orElse("")),
                 page(notice, run.isPresent() || notice.moment() == Moment.START, job.isPresent(), context),
                 job.stream()
                         .flatMap(known -> known.get(JobFields.LINKS).stream())
                         .filter(link -> WebAddress.isValid(link.url())) // another program may have stored the job
-                        .map(link -> new JobLink(Excerpts.line(link.title()), link.url()))
+                        .map(link -> new JobLink(TextExcerpts.line(link.title()), link.url()))
                         .toList());
     }
 
     private static void add(List<Fact> facts, String label, String value) {
-        String line = Excerpts.line(value);
+        String line = TextExcerpts.line(value);
         if (!line.isEmpty()) {
             facts.add(new Fact(label, line));
         }
@@ -152,7 +152,7 @@ public record NoticeSummary(
 
     /** The output of a failed run begins with its error. At a limit, that line names only the signal. */
     private static String reason(Execution run, String printed) {
-        String error = Excerpts.start(printed.lines().findFirst().orElse(""), MAX_REASON);
+        String error = TextExcerpts.start(printed.lines().findFirst().orElse(""), MAX_REASON);
         String reason = switch (run.termination().reason().orElse(Termination.Reason.ERROR)) {
             case EXIT_CODE ->
                 run.termination().exitCode().stream()

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *   <li>A member that is not in its own member list starts neither polls nor elections, unless its removal is not
  *       committed yet. It still answers, since the asking member knows whether the answer counts. A member that was
  *       just added may not know it yet.
- *   <li>A member that is not {@linkplain Eligibility eligible} does not stand. Older versions do not know this rule,
+ *   <li>A member that is not {@linkplain LeaderEligibility eligible} does not stand. Older versions do not know this rule,
  *       so the others enforce it too: they refuse its polls and its requests for votes, never ask it to stand, and do
  *       not count it as a leader if it won all the same. Its votes count as usual (protocol P26).
  * </ol>
@@ -54,7 +54,7 @@ final class Election {
     private final State state;
     private final Leadership leadership;
     private final RandomGenerator random;
-    private Eligibility eligibility = Eligibility.ALL;
+    private LeaderEligibility eligibility = LeaderEligibility.ALL;
     private boolean polls;
     private Activity activity = Activity.IDLE;
     private Tally tally;
@@ -90,7 +90,7 @@ final class Election {
     }
 
     /** Sets which members may lead. */
-    void eligibility(Eligibility rule) {
+    void eligibility(LeaderEligibility rule) {
         eligibility = rule;
     }
 

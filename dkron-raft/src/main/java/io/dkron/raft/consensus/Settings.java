@@ -11,10 +11,10 @@ import java.time.Duration;
  * @param polls whether this member starts elections by itself; it always does when it is asked to
  * @param eligibility which members may lead
  */
-public record Settings(Duration silence, Duration patience, boolean polls, Eligibility eligibility) {
+public record Settings(Duration silence, Duration patience, boolean polls, LeaderEligibility eligibility) {
     /** Five seconds and 400 ms, for a member that starts elections. */
     public static final Settings DEFAULT =
-            new Settings(Duration.ofSeconds(5), Duration.ofMillis(400), true, Eligibility.ALL);
+            new Settings(Duration.ofSeconds(5), Duration.ofMillis(400), true, LeaderEligibility.ALL);
 
     /** The same with that silence. */
     public Settings withSilence(Duration limit) {
@@ -32,7 +32,7 @@ public record Settings(Duration silence, Duration patience, boolean polls, Eligi
     }
 
     /** The same with that rule for leaders. */
-    public Settings withEligibility(Eligibility rule) {
+    public Settings withEligibility(LeaderEligibility rule) {
         return new Settings(silence, patience, polls, rule);
     }
 }

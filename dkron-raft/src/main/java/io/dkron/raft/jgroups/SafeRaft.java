@@ -1,8 +1,8 @@
 package io.dkron.raft.jgroups;
 
 import io.dkron.raft.consensus.AppliedHash;
-import io.dkron.raft.consensus.Eligibility;
 import io.dkron.raft.consensus.Event;
+import io.dkron.raft.consensus.LeaderEligibility;
 import io.dkron.raft.consensus.Node;
 import io.dkron.raft.consensus.Progress;
 import io.dkron.raft.consensus.Proposal;
@@ -77,7 +77,7 @@ public class SafeRaft extends StoringRaft {
     }
 
     /** Sets which members may lead; all by default. */
-    public SafeRaft eligibility(Eligibility rule) {
+    public SafeRaft eligibility(LeaderEligibility rule) {
         settings(known -> known.withEligibility(rule));
         return this;
     }

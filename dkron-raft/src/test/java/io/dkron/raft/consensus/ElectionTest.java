@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** What {@code SafeElectionTest} shows of members in their frame, decided in simulated time. */
 class ElectionTest {
-    private static final Eligibility NOT_A = (id, unapplied) -> !id.equals("a");
+    private static final LeaderEligibility NOT_A = (id, unapplied) -> !id.equals("a");
 
     private Scenario group = new Scenario("a", "b", "c");
 

@@ -62,7 +62,7 @@ final class Scenario {
     }
 
     /** Gives these members a rule for leaders. The others keep none, like servers of an older version. */
-    void obey(Eligibility rule, String... ids) {
+    void obey(LeaderEligibility rule, String... ids) {
         for (String id : ids) {
             SimulatedMember member = server(id);
             member.settings = member.settings.withEligibility(rule);

@@ -30,7 +30,7 @@ final class NodeWaitRule {
     }
 
     /** The verdict on the job's oldest due instant; empty if it need not wait. */
-    Optional<Verdict> judge(JobEntry entry, Instant due, Instant now) {
+    Optional<AdmissionDecision> judge(JobEntry entry, Instant due, Instant now) {
         List<Member> away = placement.away(entry.definition());
         if (away.isEmpty()) {
             return Optional.empty();
@@ -38,11 +38,13 @@ final class NodeWaitRule {
         if (!placement.canPlace(entry.definition())) {
             Instant until = due.plus(longest(entry, due));
             return Optional.of(
-                    until.isAfter(now) ? new Verdict.Wait(until) : new Verdict.TimedOut(over(entry, due, now)));
+                    until.isAfter(now)
+                            ? new AdmissionDecision.Wait(until)
+                            : new AdmissionDecision.TimedOut(over(entry, due, now)));
         }
         boolean unheard = away.stream().anyMatch(m -> m.status() == MemberStatus.NONE);
         return unheard && context.beforeElection(due) && placement.wantsMoreNodes(entry.definition())
-                ? Optional.of(settled(entry, due)).filter(now::isBefore).map(Verdict.Wait::new)
+                ? Optional.of(settled(entry, due)).filter(now::isBefore).map(AdmissionDecision.Wait::new)
                 : Optional.empty();
     }
 

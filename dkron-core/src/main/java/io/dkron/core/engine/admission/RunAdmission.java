@@ -22,7 +22,7 @@ import java.util.OptionalLong;
  * waits or is skipped (protocol P18). Retries and substitutes belong to a run that has passed it.
  */
 public final class RunAdmission {
-    private static final Verdict START = new Verdict.Start();
+    private static final AdmissionDecision START = new AdmissionDecision.Start();
 
     private final Jobs jobs;
     private final Writes writes;
@@ -47,15 +47,15 @@ public final class RunAdmission {
     }
 
     /** Judges the run, and changes nothing. */
-    public Verdict decide(JobEntry entry, PendingRun run, Instant now) {
+    public AdmissionDecision decide(JobEntry entry, PendingRun run, Instant now) {
         if (run.isRequested()) { // manual runs ignore "forbid"
-            return placement.canPlace(entry.definition()) ? START : Verdict.Skip.NO_TARGET;
+            return placement.canPlace(entry.definition()) ? START : AdmissionDecision.Skip.NO_TARGET;
         }
         if (run.trigger() == Trigger.DEPENDENT && !isActive(entry.definition(), now)) {
-            return Verdict.Skip.INACTIVE; // a schedule has no firings in that time
+            return AdmissionDecision.Skip.INACTIVE; // a schedule has no firings in that time
         }
         if (wouldOverlap(entry)) {
-            return Verdict.Skip.OVERLAP;
+            return AdmissionDecision.Skip.OVERLAP;
         }
         return isNextFiring(entry, run)
                 ? nodeWait.judge(entry, run.dueAt(), now).orElse(START)
@@ -68,24 +68,24 @@ public final class RunAdmission {
      * @return the number of the run's group; empty if it waits or was skipped
      */
     public OptionalLong submit(JobEntry entry, PendingRun run, Instant now) {
-        Verdict verdict = decide(entry, run, now);
-        if (verdict instanceof Verdict.Wait wait) {
+        AdmissionDecision verdict = decide(entry, run, now);
+        if (verdict instanceof AdmissionDecision.Wait wait) {
             pending.add(run);
             jobs.schedule(entry.name(), Optional.of(wait.until()));
             return OptionalLong.empty();
         }
-        if (verdict instanceof Verdict.Skip skip) {
+        if (verdict instanceof AdmissionDecision.Skip skip) {
             skip(entry, run, skip);
             return OptionalLong.empty();
         }
         return OptionalLong.of(groups.start(entry, run, now)); // after a timeout, as a failure for want of nodes
     }
 
-    private void skip(JobEntry entry, PendingRun run, Verdict.Skip reason) {
-        if (reason == Verdict.Skip.OVERLAP) {
+    private void skip(JobEntry entry, PendingRun run, AdmissionDecision.Skip reason) {
+        if (reason == AdmissionDecision.Skip.OVERLAP) {
             entry.missed(new Span(1, run.dueAt(), run.dueAt()), Reason.FORBID);
             writes.put(entry.job());
-        } else if (reason == Verdict.Skip.INACTIVE) {
+        } else if (reason == AdmissionDecision.Skip.INACTIVE) {
             writes.info(
                     "dependent not started: it is disabled, or outside starts_at and expires_at job=" + entry.name());
         } else if (run.trigger() == Trigger.CREATE) { // the answer to a save has no place for this
@@ -104,7 +104,7 @@ public final class RunAdmission {
             boolean waits = !run.dueAt().isAfter(now)
                     && jobs.find(run.job())
                             .filter(entry -> entry.state().uid().equals(run.jobUid()))
-                            .filter(entry -> decide(entry, run, now) instanceof Verdict.Wait)
+                            .filter(entry -> decide(entry, run, now) instanceof AdmissionDecision.Wait)
                             .isPresent();
             if (waits) {
                 pending.adopt(name, run);

@@ -1,9 +1,9 @@
 package io.dkron.core.engine.firing;
 
 import io.dkron.core.engine.Timetable.Span;
+import io.dkron.core.engine.admission.AdmissionDecision;
 import io.dkron.core.engine.admission.PendingRuns;
 import io.dkron.core.engine.admission.RunAdmission;
-import io.dkron.core.engine.admission.Verdict;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.MissedRunReporter;
 import io.dkron.core.engine.notice.RunWatch;
@@ -89,10 +89,10 @@ public final class Firing {
     private void fire(JobEntry entry, Instant now) {
         PendingRun oldest =
                 PendingRun.scheduled(entry.job(), entry.state().next().orElseThrow());
-        Verdict verdict = admission.decide(entry, oldest, now);
-        if (verdict instanceof Verdict.Wait) {
+        AdmissionDecision verdict = admission.decide(entry, oldest, now);
+        if (verdict instanceof AdmissionDecision.Wait) {
             admission.submit(entry, oldest, now);
-        } else if (verdict instanceof Verdict.TimedOut timedOut) {
+        } else if (verdict instanceof AdmissionDecision.TimedOut timedOut) {
             giveUp(entry, oldest.dueAt(), timedOut, now);
         } else {
             decide(entry, now);
@@ -100,7 +100,7 @@ public final class Firing {
     }
 
     /** No node came in time for the oldest due instant. Those after it may still wait. */
-    private void giveUp(JobEntry entry, Instant oldest, Verdict.TimedOut timedOut, Instant now) {
+    private void giveUp(JobEntry entry, Instant oldest, AdmissionDecision.TimedOut timedOut, Instant now) {
         watch.firing(entry, oldest);
         if (waits(entry)) {
             passed(entry, oldest, entry.nextAfter(oldest));

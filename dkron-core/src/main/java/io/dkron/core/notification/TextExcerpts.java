@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** Cuts users' texts for messages. Lengths count UTF-16 units, and no cut splits a character. Stateless. */
-final class Excerpts {
+final class TextExcerpts {
     private static final String CUT = "…";
 
     /** Colours and other sequences for terminals, and all control characters but tab and line feed. */
     private static final Pattern CONTROL = Pattern.compile("\\e\\[[0-?]*+[ -/]*+[@-~]|[\\p{Cc}&&[^\\t\\n]]");
 
-    private Excerpts() {}
+    private TextExcerpts() {}
 
     /** The text without control characters. A carriage return, as of a progress bar, ends a line. */
     static String plain(String text) {

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
  * safe whatever it answers, since a member is always free to refuse its vote.
  */
 @FunctionalInterface
-public interface Eligibility {
+public interface LeaderEligibility {
     /** Every member may lead. */
-    Eligibility ALL = (raftId, unapplied) -> true;
+    LeaderEligibility ALL = (raftId, unapplied) -> true;
 
     /**
      * Called often and within a step, so it must not block.

@@ -3,22 +3,22 @@ package io.dkron.core.engine.admission;
 import java.time.Instant;
 
 /** What {@link RunAdmission} decides about a pending run. */
-public sealed interface Verdict {
+public sealed interface AdmissionDecision {
     /** The run starts now. If no node is available, it is recorded as one failed execution. */
-    record Start() implements Verdict {}
+    record Start() implements AdmissionDecision {}
 
     /** The run stays pending, and is judged again when the members change, or at that time. */
-    record Wait(Instant until) implements Verdict {}
+    record Wait(Instant until) implements AdmissionDecision {}
 
     /**
      * The run would have to wait, but its time for that is over.
      *
      * @param through the time is over too for the job's later firings up to this instant
      */
-    record TimedOut(Instant through) implements Verdict {}
+    record TimedOut(Instant through) implements AdmissionDecision {}
 
     /** The run does not happen. */
-    enum Skip implements Verdict {
+    enum Skip implements AdmissionDecision {
         /** An earlier run of the job has not ended, and the job allows no overlap. */
         OVERLAP,
         /** The job is disabled, or outside {@code starts_at} and {@code expires_at}. */
