@@ -3,6 +3,7 @@ package io.dkron.core.engine;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.ExecutionId;
@@ -38,6 +39,7 @@ public sealed interface RemainingWork {
             String cause,
             Optional<Instant> scheduledAt,
             String startedBy,
+            RunInput input,
             Instant at,
             List<Target> targets)
             implements RemainingWork {
@@ -68,6 +70,7 @@ public sealed interface RemainingWork {
                     cause,
                     scheduledAt,
                     startedBy,
+                    input,
                     at,
                     targets.subList(recorded, targets.size()));
         }
@@ -95,6 +98,7 @@ public sealed interface RemainingWork {
                             OutputTail.EMPTY)
                     .with()
                     .startedBy(startedBy)
+                    .input(input)
                     .build();
         }
     }

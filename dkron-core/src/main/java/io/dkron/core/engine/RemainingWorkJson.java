@@ -1,5 +1,7 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.RunInputJson;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
@@ -27,6 +29,7 @@ public final class RemainingWorkJson {
             "cause",
             "scheduled_at",
             "started_by",
+            RunInputJson.FIELD,
             "at",
             "targets",
             "after",
@@ -83,6 +86,7 @@ public final class RemainingWorkJson {
         if (!start.startedBy().isEmpty()) {
             json.text("started_by", start.startedBy());
         }
+        RunInputJson.write(json, start.input());
         json.name("targets").startArray();
         start.targets()
                 .forEach(t -> json.startArray().text(t.node()).text(t.journal()).endArray());
@@ -97,7 +101,7 @@ public final class RemainingWorkJson {
         long group = in.integer("group", Long.MIN_VALUE, Long.MAX_VALUE, 0);
         RemainingWork work;
         switch (in.text("do", "")) {
-            case START -> work = start(in, job, uid, group);
+            case START -> work = start(in, job, uid, group, RunInputJson.read(in, problems));
             case FOLLOW -> work = new RemainingWork.Follow(job, uid, group, in.text("after", ""));
             case REMOVE -> work = new RemainingWork.Remove(job, uid, in.bool("dependents", false));
             default -> throw new StoreException("unknown kind of remaining work: " + in.text("do", ""));
@@ -108,7 +112,7 @@ public final class RemainingWorkJson {
         return work;
     }
 
-    private static RemainingWork.Start start(JsonFields in, JobName job, String uid, long group) {
+    private static RemainingWork.Start start(JsonFields in, JobName job, String uid, long group, RunInput input) {
         List<RemainingWork.Start.Target> targets = new ArrayList<>();
         for (Object each : in.list("targets")) {
             if (each instanceof List<?> pair && pair.size() == 2) {
@@ -128,6 +132,7 @@ public final class RemainingWorkJson {
                 in.text("cause", ""),
                 in.time("scheduled_at"),
                 in.text("started_by", ""),
+                input,
                 at,
                 targets);
     }

@@ -4,9 +4,11 @@ import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * A recorded run of a job on one member. Immutable; only the engine creates new ones.
@@ -27,6 +29,8 @@ import java.util.Optional;
  * @param termination how it ended; {@link Termination#NONE} until then
  * @param startedBy the caller who started its group by hand; empty if nobody did
  * @param cancelledBy the first caller who asked to cancel it; empty if nobody did
+ * @param input what its run works for
+ * @param result the values that it hands on to its followers; usually empty
  */
 public record Execution(
         ExecutionId id,
@@ -47,7 +51,10 @@ public record Execution(
         OutputTail output,
         Termination termination,
         String startedBy,
-        String cancelledBy) {
+        String cancelledBy,
+        RunInput input,
+        SortedMap<String, String> result) {
+
     public Execution {
         Objects.requireNonNull(termination, "termination");
         Objects.requireNonNull(startedBy, "startedBy");
@@ -64,9 +71,56 @@ public record Execution(
         notifications = List.copyOf(notifications);
         Objects.requireNonNull(output, "output");
         processorErrors = List.copyOf(processorErrors);
+        Objects.requireNonNull(input, "input");
+        result = RunInput.copyOf(result);
         if (state.ended() != finishedAt.isPresent()) {
             throw new IllegalArgumentException("execution " + id + ": " + state + " with end " + finishedAt);
         }
+    }
+
+    /** An execution without input and result. Plug-ins may be compiled against this constructor. */
+    public Execution(
+            ExecutionId id,
+            JobName job,
+            RunKey key,
+            long group,
+            Trigger trigger,
+            Optional<Instant> scheduledAt,
+            Optional<Instant> notBefore,
+            ExecutionState state,
+            Instant startedAt,
+            Optional<Instant> finishedAt,
+            String journal,
+            boolean cancelAsked,
+            Optional<String> replacement,
+            List<String> processorErrors,
+            List<Notification> notifications,
+            OutputTail output,
+            Termination termination,
+            String startedBy,
+            String cancelledBy) {
+        this(
+                id,
+                job,
+                key,
+                group,
+                trigger,
+                scheduledAt,
+                notBefore,
+                state,
+                startedAt,
+                finishedAt,
+                journal,
+                cancelAsked,
+                replacement,
+                processorErrors,
+                notifications,
+                output,
+                termination,
+                startedBy,
+                cancelledBy,
+                RunInput.NONE,
+                Collections.emptySortedMap());
     }
 
     /** An execution without termination and callers. Plug-ins may be compiled against this constructor. */
@@ -212,6 +266,8 @@ public record Execution(
         private Termination termination;
         private String startedBy;
         private String cancelledBy;
+        private RunInput input;
+        private SortedMap<String, String> result;
 
         private Builder(Execution from) {
             id = from.id;
@@ -233,6 +289,8 @@ public record Execution(
             termination = from.termination;
             startedBy = from.startedBy;
             cancelledBy = from.cancelledBy;
+            input = from.input;
+            result = from.result;
         }
 
         public Builder id(ExecutionId value) {
@@ -330,6 +388,16 @@ public record Execution(
             return this;
         }
 
+        public Builder input(RunInput value) {
+            input = value;
+            return this;
+        }
+
+        public Builder result(SortedMap<String, String> value) {
+            result = value;
+            return this;
+        }
+
         public Execution build() {
             return new Execution(
                     id,
@@ -350,7 +418,9 @@ public record Execution(
                     output,
                     termination,
                     startedBy,
-                    cancelledBy);
+                    cancelledBy,
+                    input,
+                    result);
         }
     }
 }

@@ -46,6 +46,8 @@ public final class ExecutionJson {
             "exit_code",
             "started_by",
             "cancelled_by",
+            RunInputJson.FIELD,
+            "result",
             "notifications");
     private static final Set<String> NOTIFICATION = Set.of("channel", "event", "state", "attempts", "at", "error");
     private static final String DELIVERED = "delivered";
@@ -183,6 +185,10 @@ public final class ExecutionJson {
                     .text("state", e.state().text());
             terminationAndCallers(json, e);
             e.scheduledAt().ifPresent(t -> json.time("scheduled_at", t));
+            RunInputJson.write(json, e.input());
+            if (!e.result().isEmpty()) {
+                json.name("result").map(e.result());
+            }
             e.notBefore().ifPresent(t -> json.time("not_before", t));
             if (!e.journal().isEmpty()) {
                 json.text("journal", e.journal());
@@ -270,7 +276,9 @@ public final class ExecutionJson {
                 new OutputTail(output, in.integer("output_size", output.length, Long.MAX_VALUE, output.length)),
                 Termination.parse(in.text("reason", ""), exitCode(in)),
                 in.text("started_by", ""),
-                in.text("cancelled_by", ""));
+                in.text("cancelled_by", ""),
+                RunInputJson.read(in, problems),
+                in.texts("result"));
     }
 
     private static OptionalInt exitCode(JsonFields in) {

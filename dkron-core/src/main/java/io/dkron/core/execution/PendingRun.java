@@ -16,7 +16,8 @@ import java.util.Optional;
  * @param dueAt the instant of a firing; for other triggers, when the run was asked for
  * @param startedBy the caller who asked for the run; empty if nobody did
  */
-public record PendingRun(JobName job, String jobUid, Trigger trigger, String cause, Instant dueAt, String startedBy) {
+public record PendingRun(
+        JobName job, String jobUid, Trigger trigger, String cause, Instant dueAt, String startedBy, RunInput input) {
     public PendingRun {
         Objects.requireNonNull(job, "job");
         Objects.requireNonNull(jobUid, "jobUid");
@@ -24,6 +25,16 @@ public record PendingRun(JobName job, String jobUid, Trigger trigger, String cau
         Objects.requireNonNull(cause, "cause");
         Objects.requireNonNull(dueAt, "dueAt");
         Objects.requireNonNull(startedBy, "startedBy");
+        Objects.requireNonNull(input, "input");
+    }
+
+    /** A run without input. */
+    public PendingRun(JobName job, String jobUid, Trigger trigger, String cause, Instant dueAt, String startedBy) {
+        this(job, jobUid, trigger, cause, dueAt, startedBy, RunInput.NONE);
+    }
+
+    public PendingRun withInput(RunInput value) {
+        return new PendingRun(job, jobUid, trigger, cause, dueAt, startedBy, value);
     }
 
     /** A firing of the job's schedule. */

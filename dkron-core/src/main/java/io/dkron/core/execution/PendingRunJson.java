@@ -13,7 +13,8 @@ import java.util.Set;
 
 /** The stored form of a {@link PendingRun}. Fields of later versions are ignored. */
 public final class PendingRunJson {
-    private static final Set<String> FIELDS = Set.of("job", "uid", "trigger", "cause", "due_at", "started_by");
+    private static final Set<String> FIELDS =
+            Set.of("job", "uid", "trigger", "cause", "due_at", "started_by", RunInputJson.FIELD);
 
     private PendingRunJson() {}
 
@@ -26,8 +27,9 @@ public final class PendingRunJson {
                     .text("trigger", run.trigger().text())
                     .text("cause", run.cause())
                     .time("due_at", run.dueAt())
-                    .text("started_by", run.startedBy())
-                    .endObject();
+                    .text("started_by", run.startedBy());
+            RunInputJson.write(json, run.input());
+            json.endObject();
         }
         return out.toByteArray();
     }
@@ -42,12 +44,13 @@ public final class PendingRunJson {
         String startedBy = in.text("started_by", "");
         Optional<Trigger> trigger = Trigger.named(in.text("trigger", ""));
         Optional<Instant> due = in.time("due_at");
+        RunInput input = RunInputJson.read(in, problems);
         problems.unless(!job.isEmpty(), "job", "is missing")
                 .unless(trigger.isPresent(), "trigger", "is missing or unknown")
                 .unless(due.isPresent(), "due_at", "is missing");
         if (!problems.isEmpty()) {
             throw new MalformedInputException(problems.list());
         }
-        return new PendingRun(new JobName(job), uid, trigger.orElseThrow(), cause, due.orElseThrow(), startedBy);
+        return new PendingRun(new JobName(job), uid, trigger.orElseThrow(), cause, due.orElseThrow(), startedBy, input);
     }
 }

@@ -8,7 +8,9 @@ public enum Trigger {
     MANUAL("manual"),
     DEPENDENT("dependent"),
     RETRY("retry"),
-    CREATE("create");
+    CREATE("create"),
+    BACKFILL("backfill"),
+    HOOK("hook");
 
     private final String text;
 

@@ -16,7 +16,17 @@ public enum Feature {
     GRACE_PERIODS("@after with a time and a grace period"),
     NODE_LIMITS("limits to nodes"),
     WEEKDAY_BEFORE_LAST_DAY("schedules with a day such as L-3W"),
-    JOB_DESCRIPTIONS("the description and links of a job");
+    JOB_DESCRIPTIONS("the description and links of a job"),
+    QUEUES("queues, pools and priorities"),
+    PLACEMENT("the choice of nodes by load, retries by cause, and jitter"),
+    WAVES("runs in waves"),
+    CORDONS("cordoned nodes"),
+    SUSPENSIONS("suspensions"),
+    PARAMETERS("the parameters and the instant of a run"),
+    PIPELINES("several parents and chain runs"),
+    BACKFILLS("backfills"),
+    WEBHOOKS("jobs that a webhook starts"),
+    WORKERS("applications and their workers");
 
     private final String description;
 

@@ -21,6 +21,7 @@ import io.dkron.core.engine.leader.TakeoverAttempt;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.feature.FeatureSet;
@@ -355,7 +356,16 @@ class StoreRestorerTest {
                 .map(node -> new RemainingWork.Start.Target(node, "journal"))
                 .toList();
         return new RemainingWork.Start(
-                new JobName(job), "uid", 1, Trigger.SCHEDULE, "due:1", Optional.of(TAKEN), "", TAKEN, targets);
+                new JobName(job),
+                "uid",
+                1,
+                Trigger.SCHEDULE,
+                "due:1",
+                Optional.of(TAKEN),
+                "",
+                RunInput.NONE,
+                TAKEN,
+                targets);
     }
 
     private static byte[] account(String name, Role role) {

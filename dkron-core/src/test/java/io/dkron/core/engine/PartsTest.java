@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.job.Job;
@@ -227,6 +228,7 @@ class PartsTest {
                         "parent:x:1",
                         java.util.Optional.of(Bench.START),
                         "anna",
+                        RunInput.NONE.withAt(Bench.START).withChain("c"),
                         Bench.START.plusNanos(5),
                         List.of(new RemainingWork.Start.Target("n\"1", "j"), new RemainingWork.Start.Target("n2", ""))),
                 new RemainingWork.Follow(new JobName("p"), "v", 9, "a"),

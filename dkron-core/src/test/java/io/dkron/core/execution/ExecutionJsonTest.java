@@ -15,8 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -209,7 +211,19 @@ class ExecutionJsonTest {
                 ? plain
                 : plain.with()
                         .processorErrors(List.of("files: no \"" + r.nextInt() + "\"", "\ud83d\ude00"))
+                        .input(new RunInput(
+                                time(r),
+                                values(r),
+                                "chain" + r.nextInt(),
+                                r.nextBoolean(),
+                                Optional.of("b" + r.nextInt()),
+                                new TreeMap<>(Map.of("parent", values(r)))))
+                        .result(values(r))
                         .build();
+    }
+
+    private static TreeMap<String, String> values(Random r) {
+        return new TreeMap<>(r.nextBoolean() ? Map.of() : Map.of("Key", "\"$(x)\n" + r.nextInt()));
     }
 
     @Test

@@ -56,6 +56,7 @@ public final class SubstitutionHandler {
                         OutputTail.EMPTY)
                 .with()
                 .startedBy(refused.startedBy())
+                .input(refused.input())
                 .build();
         entry.add(instead);
         writes.put(instead);

@@ -76,6 +76,7 @@ public final class GroupStarter {
                 run.cause(),
                 run.scheduledAt(),
                 run.startedBy(),
+                run.input(),
                 now,
                 targets.stream()
                         .map(t -> new RemainingWork.Start.Target(t.name(), t.journalId()))

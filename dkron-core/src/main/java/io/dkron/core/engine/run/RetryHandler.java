@@ -21,6 +21,7 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.ExecutionId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -105,6 +106,7 @@ public final class RetryHandler {
                 .notifications(List.of())
                 .output(OutputTail.EMPTY)
                 .termination(Termination.NONE)
+                .result(Collections.emptySortedMap())
                 .build();
         entry.add(retry);
         writes.put(retry);

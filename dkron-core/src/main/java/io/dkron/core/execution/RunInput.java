@@ -1,0 +1,71 @@
+package io.dkron.core.execution;
+
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What a run works for. It is fixed when the run is requested, and is the same for all its nodes and attempts.
+ *
+ * @param at the instant that the run works for; empty if that is its own due time
+ * @param params values of the job's parameters, by name
+ * @param chain id of the chain run that it belongs to; empty if there is none
+ * @param alone it starts no followers
+ * @param backfill id of the backfill that asked for it or for the root of its chain run
+ * @param upstream results of its parents, by job name and key
+ */
+public record RunInput(
+        Optional<Instant> at,
+        SortedMap<String, String> params,
+        String chain,
+        boolean alone,
+        Optional<String> backfill,
+        SortedMap<String, SortedMap<String, String>> upstream) {
+    public static final RunInput NONE =
+            new RunInput(Optional.empty(), new TreeMap<>(), "", false, Optional.empty(), new TreeMap<>());
+
+    public RunInput {
+        Objects.requireNonNull(at, "at");
+        Objects.requireNonNull(chain, "chain");
+        Objects.requireNonNull(backfill, "backfill");
+        params = copyOf(params);
+        SortedMap<String, SortedMap<String, String>> results = new TreeMap<>();
+        upstream.forEach((job, result) -> results.put(job, copyOf(result)));
+        upstream = copyOf(results);
+    }
+
+    static <T> SortedMap<String, T> copyOf(SortedMap<String, T> map) {
+        return map.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
+    }
+
+    public boolean isNone() {
+        return this == NONE || equals(NONE);
+    }
+
+    public RunInput withAt(Instant value) {
+        return new RunInput(Optional.of(value), params, chain, alone, backfill, upstream);
+    }
+
+    public RunInput withParams(SortedMap<String, String> value) {
+        return new RunInput(at, value, chain, alone, backfill, upstream);
+    }
+
+    public RunInput withChain(String value) {
+        return new RunInput(at, params, value, alone, backfill, upstream);
+    }
+
+    public RunInput withAlone(boolean value) {
+        return new RunInput(at, params, chain, value, backfill, upstream);
+    }
+
+    public RunInput withBackfill(String value) {
+        return new RunInput(at, params, chain, alone, Optional.of(value), upstream);
+    }
+
+    public RunInput withUpstream(SortedMap<String, SortedMap<String, String>> value) {
+        return new RunInput(at, params, chain, alone, backfill, value);
+    }
+}

@@ -1,0 +1,54 @@
+package io.dkron.core.execution;
+
+import io.dkron.core.json.JsonFields;
+import io.dkron.core.json.JsonOut;
+import io.dkron.core.problem.Problems;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The stored form of a {@link RunInput}: the field {@value #FIELD} of the record that holds it. */
+public final class RunInputJson {
+    public static final String FIELD = "input";
+
+    private static final Set<String> FIELDS = Set.of("at", "params", "chain", "alone", "backfill", "upstream");
+
+    private RunInputJson() {}
+
+    /** Writes the field into an open object, unless the input is empty. */
+    public static void write(JsonOut json, RunInput input) {
+        if (input.isNone()) {
+            return;
+        }
+        json.name(FIELD).startObject();
+        input.at().ifPresent(at -> json.time("at", at));
+        if (!input.params().isEmpty()) {
+            json.name("params").map(input.params());
+        }
+        if (!input.chain().isEmpty()) {
+            json.text("chain", input.chain());
+        }
+        if (input.alone()) {
+            json.bool("alone", true);
+        }
+        input.backfill().ifPresent(id -> json.text("backfill", id));
+        if (!input.upstream().isEmpty()) {
+            json.name("upstream").value(input.upstream());
+        }
+        json.endObject();
+    }
+
+    /** Reads the field of that record. Fields of later versions are ignored. */
+    public static RunInput read(JsonFields record, Problems problems) {
+        return record.object(FIELD)
+                .map(object -> new JsonFields(object, FIELDS, FIELD + ".", problems))
+                .map(in -> new RunInput(
+                        in.time("at"),
+                        in.texts("params"),
+                        in.text("chain", ""),
+                        in.bool("alone", false),
+                        Optional.of(in.text("backfill", "")).filter(id -> !id.isEmpty()),
+                        new TreeMap<>(in.textMaps("upstream"))))
+                .orElse(RunInput.NONE);
+    }
+}
