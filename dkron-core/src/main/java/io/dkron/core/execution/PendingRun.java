@@ -3,9 +3,12 @@ package io.dkron.core.execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.time.Nanos;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A run that should happen, and has no node and no execution yet. Every run begins as one. It is stored only if it has to
@@ -63,6 +66,17 @@ public record PendingRun(
     /** Whether a client asked for it, and waits for the answer. */
     public boolean isRequested() {
         return trigger == Trigger.MANUAL || trigger == Trigger.CREATE;
+    }
+
+    /** Names the run while it waits. */
+    public String id() {
+        return id(job, cause);
+    }
+
+    /** The id of the run with this {@link RunKey#cause}, so that its executions and a repeated request can tell it too. */
+    public static String id(JobName job, String cause) {
+        UUID hash = UUID.nameUUIDFromBytes((job.value() + "/" + cause).getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().toHexDigits(hash.getMostSignificantBits() ^ hash.getLeastSignificantBits());
     }
 
     /** The due instant of a firing; empty for other triggers. */

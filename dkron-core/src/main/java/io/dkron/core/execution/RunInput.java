@@ -16,6 +16,7 @@ import java.util.TreeMap;
  * @param alone it starts no followers
  * @param backfill id of the backfill that asked for it or for the root of its chain run
  * @param upstream results of its parents, by job name and key
+ * @param ticket set by the admission when the run starts, whatever it was before
  */
 public record RunInput(
         Optional<Instant> at,
@@ -23,14 +24,16 @@ public record RunInput(
         String chain,
         boolean alone,
         Optional<String> backfill,
-        SortedMap<String, SortedMap<String, String>> upstream) {
-    public static final RunInput NONE =
-            new RunInput(Optional.empty(), new TreeMap<>(), "", false, Optional.empty(), new TreeMap<>());
+        SortedMap<String, SortedMap<String, String>> upstream,
+        RunTicket ticket) {
+    public static final RunInput NONE = new RunInput(
+            Optional.empty(), new TreeMap<>(), "", false, Optional.empty(), new TreeMap<>(), RunTicket.NONE);
 
     public RunInput {
         Objects.requireNonNull(at, "at");
         Objects.requireNonNull(chain, "chain");
         Objects.requireNonNull(backfill, "backfill");
+        Objects.requireNonNull(ticket, "ticket");
         params = copyOf(params);
         SortedMap<String, SortedMap<String, String>> results = new TreeMap<>();
         upstream.forEach((job, result) -> results.put(job, copyOf(result)));
@@ -46,26 +49,30 @@ public record RunInput(
     }
 
     public RunInput withAt(Instant value) {
-        return new RunInput(Optional.of(value), params, chain, alone, backfill, upstream);
+        return new RunInput(Optional.of(value), params, chain, alone, backfill, upstream, ticket);
     }
 
     public RunInput withParams(SortedMap<String, String> value) {
-        return new RunInput(at, value, chain, alone, backfill, upstream);
+        return new RunInput(at, value, chain, alone, backfill, upstream, ticket);
     }
 
     public RunInput withChain(String value) {
-        return new RunInput(at, params, value, alone, backfill, upstream);
+        return new RunInput(at, params, value, alone, backfill, upstream, ticket);
     }
 
     public RunInput withAlone(boolean value) {
-        return new RunInput(at, params, chain, value, backfill, upstream);
+        return new RunInput(at, params, chain, value, backfill, upstream, ticket);
     }
 
     public RunInput withBackfill(String value) {
-        return new RunInput(at, params, chain, alone, Optional.of(value), upstream);
+        return new RunInput(at, params, chain, alone, Optional.of(value), upstream, ticket);
     }
 
     public RunInput withUpstream(SortedMap<String, SortedMap<String, String>> value) {
-        return new RunInput(at, params, chain, alone, backfill, value);
+        return new RunInput(at, params, chain, alone, backfill, value, ticket);
+    }
+
+    public RunInput withTicket(RunTicket value) {
+        return new RunInput(at, params, chain, alone, backfill, upstream, value);
     }
 }

@@ -5,13 +5,15 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.Problems;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The stored form of a {@link RunInput}: the field {@value #FIELD} of the record that holds it. */
 public final class RunInputJson {
     public static final String FIELD = "input";
 
-    private static final Set<String> FIELDS = Set.of("at", "params", "chain", "alone", "backfill", "upstream");
+    private static final Set<String> FIELDS =
+            Set.of("at", "params", "chain", "alone", "backfill", "upstream", "pools", "queued_at");
 
     private RunInputJson() {}
 
@@ -35,6 +37,12 @@ public final class RunInputJson {
         if (!input.upstream().isEmpty()) {
             json.name("upstream").value(input.upstream());
         }
+        if (!input.ticket().pools().isEmpty()) {
+            json.name("pools").startObject();
+            input.ticket().pools().forEach((pool, slots) -> json.number(pool, (long) slots));
+            json.endObject();
+        }
+        input.ticket().queuedAt().ifPresent(at -> json.time("queued_at", at));
         json.endObject();
     }
 
@@ -48,7 +56,17 @@ public final class RunInputJson {
                         in.text("chain", ""),
                         in.bool("alone", false),
                         Optional.of(in.text("backfill", "")).filter(id -> !id.isEmpty()),
-                        new TreeMap<>(in.textMaps("upstream"))))
+                        new TreeMap<>(in.textMaps("upstream")),
+                        new RunTicket(pools(in, problems), in.time("queued_at"))))
                 .orElse(RunInput.NONE);
+    }
+
+    private static SortedMap<String, Integer> pools(JsonFields input, Problems problems) {
+        SortedMap<String, Integer> pools = new TreeMap<>();
+        input.object("pools").ifPresent(object -> {
+            JsonFields in = new JsonFields(object, object.keySet(), FIELD + ".pools.", problems);
+            object.keySet().forEach(pool -> pools.put(pool, (int) in.integer(pool, 1, Integer.MAX_VALUE, 1)));
+        });
+        return pools;
     }
 }

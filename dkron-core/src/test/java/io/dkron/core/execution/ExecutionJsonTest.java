@@ -217,7 +217,8 @@ class ExecutionJsonTest {
                                 "chain" + r.nextInt(),
                                 r.nextBoolean(),
                                 Optional.of("b" + r.nextInt()),
-                                new TreeMap<>(Map.of("parent", values(r)))))
+                                new TreeMap<>(Map.of("parent", values(r))),
+                                new RunTicket(new TreeMap<>(Map.of("db", 1 + r.nextInt(9))), time(r))))
                         .result(values(r))
                         .build();
     }

@@ -13,9 +13,10 @@ import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.MissedFirings.Reason;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The gate that every run passes: firings, dependents, manual runs and runs at creation. It decides whether a run starts,
@@ -30,6 +31,7 @@ public final class RunAdmission {
     private final NodeWaitRule nodeWait;
     private final PendingRuns pending;
     private final GroupStarter groups;
+    private final List<QueueListener> listeners = new ArrayList<>();
 
     public RunAdmission(
             LeaderContext context,
@@ -62,23 +64,25 @@ public final class RunAdmission {
                 : START;
     }
 
-    /**
-     * Judges the run, and records the verdict in the present step. A run that starts at once is never stored as pending.
-     *
-     * @return the number of the run's group; empty if it waits or was skipped
-     */
-    public OptionalLong submit(JobEntry entry, PendingRun run, Instant now) {
+    /** Judges the run, and records the verdict in the present step. A run that starts at once is never stored as pending. */
+    public AdmissionResult submit(JobEntry entry, PendingRun run, Instant now) {
         AdmissionDecision verdict = decide(entry, run, now);
         if (verdict instanceof AdmissionDecision.Wait wait) {
             pending.add(run);
             jobs.schedule(entry.name(), Optional.of(wait.until()));
-            return OptionalLong.empty();
+            return new AdmissionResult.Queued(run.id());
         }
         if (verdict instanceof AdmissionDecision.Skip skip) {
             skip(entry, run, skip);
-            return OptionalLong.empty();
+            return new AdmissionResult.Skipped(skip);
         }
-        return OptionalLong.of(groups.start(entry, run, now)); // after a timeout, as a failure for want of nodes
+        // after a timeout, as a failure for want of nodes
+        return new AdmissionResult.Started(groups.start(entry, run, now));
+    }
+
+    /** Adds a listener. Call it before the takeover's first decision. */
+    public void listen(QueueListener listener) {
+        listeners.add(listener);
     }
 
     private void skip(JobEntry entry, PendingRun run, AdmissionDecision.Skip reason) {

@@ -77,7 +77,9 @@ public final class JobRequests {
         JobEntry entry = saving.save(event.definition(), event.now(), changes.of(event));
         OptionalLong group = OptionalLong.empty();
         if (event.run() && !event.definition().disabled()) {
-            group = admission.submit(entry, RunRequests.requested(event, entry, Trigger.CREATE), event.now());
+            group = admission
+                    .submit(entry, RunRequests.requested(event, entry, Trigger.CREATE), event.now())
+                    .startedGroup();
             group.ifPresent(number -> changes.started(event, entry.name(), number));
         }
         replies.done(event, Optional.of(entry.job()), group);

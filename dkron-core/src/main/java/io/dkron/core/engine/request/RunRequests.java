@@ -76,7 +76,9 @@ public final class RunRequests {
         if (entry.get().definition().disabled() && !event.evenDisabled()) {
             return new Outcome.JobDisabled(event.job());
         }
-        OptionalLong group = admission.submit(entry.get(), requested(event, entry.get(), Trigger.MANUAL), event.now());
+        OptionalLong group = admission
+                .submit(entry.get(), requested(event, entry.get(), Trigger.MANUAL), event.now())
+                .startedGroup();
         if (group.isEmpty()) {
             return new Outcome.NoTarget(event.job());
         }

@@ -1,0 +1,22 @@
+package io.dkron.core.execution;
+
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What the admission granted a run when it started. Only the leader needs it; it is no part of an order.
+ *
+ * @param pools the slots that the run holds until it is settled, by pool
+ * @param queuedAt when it entered the queue; empty if it did not wait there
+ */
+public record RunTicket(SortedMap<String, Integer> pools, Optional<Instant> queuedAt) {
+    public static final RunTicket NONE = new RunTicket(new TreeMap<>(), Optional.empty());
+
+    public RunTicket {
+        pools = RunInput.copyOf(pools);
+        Objects.requireNonNull(queuedAt, "queuedAt");
+    }
+}
