@@ -7,6 +7,8 @@ import io.dkron.core.access.Account;
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.RequestRecord.Kind;
 import io.dkron.core.job.JobName;
+import io.dkron.core.json.Json;
+import io.dkron.core.maintenance.Suspension;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +58,20 @@ public final class CommandTypes {
             once(Event.Pause.class, Kind.PAUSE)
                     .dependsOn(pause -> Stream.of(ChangeTarget.PAUSE))
                     .sentInOwnMessage(),
+            once(Event.Suspend.class, Kind.SUSPEND)
+                    .needs(Role.RUN)
+                    .dependsOn(suspend -> Stream.of(new ChangeTarget(StoredKinds.SUSPENSIONS.name(), "")))
+                    .sentAs(
+                            "suspend",
+                            suspend -> suspend.suspension().fields(),
+                            (now, request, in) -> new Event.Suspend(now, request, Suspension.of(in))),
+            repeatable(Event.Resume.class)
+                    .needs(Role.RUN)
+                    .changes(resume -> Stream.of(new ChangeTarget(StoredKinds.SUSPENSIONS.name(), resume.id())))
+                    .sentAs(
+                            "resume",
+                            resume -> Map.of("id", resume.id()),
+                            (now, request, in) -> new Event.Resume(now, request, Json.text(in, "id"))),
             repeatable(Event.ChangeAccess.class)
                     .changes(access -> access.changes().stream().flatMap(CommandTypes::accounts))
                     .dependsOn(access -> access.changes().stream().flatMap(CommandTypes::sessionOwner))

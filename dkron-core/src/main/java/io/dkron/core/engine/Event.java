@@ -15,6 +15,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFeatures;
 import io.dkron.core.job.JobName;
 import io.dkron.core.kind.RecordChange;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.problem.Problem;
 import java.time.Instant;
 import java.util.List;
@@ -404,6 +405,17 @@ public sealed interface Event {
     /** Acknowledge an open alert. Answered by {@link Outcome.Done} or {@link Outcome.AlertNotFound}. */
     record AcknowledgeAlert(Instant now, Request request, JobName job, Alert.Kind kind, Alert.Acknowledgement seen)
             implements Command {}
+
+    /** Suspend jobs. Answered by {@link Outcome.Done} or {@link Outcome.CapacityExceeded}. */
+    record Suspend(Instant now, Request request, Suspension suspension) implements Command {
+        @Override
+        public Set<Feature> features() {
+            return Set.of(Feature.SUSPENSIONS);
+        }
+    }
+
+    /** End a suspension, if there is one with this id. Answered by {@link Outcome.Done}. */
+    record Resume(Instant now, Request request, String id) implements Command {}
 
     /** Refuse or accept new jobs. Answered by {@link Outcome.PauseSet}. */
     record Pause(Instant now, Request request, boolean paused) implements Command {}

@@ -41,7 +41,8 @@ public record RequestRecord(
         DELETE_EXECUTIONS,
         RESTORE,
         PAUSE,
-        CANCEL
+        CANCEL,
+        SUSPEND
     }
 
     /**

@@ -14,6 +14,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.PendingRunJson;
+import io.dkron.core.feature.Feature;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.job.ExecutionId;
@@ -22,6 +23,8 @@ import io.dkron.core.job.JobJson;
 import io.dkron.core.job.SecretUse;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.kind.StoredKind.Limit;
+import io.dkron.core.maintenance.Cordon;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeJson;
 import io.dkron.core.report.ClosedDays;
@@ -37,6 +40,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The registry of everything that servers keep in a store. To add a kind, declare it here with {@link #register} and
@@ -81,6 +85,21 @@ public final class StoredKinds {
                     Limit.bytes(2 << 20, "All calendars together may take 2 MiB. Delete some, or their past days."))
             .usingFeatures(WorkCalendar::features)
             .referencedBy(job -> job.days().calendars()));
+
+    public static final StoredKind<Cordon> CORDONS =
+            register(StoredKind.of("cordon", "_dkron/cordons/", USER_DATA, Codec.of(Cordon::write, Cordon::read))
+                    .namedBy(Cordon::node)
+                    .ifDamaged("keeps no run off its node")
+                    .managedBy(Role.ADMIN, new Limit(5_000, 4 << 20, "There can be 5,000 cordons. Lift some."))
+                    .usingFeatures(cordon -> Set.of(Feature.CORDONS)));
+
+    /** Users change these with {@link Event.Suspend} and {@link Event.Resume}, which have rules of their own. */
+    public static final StoredKind<Suspension> SUSPENSIONS = register(
+            StoredKind.of("suspension", "_dkron/suspensions/", USER_DATA, Codec.of(Suspension::write, Suspension::read))
+                    .namedBy(Suspension::id)
+                    .ifDamaged("suspends no job")
+                    .managedBy(Role.ADMIN, Limit.NONE)
+                    .usingFeatures(suspension -> Set.of(Feature.SUSPENSIONS)));
 
     public static final StoredKind<ClosedDays> CLOSED_DAYS = register(StoredKind.of(
                     "closed-days",

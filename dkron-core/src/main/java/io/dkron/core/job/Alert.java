@@ -28,7 +28,9 @@ public record Alert(
         START_WITHIN,
         DONE_BY,
         LONGEST,
-        UNUSUAL;
+        UNUSUAL,
+        /** Not an expectation: the job is suspended while this alert is open. */
+        SUSPEND_AFTER;
 
         public String text() {
             return name().toLowerCase(Locale.ROOT);

@@ -47,10 +47,10 @@ public final class JobHealth {
                 .sum();
     }
 
-    /** Without the runs that {@code forbid} skipped, and those that lie ahead again since the clock was set back. */
+    /** Without the runs that were skipped or suspended, and those that lie ahead again since the clock was set back. */
     public static Stream<MissedFirings> misses(JobState state) {
         return state.missed().stream()
-                .filter(miss -> miss.reason() != MissedFirings.Reason.FORBID)
+                .filter(miss -> !miss.reason().isIntended())
                 .filter(miss -> state.lastDue().filter(miss.last()::isAfter).isEmpty());
     }
 }

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param judged the newest deadline that was met or broken
  * @param took milliseconds of the last successes, newest last
  * @param alerts the open ones and the last closed ones, newest last
+ * @param failedRuns failed runs in a row that count for {@code suspend_after}
  * @param missReported when missed runs were last reported; empty if they never were
  */
 public record JobWatch(
@@ -30,9 +31,17 @@ public record JobWatch(
         List<Long> took,
         List<Alert> alerts,
         Failures failures,
+        int failedRuns,
         Optional<Instant> missReported) {
     public static final JobWatch NONE = new JobWatch(
-            Optional.empty(), Optional.empty(), Instant.EPOCH, List.of(), List.of(), Failures.NONE, Optional.empty());
+            Optional.empty(),
+            Optional.empty(),
+            Instant.EPOCH,
+            List.of(),
+            List.of(),
+            Failures.NONE,
+            0,
+            Optional.empty());
     private static final int SUCCESSES = 20;
     private static final int FEWEST_SUCCESSES = 5;
     private static final int ALERTS = 6;
@@ -48,27 +57,31 @@ public record JobWatch(
     }
 
     public JobWatch awaiting(Optional<Instant> due) {
-        return new JobWatch(due, owed, judged, took, alerts, failures, missReported);
+        return new JobWatch(due, owed, judged, took, alerts, failures, failedRuns, missReported);
     }
 
     public JobWatch owing(Optional<Instant> deadline) {
-        return new JobWatch(awaited, deadline, judged, took, alerts, failures, missReported);
+        return new JobWatch(awaited, deadline, judged, took, alerts, failures, failedRuns, missReported);
     }
 
     public JobWatch judging(Instant deadline) {
-        return new JobWatch(awaited, Optional.empty(), deadline, took, alerts, failures, missReported);
+        return new JobWatch(awaited, Optional.empty(), deadline, took, alerts, failures, failedRuns, missReported);
     }
 
     public JobWatch with(Failures row) {
-        return new JobWatch(awaited, owed, judged, took, alerts, row, missReported);
+        return new JobWatch(awaited, owed, judged, took, alerts, row, failedRuns, missReported);
     }
 
     public JobWatch with(List<Alert> changed) {
-        return new JobWatch(awaited, owed, judged, took, changed, failures, missReported);
+        return new JobWatch(awaited, owed, judged, took, changed, failures, failedRuns, missReported);
+    }
+
+    public JobWatch withFailedRuns(int count) {
+        return new JobWatch(awaited, owed, judged, took, alerts, failures, count, missReported);
     }
 
     public JobWatch missReportedAt(Instant now) {
-        return new JobWatch(awaited, owed, judged, took, alerts, failures, Optional.of(now));
+        return new JobWatch(awaited, owed, judged, took, alerts, failures, failedRuns, Optional.of(now));
     }
 
     /** Nothing is expected any more for what was due until now. */
@@ -85,6 +98,7 @@ public record JobWatch(
                         .toList(),
                 alerts,
                 failures,
+                failedRuns,
                 missReported);
     }
 
@@ -131,6 +145,9 @@ public record JobWatch(
                 .time("judged", judged)
                 .number("failures", failures.count())
                 .time("told", failures.told());
+        if (failedRuns > 0) {
+            json.number("failed_runs", failedRuns);
+        }
         missReported.ifPresent(at -> json.time("miss_reported", at));
         json.name("took").value(took).name("alerts").startArray();
         alerts.forEach(alert ->
@@ -156,6 +173,7 @@ public record JobWatch(
                 new Failures(
                         in.integer("failures", 0, Long.MAX_VALUE, 0),
                         in.time("told").orElse(Instant.EPOCH)),
+                (int) in.integer("failed_runs", 0, Integer.MAX_VALUE, 0),
                 in.time("miss_reported"));
         problems.orThrow();
         return watch;

@@ -24,12 +24,21 @@ public record MissedFirings(Reason reason, long count, Instant first, Instant la
         /** The store went back in time, so nobody knows whether they ran. */
         ROLLBACK("rollback"),
         /** The job forbids concurrent runs, and an earlier one was unfinished. */
-        FORBID("forbid");
+        FORBID("forbid"),
+        /** The job was suspended. */
+        SUSPENDED("suspended"),
+        /** Every node that matches the job was cordoned. */
+        CORDONED("cordoned");
 
         private final String text;
 
         Reason(String text) {
             this.text = text;
+        }
+
+        /** Whether the job's users asked for that, so that it is no fault and is outside the success rate. */
+        public boolean isIntended() {
+            return this == FORBID || this == SUSPENDED;
         }
 
         /** The form in JSON. */

@@ -26,9 +26,10 @@ public final class Figures {
         long succeeded = sums.get(Count.SUCCEEDED);
         long failed = sums.get(Count.FAILED);
         long skipped = sums.get(MissedFirings.Reason.FORBID);
+        long suspended = sums.get(MissedFirings.Reason.SUSPENDED);
         long missed = missed(sums);
         Map<String, Object> all = new LinkedHashMap<>(32);
-        all.put("due", sums.get(Count.FIRED) + missed + skipped);
+        all.put("due", sums.get(Count.FIRED) + missed + skipped + suspended);
         all.put("ran", succeeded + failed + sums.get(Count.CANCELLED));
         all.put("succeeded", succeeded);
         all.put("failed", failed);
@@ -46,6 +47,8 @@ public final class Figures {
         all.put("lateness_p50_ms", number(sums.quantile(Times.LATENESS, 0.5)));
         all.put("lateness_p95_ms", number(sums.quantile(Times.LATENESS, 0.95)));
         all.put("expectations_kept", share(sums.get(Count.KEPT), sums.get(Count.KEPT) + sums.get(Count.BROKEN)));
+        all.put("missed_cordoned", sums.get(MissedFirings.Reason.CORDONED));
+        all.put("suspended", suspended);
         return all;
     }
 
@@ -74,7 +77,7 @@ public final class Figures {
     private static long missed(Tally.Sums sums) {
         long missed = 0;
         for (MissedFirings.Reason reason : MissedFirings.Reason.values()) {
-            missed += reason == MissedFirings.Reason.FORBID ? 0 : sums.get(reason);
+            missed += reason.isIntended() ? 0 : sums.get(reason);
         }
         return missed;
     }

@@ -19,6 +19,8 @@ import io.dkron.core.job.NotifyOn;
 import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.kind.RecordChange;
+import io.dkron.core.maintenance.MaintenanceWindow;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
@@ -67,6 +69,11 @@ public final class EngineSamples {
                         NOW, REQUEST.from(new Origin("token:é", "token", "::1", "curl/8")), JOB, Condition.NONE, false),
                 new Event.DeleteExecutions(NOW, REQUEST, JOB),
                 new Event.Restore(NOW, REQUEST, List.of(job(), job()), true),
+                new Event.Suspend(
+                        NOW,
+                        REQUEST,
+                        new Suspension("s1", "billing-*", new MaintenanceWindow("é", NOW, Optional.of(NOW), "anna"))),
+                new Event.Resume(NOW, REQUEST, "job:" + JOB),
                 new Event.Pause(NOW, REQUEST, true),
                 new Event.CancelExecutions(NOW, REQUEST, JOB, Optional.of(ID)),
                 new Event.CancelExecutions(NOW, REQUEST, JOB, Optional.empty()),

@@ -23,6 +23,8 @@ public sealed interface AdmissionDecision {
         OVERLAP,
         /** The job is disabled, or outside {@code starts_at} and {@code expires_at}. */
         INACTIVE,
+        /** The job is suspended, and no client asked for the run. */
+        SUSPENDED,
         /** No node is available, and the client who asked is told so instead. */
         NO_TARGET
     }

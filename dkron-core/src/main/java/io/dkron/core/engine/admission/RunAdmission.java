@@ -2,6 +2,7 @@ package io.dkron.core.engine.admission;
 
 import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.run.GroupStarter;
 import io.dkron.core.engine.state.JobEntry;
@@ -56,6 +57,9 @@ public final class RunAdmission {
         if (run.trigger() == Trigger.DEPENDENT && !isActive(entry.definition(), now)) {
             return AdmissionDecision.Skip.INACTIVE; // a schedule has no firings in that time
         }
+        if (run.input().backfill().isEmpty() && jobs.isSuspended(entry)) {
+            return AdmissionDecision.Skip.SUSPENDED;
+        }
         if (wouldOverlap(entry)) {
             return AdmissionDecision.Skip.OVERLAP;
         }
@@ -89,6 +93,10 @@ public final class RunAdmission {
         if (reason == AdmissionDecision.Skip.OVERLAP) {
             entry.missed(new Span(1, run.dueAt(), run.dueAt()), Reason.FORBID);
             writes.put(entry.job());
+        } else if (reason == AdmissionDecision.Skip.SUSPENDED) {
+            entry.missed(new Span(1, run.dueAt(), run.dueAt()), Reason.SUSPENDED);
+            writes.put(entry.job());
+            new RunWatch(jobs, writes).excuseChain(entry);
         } else if (reason == AdmissionDecision.Skip.INACTIVE) {
             writes.info(
                     "dependent not started: it is disabled, or outside starts_at and expires_at job=" + entry.name());

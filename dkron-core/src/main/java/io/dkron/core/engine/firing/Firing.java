@@ -12,6 +12,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.JobState;
+import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.MissedFirings.Reason;
@@ -63,7 +64,11 @@ public final class Firing {
             if (due.isEmpty()) {
                 return;
             }
-            fire(due.get(), now);
+            if (jobs.isSuspended(due.get())) {
+                missSuspended(due.get(), now);
+            } else {
+                fire(due.get(), now);
+            }
             writes.endStep();
         }
     }
@@ -75,9 +80,26 @@ public final class Firing {
 
     /** Decides on all instants of this job that are due by now, before its schedule changes. */
     public void upTo(JobEntry entry, Instant now) {
-        if (entry.state().next().filter(n -> !n.isAfter(now)).isPresent()) {
+        if (jobs.isSuspended(entry)) {
+            missSuspended(entry, now);
+        } else if (entry.state().next().filter(n -> !n.isAfter(now)).isPresent()) {
             decide(entry, now);
         }
+    }
+
+    /** Records the job's undecided instants up to this one as missed, whatever its misfire policy says (protocol P30). */
+    public void missSuspended(JobEntry entry, Instant through) {
+        Optional<Instant> next = entry.state().next().filter(due -> !due.isAfter(through));
+        if (next.isEmpty()) {
+            return;
+        }
+        Instant last = entry.definition().expiresAt().filter(through::isAfter).orElse(through);
+        Span due = entry.timetable().between(next.get().minusNanos(1), last);
+        Span missed = due.count() > 0 ? due : new Span(1, next.get(), next.get());
+        JobWatch before = entry.state().watch();
+        entry.set(entry.state().with().watch(before.awaiting(Optional.empty()).owing(Optional.empty())));
+        entry.missed(missed, Reason.SUSPENDED);
+        passed(entry, missed.last(), entry.nextAfter(through));
     }
 
     /** Whether a due instant of the job waits for its nodes. */

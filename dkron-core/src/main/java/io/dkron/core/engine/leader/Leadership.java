@@ -18,6 +18,7 @@ import io.dkron.core.engine.firing.Firing;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.job.DayClosing;
 import io.dkron.core.engine.job.HourCloser;
+import io.dkron.core.engine.job.MaintenanceHandler;
 import io.dkron.core.engine.job.Removal;
 import io.dkron.core.engine.job.Restoring;
 import io.dkron.core.engine.job.Saving;
@@ -28,6 +29,7 @@ import io.dkron.core.engine.notice.Outbox;
 import io.dkron.core.engine.request.AccessRequests;
 import io.dkron.core.engine.request.CalendarHooks;
 import io.dkron.core.engine.request.ChangeTargets;
+import io.dkron.core.engine.request.CordonHooks;
 import io.dkron.core.engine.request.JobRequests;
 import io.dkron.core.engine.request.Permissions;
 import io.dkron.core.engine.request.RecordRequests;
@@ -35,6 +37,7 @@ import io.dkron.core.engine.request.Replies;
 import io.dkron.core.engine.request.Requests;
 import io.dkron.core.engine.request.RunRequests;
 import io.dkron.core.engine.request.SecretHooks;
+import io.dkron.core.engine.request.SuspensionRequests;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.JobEntry;
@@ -81,6 +84,7 @@ final class Leadership {
     private final RunAdmission admission;
     private final Removal removal;
     private final Saving saving;
+    private final MaintenanceHandler maintenance;
     private final Requests requests;
     private final Alerts alerts;
     private final DayClosing days;
@@ -104,7 +108,12 @@ final class Leadership {
         this.uids = uids;
         commits = new CommitQueue(layout, settings, memory, takeover);
         ManagedRecords records = new ManagedRecords(takeover, commits);
-        jobs = new Jobs(timetables, records.all(StoredKinds.CALENDARS), settings.jobsHeap(), commits);
+        jobs = new Jobs(
+                timetables,
+                records.all(StoredKinds.CALENDARS),
+                records.all(StoredKinds.SUSPENSIONS),
+                settings.jobsHeap(),
+                commits);
         outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
@@ -127,6 +136,7 @@ final class Leadership {
                 runs.results(),
                 removal,
                 takeover.paused());
+        maintenance = new MaintenanceHandler(records, jobs, commits, admission, firing);
         requests = requests(sizes, records, takeover);
         load(takeover);
         alerts = new Alerts(context, jobs, commits, notifications);
@@ -157,7 +167,11 @@ final class Leadership {
                         jobs,
                         sizes,
                         changes,
-                        List.of(new SecretHooks(), new CalendarHooks(commits, jobs, firing))),
+                        List.of(
+                                new SecretHooks(),
+                                new CordonHooks(maintenance),
+                                new CalendarHooks(commits, jobs, firing))),
+                new SuspensionRequests(records, jobs, maintenance, replies, changes),
                 new JobRequests(
                         layout.keys().paused(),
                         replies,
@@ -206,6 +220,7 @@ final class Leadership {
     /** Goes on with what an earlier leader left unfinished. */
     void recover(Takeover takeover, ClockRules clock) {
         new Recovery(takeover, uids, jobs, commits, runs, dependents, saving, removal, outbox).run(clock);
+        maintenance.recover(clock.now());
         admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
         commits.found(UnrecordedFeatures.in(takeover));
         commits.endStep();
@@ -215,6 +230,7 @@ final class Leadership {
     void handle(Event event) {
         days.elapse(event.now());
         hours.elapse(event.now());
+        maintenance.elapse(event.now());
         if (event instanceof Event.Reported reported) {
             reported.reports().forEach(r -> {
                 runs.reports().reported(reported.node(), r, event.now());
@@ -263,6 +279,7 @@ final class Leadership {
     /** Handles a request; its answer is among the effects of a later {@link #flush} or {@link #committed}. */
     void ask(Event.Command asked, Instant now) {
         hours.elapse(now);
+        maintenance.elapse(now);
         commits.using(asked.features(), () -> requests.handle(asked, now));
     }
 
@@ -292,6 +309,7 @@ final class Leadership {
     void elapse(Instant now) {
         days.elapse(now);
         hours.elapse(now);
+        maintenance.elapse(now);
         Optional<Timers.Action> action = timers.pollDue(now);
         while (action.isPresent()) {
             action.get().at(now);
@@ -314,7 +332,7 @@ final class Leadership {
     /** When the next action is due. */
     Optional<Instant> wakeAt() {
         return earliest(
-                earliest(firing.next(), timers.first()),
+                earliest(firing.next(), earliest(timers.first(), maintenance.next())),
                 earliest(memory.nextExpiry(), earliest(alerts.next(), days.next())));
     }
 

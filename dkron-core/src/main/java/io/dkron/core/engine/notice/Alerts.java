@@ -56,6 +56,13 @@ public final class Alerts {
     }
 
     private void look(JobEntry entry, Instant now) {
+        if (jobs.isSuspended(entry)) {
+            if (entry.state().next().filter(due -> !due.isAfter(now)).isPresent()) {
+                jobs.lookAt(entry, Optional.of(now.plus(CATCHING_UP))); // it is about to be missed, and is not late
+                return;
+            }
+            watches.excuse(entry, now);
+        }
         WatchRules rules = new WatchRules(entry, now);
         watches.set(entry, rules.elapsed());
         List<Alert> alerts = new ArrayList<>(entry.state().watch().alerts());

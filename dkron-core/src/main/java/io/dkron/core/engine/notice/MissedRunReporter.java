@@ -9,6 +9,7 @@ import io.dkron.core.execution.Notification.Moment;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobWatch;
+import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.time.Nanos;
@@ -68,7 +69,7 @@ public final class MissedRunReporter {
     public void missed(JobEntry entry, Span span, Reason reason, Instant now) {
         entry.missed(span, reason);
         JobWatch watch = entry.state().watch();
-        if (span.count() == 0 || reason == Reason.FORBID || isReported(watch, span, now)) {
+        if (span.count() == 0 || reason.isIntended() || isReported(watch, span, now) || continuesCordon(entry, span)) {
             return;
         }
         entry.set(entry.state().with().watch(watch.missReportedAt(now)));
@@ -85,6 +86,13 @@ public final class MissedRunReporter {
         return watch.missReported()
                 .filter(at -> !span.first().isAfter(at) && !at.isAfter(now))
                 .isPresent();
+    }
+
+    /** A cordon can last for hours, and is reported once: until the job has run again, its misses are one record. */
+    private static boolean continuesCordon(JobEntry entry, Span span) {
+        List<MissedFirings> all = entry.state().missed();
+        MissedFirings newest = all.get(all.size() - 1);
+        return newest.reason() == Reason.CORDONED && newest.count() > span.count();
     }
 
     private void send(JobEntry entry, String headline, Instant now) {
@@ -145,6 +153,8 @@ public final class MissedRunReporter {
             case NO_LEADER -> "no leader was elected";
             case STORE -> "the store was unavailable";
             case ROLLBACK -> "the store went back in time, so it is unknown what ran";
+            case SUSPENDED -> "the job was suspended";
+            case CORDONED -> "all its nodes were cordoned";
             case MISFIRE, FORBID -> "too late to start";
         };
         return "Missed: " + entry.name() + ", " + runs + " (" + why + ")";

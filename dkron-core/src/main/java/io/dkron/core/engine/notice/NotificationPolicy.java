@@ -153,6 +153,9 @@ public final class NotificationPolicy {
 
     /** Only a success is an all-clear; any other message says what became of the run. */
     private static String closingHeadline(JobEntry entry, Alert alert, JobStatus status) {
+        if (alert.kind() == Alert.Kind.SUSPEND_AFTER) {
+            return "Resumed: " + entry.name() + " (" + alert.text() + ")";
+        }
         String reason = alert.ending()
                 .map(Alert.Ending::reason)
                 .filter(text -> !text.isEmpty())

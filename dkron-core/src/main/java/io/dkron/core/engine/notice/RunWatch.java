@@ -10,7 +10,10 @@ import io.dkron.core.job.JobWatch;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Notes in a job's record, in the present step, what its expectations depend on. {@link Alerts} looks at it next. */
@@ -42,6 +45,31 @@ public record RunWatch(Jobs jobs, Writes writes) {
 
     public void settled(JobEntry entry, RunGroup group, Instant now) {
         change(entry, now, rules -> rules.settled(group));
+    }
+
+    /** The job is suspended: it need not start, nor meet a deadline up to this instant. */
+    public void excuse(JobEntry entry, Instant through) {
+        JobWatch watch = entry.state().watch();
+        set(entry, watch.awaiting(Optional.empty()).owing(watch.owed().filter(through::isBefore)));
+    }
+
+    /**
+     * A run of the job was missed as suspended, so no success is expected of it or of the jobs that would have followed.
+     * Call it last: those are written in parts of their own.
+     */
+    public void excuseChain(JobEntry first) {
+        Deque<JobEntry> left = new ArrayDeque<>(List.of(first));
+        Set<JobName> met = new HashSet<>();
+        while (!left.isEmpty()) {
+            JobEntry entry = left.remove();
+            if (met.add(entry.name())) {
+                JobWatch watch = entry.state().watch();
+                if (set(entry, watch.awaiting(Optional.empty()).owing(Optional.empty()))) {
+                    writes.part();
+                }
+                jobs.childrenOf(entry.name()).forEach(child -> jobs.find(child).ifPresent(left::add));
+            }
+        }
     }
 
     private boolean change(JobEntry entry, Instant now, Function<WatchRules, JobWatch> rule) {

@@ -36,6 +36,8 @@ public final class Permissions {
             return save(caller, save);
         } else if (asked instanceof Event.Delete delete) {
             return delete(caller, delete);
+        } else if ((asked instanceof Event.Suspend || asked instanceof Event.Resume) && caller.may(Role.RUN)) {
+            return Optional.empty(); // the handler compares the suspension's scope with the grants
         }
         CommandType<?> type = CommandTypes.of(asked);
         Role needed = type.role(asked);

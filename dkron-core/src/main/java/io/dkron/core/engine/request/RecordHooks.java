@@ -34,6 +34,11 @@ public interface RecordHooks<T> {
         write.run();
     }
 
+    /** What the audit record of a put says about the value. */
+    default String auditDetail(T value) {
+        return "";
+    }
+
     /** The outcome that the caller gets in place of the generic one. */
     default Outcome translate(Outcome outcome) {
         return outcome;

@@ -64,7 +64,8 @@ public final class RecordRequests {
         String action = before.isEmpty() ? Change.CREATED : change.value().isEmpty() ? Change.DELETED : Change.CHANGED;
         Runnable write = () -> {
             records.apply(change);
-            changes.note(command, new Change.Subject(kind.name(), change.name()), action, "");
+            String detail = change.value().map(hooks(kind)::auditDetail).orElse("");
+            changes.note(command, new Change.Subject(kind.name(), change.name()), action, detail);
         };
         hooks(kind).apply(write, users, now);
         return new Outcome.Done();

@@ -36,6 +36,7 @@ public final class Requests {
     private final Permissions permissions;
     private final AccessRequests accessRequests;
     private final RecordRequests recordRequests;
+    private final SuspensionRequests suspensionRequests;
     private final JobRequests jobRequests;
     private final RunRequests runRequests;
 
@@ -49,6 +50,7 @@ public final class Requests {
             Permissions permissions,
             AccessRequests accessRequests,
             RecordRequests recordRequests,
+            SuspensionRequests suspensionRequests,
             JobRequests jobRequests,
             RunRequests runRequests) {
         this.memory = memory;
@@ -59,6 +61,7 @@ public final class Requests {
         this.permissions = permissions;
         this.accessRequests = accessRequests;
         this.recordRequests = recordRequests;
+        this.suspensionRequests = suspensionRequests;
         this.jobRequests = jobRequests;
         this.runRequests = runRequests;
     }
@@ -94,6 +97,10 @@ public final class Requests {
             replies.answer(asked, recordRequests.change(change, now));
         } else if (asked instanceof Event.AcknowledgeAlert seen) {
             replies.answer(asked, runRequests.acknowledge(seen));
+        } else if (asked instanceof Event.Suspend suspend) {
+            replies.answer(asked, suspensionRequests.suspend(suspend, now));
+        } else if (asked instanceof Event.Resume resume) {
+            replies.answer(asked, suspensionRequests.resume(resume, now));
         } else if (asked instanceof Event.Note note) {
             replies.answer(asked, jobRequests.note(note));
         } else if (asked instanceof Event.Save save) {

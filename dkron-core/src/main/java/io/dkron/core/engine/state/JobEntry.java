@@ -153,10 +153,10 @@ public final class JobEntry {
         changed.tally(state.tally()
                 .sums()
                 .add(reason, span.count())
-                .add(Tally.Count.BROKEN, expected ? span.count() : 0)
+                .add(Tally.Count.BROKEN, expected && reason != Reason.SUSPENDED ? span.count() : 0)
                 .tally());
         set(
-                reason == Reason.FORBID
+                reason.isIntended()
                         ? changed.skippedCount(state.skippedCount() + span.count())
                         : changed.missedCount(state.missedCount() + span.count()));
     }

@@ -3,9 +3,11 @@ package io.dkron.core.engine.state;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
 import java.util.Collection;
@@ -24,14 +26,22 @@ public final class Jobs {
     private final DueQueue looks = new DueQueue();
     private final BiFunction<JobDefinition, Instant, Timetable> timetables;
     private final MemoryLimit memory;
+    private final Map<String, Suspension> suspensions;
     private final Writes writes;
 
     /**
      * @param calendars a view of all calendars; after a change, call {@link #retime} for the jobs that use it
+     * @param suspensions a view of all that are stored
      * @param memory how many bytes all jobs together may take
      */
-    public Jobs(Timetable.Factory timetables, Map<String, WorkCalendar> calendars, long memory, Writes writes) {
+    public Jobs(
+            Timetable.Factory timetables,
+            Map<String, WorkCalendar> calendars,
+            Map<String, Suspension> suspensions,
+            long memory,
+            Writes writes) {
         this.timetables = (job, anchor) -> timetables.of(job, anchor, calendars);
+        this.suspensions = suspensions;
         this.memory = new MemoryLimit(memory);
         this.writes = writes;
     }
@@ -49,6 +59,13 @@ public final class Jobs {
     public Collection<JobName> childrenOf(JobName parent) {
         TreeSet<JobName> names = children.get(parent);
         return names == null ? Collections.emptyList() : Collections.unmodifiableCollection(names);
+    }
+
+    /** Whether a suspension covers the job now, or its own failures have suspended it (protocol P30). */
+    public boolean isSuspended(JobEntry entry) {
+        return entry.state().watch().isOpen(Alert.Kind.SUSPEND_AFTER)
+                || (!suspensions.isEmpty()
+                        && suspensions.values().stream().anyMatch(each -> each.covers(entry.definition())));
     }
 
     /** Takes a job into memory and schedules its next firing. */

@@ -1,0 +1,83 @@
+package io.dkron.core.engine.request;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.job.MaintenanceHandler;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.ManagedRecords;
+import io.dkron.core.history.Change;
+import io.dkron.core.history.Change.Subject;
+import io.dkron.core.maintenance.Suspension;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Suspends and resumes jobs for callers who may run all of them. */
+public final class SuspensionRequests {
+    private static final int MAX_SUSPENSIONS = 200; // each firing is compared with all of them
+    private static final int RESERVED = 20; // so that callers with a scope cannot keep an operator from stopping all
+
+    private final Map<String, Suspension> stored;
+    private final Jobs jobs;
+    private final MaintenanceHandler maintenance;
+    private final Replies replies;
+    private final ChangeLog changes;
+
+    public SuspensionRequests(
+            ManagedRecords records, Jobs jobs, MaintenanceHandler maintenance, Replies replies, ChangeLog changes) {
+        this.stored = records.all(StoredKinds.SUSPENSIONS);
+        this.jobs = jobs;
+        this.maintenance = maintenance;
+        this.replies = replies;
+        this.changes = changes;
+    }
+
+    Outcome suspend(Event.Suspend command, Instant now) {
+        Suspension suspension = command.suspension();
+        if (!isAllowed(command, suspension)) {
+            return new Outcome.Forbidden(Role.RUN, Optional.empty());
+        }
+        if (stored.size() >= MAX_SUSPENSIONS + (command.request().caller().mayAlways(Role.RUN) ? RESERVED : 0)) {
+            return new Outcome.CapacityExceeded("There are " + stored.size()
+                    + " suspensions, which is the limit. Resume some, or use wider scopes.");
+        }
+        audit(command, suspension, Change.CREATED);
+        replies.done(command, Optional.empty(), OptionalLong.empty());
+        maintenance.suspend(suspension, now);
+        return new Outcome.Done();
+    }
+
+    Outcome resume(Event.Resume command, Instant now) {
+        Optional<Suspension> found = Optional.ofNullable(stored.get(command.id()))
+                .or(() -> Suspension.failedJob(command.id())
+                        .flatMap(jobs::find)
+                        .flatMap(entry -> Suspension.afterFailures(entry.job())));
+        if (found.isEmpty()) {
+            return new Outcome.Done(); // it has expired, or the request is repeated
+        }
+        if (!isAllowed(command, found.get())) {
+            return new Outcome.Forbidden(Role.RUN, Optional.empty());
+        }
+        maintenance.resume(found.get(), now, now);
+        audit(command, found.get(), Change.DELETED);
+        return new Outcome.Done();
+    }
+
+    private boolean isAllowed(Event.Command command, Suspension suspension) {
+        return suspension.liesWithin(
+                command.request().caller(), Role.RUN, name -> jobs.find(name).map(JobEntry::definition));
+    }
+
+    private void audit(Event.Command command, Suspension suspension, String action) {
+        changes.note(
+                command,
+                new Subject(StoredKinds.SUSPENSIONS.name(), suspension.id()),
+                action,
+                "jobs " + suspension.jobs() + ": " + suspension.window().summary());
+    }
+}

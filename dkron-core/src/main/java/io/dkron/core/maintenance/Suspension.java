@@ -1,0 +1,103 @@
+package io.dkron.core.maintenance;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Grant;
+import io.dkron.core.access.Role;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
+import io.dkron.core.json.Json;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Keeps jobs from starting by themselves (protocol P30).
+ *
+ * <p>One that a user created is a record of its own. One that {@code suspend_after} caused is the job's open alert of
+ * that kind, so that it is written, backed up and deleted with the job; {@link #afterFailures} gives it this form.
+ *
+ * @param jobs a scope as in a {@link Grant}, or {@link #ALL}
+ */
+public record Suspension(String id, String jobs, MaintenanceWindow window) {
+    public static final String ALL = "*";
+
+    private static final String AUTOMATIC = "job:";
+
+    public Suspension {
+        Objects.requireNonNull(id, "id");
+        Objects.requireNonNull(jobs, "jobs");
+        Objects.requireNonNull(window, "window");
+    }
+
+    /** Whether the text is a scope that a grant could have. */
+    public static boolean isScope(String text) {
+        return Grant.parse(Role.RUN.text() + ":" + text)
+                .filter(grant -> grant.scope().equals(text))
+                .isPresent();
+    }
+
+    /** The suspension that the job's {@code suspend_after} caused; empty if it has none. */
+    public static Optional<Suspension> afterFailures(Job job) {
+        String name = job.name().value();
+        return job.state().watch().alerts().stream()
+                .filter(alert -> alert.isOpen() && alert.kind() == Alert.Kind.SUSPEND_AFTER)
+                .findFirst()
+                .map(alert -> new Suspension(
+                        AUTOMATIC + name,
+                        name,
+                        new MaintenanceWindow(name + " " + alert.text(), alert.opened(), Optional.empty(), "")));
+    }
+
+    /** The job whose failures a suspension with this id comes from; empty if it is the id of a record. */
+    public static Optional<JobName> failedJob(String id) {
+        return id.startsWith(AUTOMATIC) && id.length() > AUTOMATIC.length()
+                ? Optional.of(new JobName(id.substring(AUTOMATIC.length())))
+                : Optional.empty();
+    }
+
+    public boolean isAutomatic() {
+        return id.startsWith(AUTOMATIC);
+    }
+
+    public boolean covers(JobDefinition job) {
+        return isAutomatic() ? job.name().value().equals(jobs) : Grant.covers(jobs, job);
+    }
+
+    /**
+     * Whether the caller has the role for every job that this can ever cover: its scope lies within one grant, or is
+     * the name of a job that the caller has the role for.
+     */
+    public boolean liesWithin(Caller caller, Role needed, Function<JobName, Optional<JobDefinition>> stored) {
+        Grant wanted = new Grant(needed, jobs);
+        boolean oneJob = isAutomatic() || !(jobs.contains("*") || jobs.contains("="));
+        return caller.grants().stream()
+                        .filter(grant -> grant.role().covers(needed))
+                        .anyMatch(grant -> grant.unlimited() || wanted.liesWithin(grant.scope()))
+                || (oneJob
+                        && stored.apply(new JobName(jobs))
+                                .filter(job -> caller.may(needed, job))
+                                .isPresent());
+    }
+
+    /** Its fields in the store, between servers and in the API; the caller may add more. */
+    public Map<String, Object> fields() {
+        return window.after(new TreeMap<>(Map.of("id", id, "jobs", jobs)));
+    }
+
+    /** Ignores unknown fields, and throws if one is missing. */
+    public static Suspension of(Map<String, Object> fields) {
+        return new Suspension(Json.text(fields, "id"), Json.text(fields, "jobs"), MaintenanceWindow.of(fields));
+    }
+
+    public byte[] write() {
+        return Json.write(fields());
+    }
+
+    public static Suspension read(byte[] stored) {
+        return of(Json.readObject(stored));
+    }
+}
