@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * A node of the cluster.
@@ -30,6 +31,11 @@ public record Member(
     /** Has the value {@code false} on a node with {@code run-jobs: false}; other nodes lack it. */
     public static final String RUN_JOBS_TAG = "dkron_run_jobs";
 
+    /** Holds the node's setting {@code slots}; a node without that limit lacks it. */
+    public static final String SLOTS_TAG = "dkron_slots";
+
+    private static final Pattern SLOTS = Pattern.compile("\\d{1,9}");
+
     public Member {
         Objects.requireNonNull(id, "id");
         Objects.requireNonNull(name, "name");
@@ -42,6 +48,12 @@ public record Member(
     /** Whether it runs jobs at all. */
     public boolean runsJobs() {
         return !"false".equals(tags.get(RUN_JOBS_TAG));
+    }
+
+    /** The most that the weights of its executions may add up to; 0 if there is no limit. */
+    public int slots() {
+        String slots = tags.get(SLOTS_TAG);
+        return slots != null && SLOTS.matcher(slots).matches() ? Integer.parseInt(slots) : 0;
     }
 
     /** Whether it accepts new runs. */

@@ -12,27 +12,15 @@ import java.util.random.RandomGenerator;
 
 /**
  * Selects the members on which a job runs: live members with all of the job's tags. If tags have counts, the smallest
- * one limits the number of members, which are then chosen at random. Pure, except for the random source.
+ * one limits the number of members. Pure, except for the random source.
  */
 public final class TargetSelector {
     private static final Comparator<Member> BY_NAME = Comparator.comparing(Member::name);
 
     private TargetSelector() {}
 
-    /**
-     * The members for a run, ordered by name.
-     *
-     * @param tags the job's tags, {@code key} to {@code value} or {@code value:count}; if empty, all members match
-     * @param region select only members of this region; empty for all regions
-     * @return empty if no member matches, or if a count is not a number of at least 1
-     */
-    public static List<Member> select(
-            SortedMap<String, String> tags, Collection<Member> members, String region, RandomGenerator random) {
-        List<Member> matching = matching(tags, members, region);
-        int count = count(tags);
-        if (matching.size() <= count) {
-            return count < 1 ? List.of() : matching;
-        }
+    /** So many of the members at random, ordered by name. */
+    public static List<Member> pick(List<Member> matching, int count, RandomGenerator random) {
         List<Member> pool = new ArrayList<>(matching);
         for (int i = 0; i < count; i++) { // the first steps of a Fisher-Yates shuffle
             int j = i + random.nextInt(pool.size() - i);
@@ -75,13 +63,17 @@ public final class TargetSelector {
             SortedMap<String, String> tags, Collection<Member> members, String region, Predicate<Member> wanted) {
         List<Member> found = new ArrayList<>(members.size());
         for (Member member : members) {
-            boolean inRegion = region.isEmpty() || region.equals(member.tags().getOrDefault("region", region));
-            if (wanted.test(member) && inRegion && accepts(member, tags)) {
+            if (wanted.test(member) && inRegion(member, region) && accepts(member, tags)) {
                 found.add(member);
             }
         }
         found.sort(BY_NAME);
         return Collections.unmodifiableList(found);
+    }
+
+    /** @param region empty for all regions */
+    public static boolean inRegion(Member member, String region) {
+        return region.isEmpty() || region.equals(member.tags().getOrDefault("region", region));
     }
 
     /** Whether the member runs jobs and has all these tags; ignores counts, its status and its region. */
@@ -101,7 +93,7 @@ public final class TargetSelector {
     }
 
     /** The smallest count of the tags; {@code Integer.MAX_VALUE} if there is none, 0 if one is invalid. */
-    private static int count(SortedMap<String, String> tags) {
+    public static int count(SortedMap<String, String> tags) {
         int smallest = Integer.MAX_VALUE;
         for (String tag : tags.values()) {
             int colon = tag.indexOf(':');

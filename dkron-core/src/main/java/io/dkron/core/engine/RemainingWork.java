@@ -47,8 +47,15 @@ public sealed interface RemainingWork {
          * A selected member.
          *
          * @param journal id of its journal when it was selected
+         * @param wave see {@link Execution#wave}
+         * @param waits whether it does not start at once: its wave is a later one, or it has no free slots
          */
-        public record Target(String node, String journal) {}
+        public record Target(String node, String journal, int wave, boolean waits) {
+            /** One that starts at once. */
+            public Target(String node, String journal) {
+                this(node, journal, 0, false);
+            }
+        }
 
         public Start {
             Objects.requireNonNull(job, "job");
@@ -89,8 +96,8 @@ public sealed interface RemainingWork {
                             group,
                             trigger,
                             scheduledAt,
-                            Optional.empty(),
-                            ExecutionState.RUNNING,
+                            target.waits() && target.wave() <= 1 ? Optional.of(at) : Optional.empty(),
+                            target.waits() ? ExecutionState.WAITING : ExecutionState.RUNNING,
                             at,
                             Optional.empty(),
                             target.journal(),
@@ -99,6 +106,7 @@ public sealed interface RemainingWork {
                     .with()
                     .startedBy(startedBy)
                     .input(input)
+                    .wave(target.wave())
                     .build();
         }
     }

@@ -6,6 +6,7 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
+import io.dkron.core.json.JsonNumber;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
@@ -32,6 +33,8 @@ public final class RemainingWorkJson {
             RunInputJson.FIELD,
             "at",
             "targets",
+            "waves",
+            "waiting",
             "after",
             "dependents");
     private static final String START = "start";
@@ -91,6 +94,13 @@ public final class RemainingWorkJson {
         start.targets()
                 .forEach(t -> json.startArray().text(t.node()).text(t.journal()).endArray());
         json.endArray();
+        if (start.targets().stream().anyMatch(t -> t.wave() > 0 || t.waits())) { // older versions read only pairs
+            json.name("waves").startArray();
+            start.targets().forEach(t -> json.number(t.wave()));
+            json.endArray().name("waiting").startArray();
+            start.targets().forEach(t -> json.bool(t.waits()));
+            json.endArray();
+        }
     }
 
     private static RemainingWork read(Map<String, Object> object) {
@@ -114,10 +124,18 @@ public final class RemainingWorkJson {
 
     private static RemainingWork.Start start(JsonFields in, JobName job, String uid, long group, RunInput input) {
         List<RemainingWork.Start.Target> targets = new ArrayList<>();
+        List<Object> waves = in.list("waves");
+        List<Object> waiting = in.list("waiting");
         for (Object each : in.list("targets")) {
             if (each instanceof List<?> pair && pair.size() == 2) {
+                int i = targets.size();
                 targets.add(new RemainingWork.Start.Target(
-                        pair.get(0).toString(), pair.get(1).toString()));
+                        pair.get(0).toString(),
+                        pair.get(1).toString(),
+                        i < waves.size() && waves.get(i) instanceof JsonNumber wave
+                                ? wave.value().intValue()
+                                : 0,
+                        i < waiting.size() && waiting.get(i).equals(true)));
             } else {
                 in.wrong("targets", "contains an invalid pair of node and journal: " + each);
             }

@@ -15,7 +15,7 @@ import java.util.SortedMap;
  *
  * @param group number shared by all nodes and attempts of a firing or manual run, in nanoseconds since 1970
  * @param scheduledAt the due instant of the firing; empty for other triggers
- * @param notBefore when a waiting retry may start; empty in other states
+ * @param notBefore when a waiting execution may start; empty in other states, and until its wave is due
  * @param startedAt when it was recorded; the real start once the agent reported it
  * @param finishedAt present if and only if the state has ended
  * @param journal id of the node's journal when the execution was recorded; empty if there was no node (protocol P11)
@@ -31,6 +31,8 @@ import java.util.SortedMap;
  * @param cancelledBy the first caller who asked to cancel it; empty if nobody did
  * @param input what its run works for
  * @param result the values that it hands on to its followers; usually empty
+ * @param wave the number of its wave, from 1; 0 if its group does not run in waves
+ * @param firstNode the node of the first attempt, if this is a retry on another node; usually empty
  */
 public record Execution(
         ExecutionId id,
@@ -53,7 +55,9 @@ public record Execution(
         String startedBy,
         String cancelledBy,
         RunInput input,
-        SortedMap<String, String> result) {
+        SortedMap<String, String> result,
+        int wave,
+        Optional<String> firstNode) {
 
     public Execution {
         Objects.requireNonNull(termination, "termination");
@@ -73,6 +77,7 @@ public record Execution(
         processorErrors = List.copyOf(processorErrors);
         Objects.requireNonNull(input, "input");
         result = RunInput.copyOf(result);
+        Objects.requireNonNull(firstNode, "firstNode");
         if (state.ended() != finishedAt.isPresent()) {
             throw new IllegalArgumentException("execution " + id + ": " + state + " with end " + finishedAt);
         }
@@ -120,7 +125,9 @@ public record Execution(
                 startedBy,
                 cancelledBy,
                 RunInput.NONE,
-                Collections.emptySortedMap());
+                Collections.emptySortedMap(),
+                0,
+                Optional.empty());
     }
 
     /** An execution without termination and callers. Plug-ins may be compiled against this constructor. */
@@ -205,6 +212,21 @@ public record Execution(
         return key.attempt();
     }
 
+    /** The node of its first attempt. Within a group, it identifies an execution together with its retries. */
+    public String origin() {
+        return firstNode.orElse(node());
+    }
+
+    /** Whether it belongs to a wave that has not been given a time to start. */
+    public boolean awaitsWave() {
+        return wave > 0 && state == ExecutionState.WAITING && notBefore.isEmpty();
+    }
+
+    /** Whether it is the first attempt in a wave, and was cancelled. Its node then lacks the result that the others have. */
+    public boolean isLeftOut() {
+        return wave > 0 && state == ExecutionState.CANCELLED && attempt() == 1;
+    }
+
     public boolean success() {
         return state == ExecutionState.SUCCESS;
     }
@@ -240,6 +262,11 @@ public record Execution(
                 .build();
     }
 
+    /** This new execution in the state waiting, until {@code due} at least. */
+    public Execution waiting(Instant due) {
+        return with().state(ExecutionState.WAITING).notBefore(Optional.of(due)).build();
+    }
+
     /** A builder that starts from this execution. */
     public Builder with() {
         return new Builder(this);
@@ -268,6 +295,8 @@ public record Execution(
         private String cancelledBy;
         private RunInput input;
         private SortedMap<String, String> result;
+        private int wave;
+        private Optional<String> firstNode;
 
         private Builder(Execution from) {
             id = from.id;
@@ -291,6 +320,8 @@ public record Execution(
             cancelledBy = from.cancelledBy;
             input = from.input;
             result = from.result;
+            wave = from.wave;
+            firstNode = from.firstNode;
         }
 
         public Builder id(ExecutionId value) {
@@ -398,6 +429,16 @@ public record Execution(
             return this;
         }
 
+        public Builder wave(int value) {
+            wave = value;
+            return this;
+        }
+
+        public Builder firstNode(Optional<String> value) {
+            firstNode = value;
+            return this;
+        }
+
         public Execution build() {
             return new Execution(
                     id,
@@ -420,7 +461,9 @@ public record Execution(
                     startedBy,
                     cancelledBy,
                     input,
-                    result);
+                    result,
+                    wave,
+                    firstNode);
         }
     }
 }

@@ -48,6 +48,8 @@ public final class ExecutionJson {
             "cancelled_by",
             RunInputJson.FIELD,
             "result",
+            "wave",
+            "first_node",
             "notifications");
     private static final Set<String> NOTIFICATION = Set.of("channel", "event", "state", "attempts", "at", "error");
     private static final String DELIVERED = "delivered";
@@ -106,6 +108,7 @@ public final class ExecutionJson {
                     .text("trigger", e.trigger().text())
                     .text("state", e.state().text());
             terminationAndCallers(json, e);
+            placement(json, e);
         }
         if (v4 && cut) {
             json.number("output_size", e.output().size());
@@ -127,6 +130,13 @@ public final class ExecutionJson {
         if (!e.cancelledBy().isEmpty()) {
             json.text("cancelled_by", e.cancelledBy());
         }
+    }
+
+    private static void placement(JsonOut json, Execution e) {
+        if (e.wave() > 0) {
+            json.number("wave", e.wave());
+        }
+        e.firstNode().ifPresent(node -> json.text("first_node", node));
     }
 
     private static void processorErrors(JsonOut json, Execution e) {
@@ -184,6 +194,7 @@ public final class ExecutionJson {
                     .text("trigger", e.trigger().text())
                     .text("state", e.state().text());
             terminationAndCallers(json, e);
+            placement(json, e);
             e.scheduledAt().ifPresent(t -> json.time("scheduled_at", t));
             RunInputJson.write(json, e.input());
             if (!e.result().isEmpty()) {
@@ -278,7 +289,9 @@ public final class ExecutionJson {
                 in.text("started_by", ""),
                 in.text("cancelled_by", ""),
                 RunInputJson.read(in, problems),
-                in.texts("result"));
+                in.texts("result"),
+                (int) in.integer("wave", 0, Integer.MAX_VALUE, 0),
+                Optional.of(in.text("first_node", "")).filter(node -> !node.isEmpty()));
     }
 
     private static OptionalInt exitCode(JsonFields in) {

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** The state of an execution. */
 public enum ExecutionState {
-    /** Recorded, but not started yet: a retry during its pause. */
+    /** Recorded, but not started yet: a retry during its pause, a later wave, or its node has no free slots. */
     WAITING("waiting"),
     /** Recorded and dispatched, or about to be. */
     RUNNING("running"),

@@ -309,6 +309,49 @@ public final class JobFields {
             .needs(Feature.JOB_DESCRIPTIONS)
             .add();
 
+    public static final JobField<Place> PLACE = field(
+                    "place",
+                    choice(Place.values(), Place::text, "At random", "The least busy", "The same as last time"),
+                    FieldGroup.TARGETS,
+                    "Choice of nodes")
+            .help("Which nodes run the job if more match than the count in its tags.")
+            .example("least_busy")
+            .needs(Feature.PLACEMENT)
+            .add();
+
+    public static final JobField<Integer> WEIGHT = field("weight", integer(1, 1_000_000), FieldGroup.TARGETS, "Weight")
+            .help("How many of a node's slots one execution takes.")
+            .example("2")
+            .advanced()
+            .needs(Feature.PLACEMENT)
+            .add();
+
+    public static final JobField<RetryNode> RETRY_NODE = field(
+                    "retry_node",
+                    choice(RetryNode.values(), RetryNode::text, "The same node", "Another node, if possible"),
+                    FieldGroup.RETRIES,
+                    "Node of a retry")
+            .help("Where a failed attempt is repeated. Another node needs a count in the tags.")
+            .example("other")
+            .advanced()
+            .needs(Feature.PLACEMENT)
+            .add();
+
+    public static final JobField<List<String>> RETRY_ON = field(
+                    "retry_on", nameList("cause", 32), FieldGroup.RETRIES, "Retry only on")
+            .help("The causes of failure that are retried, such as exit:75 or timeout. Empty: all.")
+            .example("[\"exit:75\",\"timeout\"]")
+            .check(RetryCauses::check)
+            .advanced()
+            .needs(Feature.PLACEMENT)
+            .add();
+
+    public static final JobField<Optional<Wave>> WAVE = field("wave", new WaveType(), FieldGroup.TARGETS, "Waves")
+            .help("The job runs on its nodes a few at a time, and stops if too many fail.")
+            .example("{\"size\":\"10%\",\"pause\":\"30s\",\"max_failures\":0}")
+            .needs(Feature.WAVES)
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

@@ -37,6 +37,7 @@ final class JobRecord {
             "last_group",
             "last_number",
             "live",
+            "last_nodes",
             "missed",
             "tally",
             "watch");
@@ -61,6 +62,9 @@ final class JobRecord {
         json.number("last_group", s.lastGroup()).number("last_number", s.lastNumber());
         if (!s.live().isEmpty()) {
             json.textsOrNull("live", s.live());
+        }
+        if (!s.lastNodes().isEmpty()) {
+            json.textsOrNull("last_nodes", s.lastNodes());
         }
         if (s.missedCount() != 0) {
             json.number("missed_count", s.missedCount());
@@ -129,6 +133,7 @@ final class JobRecord {
                 in.integer("last_group", 0, Long.MAX_VALUE, 0),
                 in.integer("last_number", 0, Long.MAX_VALUE, 0),
                 live(in),
+                in.list("last_nodes").stream().map(Object::toString).toList(),
                 status == JobStatus.RUNNING && !ours ? JobStatus.NONE : status,
                 in.integer("success_count", 0, Long.MAX_VALUE, 0),
                 in.integer("error_count", 0, Long.MAX_VALUE, 0),

@@ -22,6 +22,7 @@ import java.util.TreeMap;
  * @param lastGroup the number of the newest group, 0 if there was none; the next one is greater
  * @param lastNumber the highest number of any execution or group of this name; new numbers are greater
  * @param live the executions of all unfinished groups, which are the only ones that a new leader needs to read
+ * @param lastNodes where the newest group ran; kept only for a job with {@code place: same}
  * @param recent up to 20 groups, newest last
  * @param missedCount number of missed firings
  * @param skippedCount number of firings skipped by {@code forbid}
@@ -38,6 +39,7 @@ public record JobState(
         long lastGroup,
         long lastNumber,
         List<ExecutionId> live,
+        List<String> lastNodes,
         JobStatus status,
         long successCount,
         long errorCount,
@@ -60,6 +62,7 @@ public record JobState(
         Objects.requireNonNull(lastSuccess, "lastSuccess");
         Objects.requireNonNull(lastError, "lastError");
         live = List.copyOf(live);
+        lastNodes = List.copyOf(lastNodes);
         recent = RecentGroups.of(recent);
         missed = List.copyOf(missed);
         unknown = unknown.isEmpty()
@@ -80,6 +83,7 @@ public record JobState(
                 Optional.empty(),
                 0,
                 0,
+                List.of(),
                 List.of(),
                 JobStatus.NONE,
                 0,
@@ -111,6 +115,7 @@ public record JobState(
         private long lastGroup;
         private long lastNumber;
         private List<ExecutionId> live;
+        private List<String> lastNodes;
         private JobStatus status;
         private long successCount;
         private long errorCount;
@@ -134,6 +139,7 @@ public record JobState(
             lastGroup = from.lastGroup;
             lastNumber = from.lastNumber;
             live = from.live;
+            lastNodes = from.lastNodes;
             status = from.status;
             successCount = from.successCount;
             errorCount = from.errorCount;
@@ -190,6 +196,11 @@ public record JobState(
 
         public Builder live(List<ExecutionId> value) {
             live = value;
+            return this;
+        }
+
+        public Builder lastNodes(List<String> value) {
+            lastNodes = value;
             return this;
         }
 
@@ -269,6 +280,7 @@ public record JobState(
                     lastGroup,
                     lastNumber,
                     live,
+                    lastNodes,
                     status,
                     successCount,
                     errorCount,

@@ -32,7 +32,9 @@ class TargetSelectorTest {
     }
 
     private List<String> select(Map<String, String> tags) {
-        return TargetSelector.select(new TreeMap<>(tags), members, "global", random).stream()
+        List<Member> matching = TargetSelector.matching(new TreeMap<>(tags), members, "global");
+        int count = Math.min(matching.size(), TargetSelector.count(new TreeMap<>(tags)));
+        return TargetSelector.pick(matching, count, random).stream()
                 .map(Member::name)
                 .toList();
     }
@@ -64,9 +66,8 @@ class TargetSelectorTest {
 
     @Test
     void otherRegionsAreNoTargets() {
-        assertThat(TargetSelector.select(new TreeMap<>(), members, "europe", random))
-                .isEmpty();
-        assertThat(TargetSelector.select(new TreeMap<>(), members, "", random)).hasSize(4);
+        assertThat(TargetSelector.matching(new TreeMap<>(), members, "europe")).isEmpty();
+        assertThat(TargetSelector.matching(new TreeMap<>(), members, "")).hasSize(4);
     }
 
     @Test

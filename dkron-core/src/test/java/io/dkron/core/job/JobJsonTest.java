@@ -687,6 +687,7 @@ class JobJsonTest {
                     random.nextLong() >>> 1,
                     random.nextLong() >>> 1,
                     live,
+                    live.stream().map(ExecutionId::node).toList(),
                     JobStatus.values()[random.nextInt(6)],
                     random.nextInt(99),
                     random.nextInt(99),

@@ -2,6 +2,7 @@ package io.dkron.core.engine.dispatch;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.placement.NodeSlots;
 import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.RunNumbers;
@@ -17,12 +18,15 @@ import java.util.Optional;
 /** Moves a run to another member if its node certainly did not take the order (protocol P11). */
 public final class SubstitutionHandler {
     private final Placement placement;
+    private final NodeSlots slots;
     private final Writes writes;
     private final RunNumbers numbers;
     private final ExecutionFinisher finisher;
 
-    public SubstitutionHandler(Placement placement, Writes writes, RunNumbers numbers, ExecutionFinisher finisher) {
+    public SubstitutionHandler(
+            Placement placement, NodeSlots slots, Writes writes, RunNumbers numbers, ExecutionFinisher finisher) {
         this.placement = placement;
+        this.slots = slots;
         this.writes = writes;
         this.numbers = numbers;
         this.finisher = finisher;
@@ -32,18 +36,18 @@ public final class SubstitutionHandler {
      * Records an execution on another member, and the end of the one that it replaces.
      *
      * @param reason why the first node did not take the order
-     * @return the new execution, to be started; empty if there is no other member
+     * @return the new execution, to be started unless it waits for slots; empty if there is no other member
      */
-    Optional<Execution> replace(JobEntry entry, Execution refused, String reason, Instant now) {
+    public Optional<Execution> replace(JobEntry entry, Execution refused, String reason, Instant now) {
         Optional<Member> other = placement.chooseSubstitute(entry, refused);
         if (other.isEmpty()) {
             return Optional.empty();
         }
         Member chosen = other.get();
-        Execution instead = new Execution(
+        Execution running = new Execution(
                         new ExecutionId(numbers.next(entry, now), chosen.name()),
                         entry.name(),
-                        new RunKey(refused.key().jobUid(), refused.key().cause(), chosen.name(), 1),
+                        new RunKey(refused.key().jobUid(), refused.key().cause(), chosen.name(), refused.attempt()),
                         refused.group(),
                         refused.trigger(),
                         refused.scheduledAt(),
@@ -57,9 +61,16 @@ public final class SubstitutionHandler {
                 .with()
                 .startedBy(refused.startedBy())
                 .input(refused.input())
+                .wave(refused.wave())
+                .firstNode(Optional.of(refused.origin())
+                        .filter(first -> refused.attempt() > 1 && !first.equals(chosen.name())))
                 .build();
+        Execution instead = slots.admits(chosen, entry.definition()) ? running : running.waiting(now);
         entry.add(instead);
         writes.put(instead);
+        if (instead.state() == ExecutionState.WAITING) {
+            slots.enqueue(instead);
+        }
         Execution replaced = refused.with().replacement(chosen.name()).build();
         finisher.end(
                 replaced,

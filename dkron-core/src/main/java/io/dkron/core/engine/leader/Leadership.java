@@ -271,7 +271,7 @@ final class Leadership {
 
     /** These members came, went, or have another journal. */
     void membersChanged(Set<String> nodes, Instant now) {
-        runs.lostNodes().changed(nodes, now);
+        runs.membersChanged(nodes, now);
         admission.membersChanged();
         commits.endStep();
     }

@@ -59,6 +59,9 @@ final class Recovery {
 
     void run(ClockRules clock) {
         Instant now = clock.now();
+        takeover.executions().stream()
+                .filter(e -> e.state() == ExecutionState.RUNNING || e.state() == ExecutionState.LOST)
+                .forEach(runs::occupy);
         if (takeover.inParts()) {
             commits.prove(); // commits even if nothing is left to do, which deletes the record of the remaining work
             finish(takeover.remaining(), now);
@@ -116,7 +119,7 @@ final class Recovery {
                 saving.drop(entry, execution, now);
                 commits.endStep();
             } else if (execution.state() == ExecutionState.WAITING) {
-                runs.retries().waitFor(execution);
+                runs.resume(entry, execution);
             } else {
                 runs.reconciliation().recover(entry, execution, now);
                 runs.lostNodes().recover(execution, now);

@@ -5,39 +5,97 @@ import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
+import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.Place;
+import io.dkron.core.job.RetryNode;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.random.RandomGenerator;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /**
  * Chooses the nodes of every execution, and knows their load. No other part of the engine matches jobs with members. It
  * records and sends nothing.
  */
 public final class Placement {
+    private static final int MAX_REMEMBERED = 100; // nodes in a job's record
+
     private final Members members;
     private final RunsByNode runs;
-    private final String region;
-    private final RandomGenerator random;
+    private final NodeSlots slots;
+    private final NodeFilter filter;
+    private final NodeRanking ranking;
 
-    public Placement(LeaderContext context, Members members, RunsByNode runs) {
+    public Placement(LeaderContext context, Members members, RunsByNode runs, NodeSlots slots) {
         this.members = members;
         this.runs = runs;
-        this.region = context.settings().region();
-        this.random = context.random();
+        this.slots = slots;
+        this.filter = new NodeFilter(context.settings().region());
+        this.ranking = new NodeRanking(slots, context.random());
     }
 
-    /** The nodes for a new run, ordered by name; empty if none is available. */
-    public List<Member> choose(JobDefinition job) {
-        return TargetSelector.select(job.tags(), members.all(), region, random);
+    /** The nodes for a new run, ordered by name; empty if none is available. Full ones come last in the choice. */
+    public List<Member> choose(JobEntry entry, ToIntFunction<String> reserved) {
+        List<Member> candidates = candidates(entry);
+        int count = TargetSelector.count(entry.definition().tags());
+        return candidates.size() <= count ? candidates : ranking.best(entry, candidates, count, reserved);
     }
 
     /** Whether {@link #choose} would find a node. */
     public boolean canPlace(JobDefinition job) {
         return TargetSelector.wantsMoreThan(0, job.tags()) && !available(job).isEmpty();
+    }
+
+    /**
+     * Whether a new run need not wait for slots; also true if no node is available at all. A run on several nodes begins
+     * as soon as one has room, and its other executions wait for theirs. Only one run of a job does so at a time, so a
+     * node that stays full collects no backlog.
+     *
+     * @param reserved the slots of a node that are kept for runs ahead of this one, so that heavy runs do not starve
+     */
+    public boolean hasRoom(JobEntry entry, ToIntFunction<String> reserved) {
+        if (!members.anyHasSlots()) {
+            return true;
+        }
+        JobDefinition job = entry.definition();
+        List<Member> candidates = candidates(entry);
+        List<Member> full = candidates.stream()
+                .filter(m -> !slots.hasRoom(m, job, reserved))
+                .toList();
+        int free = candidates.size() - full.size();
+        if (full.isEmpty() || free >= TargetSelector.count(job.tags())) {
+            return true;
+        }
+        return free > 0
+                && !slots.hasWaiter(job.name())
+                && full.stream().allMatch(member -> reserved.applyAsInt(member.name()) == 0);
+    }
+
+    /** Whether {@link #hasRoom} can differ between this job and another one with the same tags, executor and weight. */
+    public static boolean hasOwnRoom(JobDefinition job) {
+        return job.get(JobFields.PLACE) == Place.SAME || TargetSelector.wantsMoreThan(1, job.tags());
+    }
+
+    /** The nodes with {@code slots} among which a new run would choose. */
+    public List<String> limitedNodes(JobEntry entry) {
+        return members.anyHasSlots()
+                ? candidates(entry).stream()
+                        .filter(member -> member.slots() > 0)
+                        .map(Member::name)
+                        .toList()
+                : List.of();
+    }
+
+    /** The listener gets a node that may have room again. It is called in the middle of a step, so it must start nothing. */
+    public void onRoom(Consumer<String> listener) {
+        slots.onRoom(listener);
     }
 
     /** Whether the job would run on more nodes than are available. */
@@ -47,12 +105,34 @@ public final class Placement {
 
     /** The members that match the job, are out of reach, and are expected back. */
     public List<Member> away(JobDefinition job) {
-        return TargetSelector.away(job.tags(), members.all(), region);
+        return TargetSelector.wantsMoreThan(0, job.tags()) ? judged(job, Optional.of(Exclusion.AWAY)) : List.of();
     }
 
-    /** The node for the next attempt, which is that of the previous one; empty if it cannot take the attempt now. */
-    public Optional<Member> chooseForRetry(JobDefinition job, Execution attempt) {
-        return members.alive(attempt.node()).filter(member -> TargetSelector.accepts(member, job.tags()));
+    /** A member that has the job's tags but can never run it, with the reason; for a message. */
+    public Optional<String> describeUnfit(JobDefinition job) {
+        return members.all().stream()
+                .filter(member -> member.alive() && TargetSelector.accepts(member, job.tags()))
+                .flatMap(member -> filter.mismatch(member, job).map(reason -> describe(reason, member, job)).stream())
+                .findFirst();
+    }
+
+    private String describe(Exclusion reason, Member member, JobDefinition job) {
+        return "node " + member.name() + " " + filter.describe(reason, member, job);
+    }
+
+    /** The member to which an execution is bound; empty if it cannot take the job now. It may be full. */
+    public Optional<Member> bound(JobDefinition job, String node) {
+        return members.find(node)
+                .filter(member -> filter.mismatch(member, job).isEmpty()
+                        && filter.unavailable(member).isEmpty());
+    }
+
+    /** Whether the node is a member that takes no work now, but may do so again. */
+    public boolean isExpectedBack(String node) {
+        return members.find(node)
+                .flatMap(filter::unavailable)
+                .filter(Exclusion::isTemporary)
+                .isPresent();
     }
 
     /**
@@ -61,32 +141,71 @@ public final class Placement {
      */
     public boolean excludes(JobDefinition job, String node) {
         return members.find(node)
-                .filter(member -> !TargetSelector.accepts(member, job.tags()))
+                .flatMap(member -> filter.mismatch(member, job))
                 .isPresent();
+    }
+
+    /** The node to which the next attempt moves; empty if it stays where this one failed. */
+    public Optional<Member> chooseForRetry(JobEntry entry, Execution failed) {
+        return best(entry, alternatives(entry, failed, failed.attempt() + 1));
     }
 
     /** Another node for an execution that its own node did not take (protocol P11); empty if there is none. */
     public Optional<Member> chooseSubstitute(JobEntry entry, Execution refused) {
-        List<Member> others = substitutes(entry, refused);
-        return others.isEmpty() ? Optional.empty() : Optional.of(others.get(random.nextInt(others.size())));
+        return best(entry, alternatives(entry, refused, refused.attempt()));
     }
 
     /** Whether {@link #chooseSubstitute} would find a node. */
     public boolean hasSubstitute(JobEntry entry, Execution execution) {
-        return !substitutes(entry, execution).isEmpty();
+        return !alternatives(entry, execution, execution.attempt()).isEmpty();
     }
 
-    /** The members that could have been chosen too, and that the group does not use yet. */
-    private List<Member> substitutes(JobEntry entry, Execution execution) {
-        if (execution.attempt() > 1
-                || !TargetSelector.counted(entry.definition().tags())) {
-            return List.of(); // an attempt is repeated where it failed; a job that runs everywhere has no other member
+    private Optional<Member> best(JobEntry entry, List<Member> candidates) {
+        return candidates.isEmpty()
+                ? Optional.empty()
+                : Optional.of(ranking.best(entry, candidates, 1, NodeSlots.NONE_RESERVED)
+                        .get(0));
+    }
+
+    /**
+     * The members that could have been chosen too, and that the group does not use yet. If there are none, a retry may
+     * return to a node on which one of its own earlier attempts failed.
+     */
+    private List<Member> alternatives(JobEntry entry, Execution from, int attempt) {
+        JobDefinition job = entry.definition();
+        if (!TargetSelector.counted(job.tags()) || (attempt > 1 && job.get(JobFields.RETRY_NODE) == RetryNode.SAME)) {
+            return List.of(); // a job that runs everywhere has no other member
         }
-        Set<String> taken = new HashSet<>();
-        entry.groups().get(execution.group()).executions().forEach(e -> taken.add(e.node()));
-        return available(entry.definition()).stream()
-                .filter(member -> !taken.contains(member.name()))
+        Set<String> used = new HashSet<>();
+        Set<String> closed = new HashSet<>(Set.of(from.node()));
+        for (Execution each : entry.groups().get(from.group()).executions()) {
+            used.add(each.node());
+            if (!each.origin().equals(from.origin()) || each.attempt() >= attempt) {
+                closed.add(each.node()); // it has its own part of the run, or has seen this run key
+            }
+        }
+        List<Member> open =
+                available(job).stream().filter(m -> !closed.contains(m.name())).toList();
+        List<Member> unused =
+                open.stream().filter(m -> !used.contains(m.name())).toList();
+        return unused.isEmpty() ? open : unused;
+    }
+
+    /** The nodes that the job's record keeps for the next choice. A group without a node does not change them. */
+    public static List<String> nodesToRemember(JobEntry entry, RunGroup group) {
+        JobDefinition job = entry.definition();
+        if (job.get(JobFields.PLACE) != Place.SAME || !TargetSelector.counted(job.tags())) {
+            return List.of();
+        }
+        List<String> nodes = group.lastAttempts().stream()
+                .filter(execution -> !execution.journal().isEmpty())
+                .map(Execution::node)
+                .sorted()
+                .limit(MAX_REMEMBERED)
                 .toList();
+        return nodes.isEmpty() || group.number() < entry.state().lastGroup()
+                ? entry.state().lastNodes()
+                : nodes;
     }
 
     /** How many executions run on the node, or may still run there. A retry counts from the end of its pause. */
@@ -94,7 +213,32 @@ public final class Placement {
         return runs.count(node);
     }
 
+    /** A job that stays on its nodes waits for them if they are full, so it has no others while they are available. */
+    private List<Member> candidates(JobEntry entry) {
+        JobDefinition job = entry.definition();
+        List<Member> available = available(job);
+        if (job.get(JobFields.PLACE) != Place.SAME) {
+            return available;
+        }
+        List<Member> last = available.stream()
+                .filter(member -> entry.state().lastNodes().contains(member.name()))
+                .toList();
+        return last.size() >= TargetSelector.count(job.tags()) ? last : available;
+    }
+
     private List<Member> available(JobDefinition job) {
-        return TargetSelector.matching(job.tags(), members.all(), region);
+        return judged(job, Optional.empty());
+    }
+
+    /** The members with this verdict, ordered by name. */
+    private List<Member> judged(JobDefinition job, Optional<Exclusion> verdict) {
+        List<Member> found = new ArrayList<>();
+        for (Member member : members.all()) {
+            if (filter.check(member, job).equals(verdict)) {
+                found.add(member);
+            }
+        }
+        found.sort(Comparator.comparing(Member::name));
+        return found;
     }
 }

@@ -4,6 +4,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,27 +15,39 @@ import java.util.Map;
 
 /** Which executions run on a node, or may: so a change of members costs only what runs on the members that changed. */
 public final class RunsByNode {
-    private record Run(JobName job, ExecutionId id, RunKey key) {}
+    private record Run(JobName job, ExecutionId id, RunKey key, int weight) {}
 
     private final Jobs jobs;
+    private final NodeSlots slots;
     private final Map<String, Map<RunKey, Run>> byNode = new HashMap<>();
 
-    public RunsByNode(Jobs jobs) {
+    public RunsByNode(Jobs jobs, NodeSlots slots) {
         this.jobs = jobs;
+        this.slots = slots;
     }
 
+    /** The execution takes its slots, unless it has them. It gives back as many, even if its job changes meanwhile. */
     public void add(Execution execution) {
-        byNode.computeIfAbsent(execution.node(), n -> new LinkedHashMap<>())
-                .put(execution.key(), new Run(execution.job(), execution.id(), execution.key()));
+        Map<RunKey, Run> runs = byNode.computeIfAbsent(execution.node(), n -> new LinkedHashMap<>());
+        if (!runs.containsKey(execution.key())) {
+            int weight = jobs.find(execution.job())
+                    .map(entry -> entry.definition().get(JobFields.WEIGHT))
+                    .orElse(1);
+            runs.put(execution.key(), new Run(execution.job(), execution.id(), execution.key(), weight));
+            slots.take(execution.node(), weight);
+        }
     }
 
+    /** The execution neither takes slots nor waits for them any more. */
     public void remove(Execution execution) {
+        slots.dequeue(execution);
         Map<RunKey, Run> runs = byNode.get(execution.node());
-        if (runs != null) {
-            runs.remove(execution.key());
+        Run removed = runs == null ? null : runs.remove(execution.key());
+        if (removed != null) {
             if (runs.isEmpty()) {
                 byNode.remove(execution.node());
             }
+            slots.release(execution.node(), removed.weight());
         }
     }
 

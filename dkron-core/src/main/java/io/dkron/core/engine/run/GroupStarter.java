@@ -5,6 +5,7 @@ import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.notice.NotificationPolicy;
+import io.dkron.core.engine.placement.NodeSlots;
 import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
@@ -15,12 +16,16 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Termination.Reason;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.RecentGroup;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /** Starts admitted runs: gets their nodes, records an execution for each, then orders them (protocol P2). */
 public final class GroupStarter {
@@ -29,6 +34,7 @@ public final class GroupStarter {
 
     private final LeaderContext context;
     private final Placement placement;
+    private final NodeSlots slots;
     private final Writes writes;
     private final SizeLimits sizes;
     private final RunNumbers numbers;
@@ -40,6 +46,7 @@ public final class GroupStarter {
     GroupStarter(
             LeaderContext context,
             Placement placement,
+            NodeSlots slots,
             Writes writes,
             SizeLimits sizes,
             RunNumbers numbers,
@@ -49,6 +56,7 @@ public final class GroupStarter {
             Results results) {
         this.context = context;
         this.placement = placement;
+        this.slots = slots;
         this.writes = writes;
         this.sizes = sizes;
         this.numbers = numbers;
@@ -60,12 +68,25 @@ public final class GroupStarter {
 
     /**
      * Records a group, and orders its executions once they are stored. If no member matches, the group is recorded as one
-     * failed execution that gives the reason. Only the admission calls this.
+     * failed execution that gives the reason. Executions on full nodes, and those of later waves, wait. Only the admission calls this.
      *
      * @return the group's number
      */
     public long start(JobEntry entry, PendingRun run, Instant now) {
-        List<Member> targets = placement.choose(entry.definition());
+        return start(entry, run, NodeSlots.NONE_RESERVED, now);
+    }
+
+    /** @param reserved see {@link Placement#hasRoom} */
+    public long start(JobEntry entry, PendingRun run, ToIntFunction<String> reserved, Instant now) {
+        return start(entry, run, placement.choose(entry, reserved), false, now);
+    }
+
+    /** As {@link #start}, but the run, or its first wave, starts on full nodes too. */
+    public long force(JobEntry entry, PendingRun run, Instant now) {
+        return start(entry, run, placement.choose(entry, NodeSlots.NONE_RESERVED), true, now);
+    }
+
+    private long start(JobEntry entry, PendingRun run, List<Member> targets, boolean forced, Instant now) {
         long number = numbers.next(entry, now);
         RunGroup group = entry.open(number);
         RemainingWork.Start manifest = new RemainingWork.Start(
@@ -78,9 +99,7 @@ public final class GroupStarter {
                 run.startedBy(),
                 run.input(),
                 now,
-                targets.stream()
-                        .map(t -> new RemainingWork.Start.Target(t.name(), t.journalId()))
-                        .toList());
+                plan(entry.definition(), targets, forced));
         List<Execution> executions = manifest.executions();
         if (targets.isEmpty()) {
             none(entry, group, manifest, Reason.NO_TARGET, noTarget(entry, run.scheduledAt(), now));
@@ -101,13 +120,29 @@ public final class GroupStarter {
         return number;
     }
 
+    private List<RemainingWork.Start.Target> plan(JobDefinition job, List<Member> nodes, boolean forced) {
+        int size =
+                job.get(JobFields.WAVE).map(wave -> wave.nodesOf(nodes.size())).orElse(0);
+        List<RemainingWork.Start.Target> targets = new ArrayList<>(nodes.size());
+        for (Member node : nodes) {
+            int wave = size == 0 ? 0 : targets.size() / size + 1;
+            boolean waits = wave > 1 || !(forced || slots.admits(node, job));
+            targets.add(new RemainingWork.Start.Target(node.name(), node.journalId(), wave, waits));
+        }
+        return targets;
+    }
+
     /** Why no member runs it: none ever matched, or those it waited for did not come back. */
     private String noTarget(JobEntry entry, Optional<Instant> scheduledAt, Instant now) {
         List<String> away =
                 placement.away(entry.definition()).stream().map(Member::name).toList();
         String none = "no target nodes found to run job " + entry.name();
         if (away.isEmpty()) {
-            return none;
+            return none
+                    + placement
+                            .describeUnfit(entry.definition())
+                            .map(why -> ": " + why)
+                            .orElse("");
         }
         String others = away.size() > NAMED ? " and " + (away.size() - NAMED) + " others" : "";
         String names = String.join(", ", away.subList(0, Math.min(NAMED, away.size()))) + others;
@@ -123,8 +158,13 @@ public final class GroupStarter {
     private void record(JobEntry entry, RemainingWork.Start manifest, List<Execution> executions, Instant now) {
         for (int i = 0; i < executions.size(); i++) {
             part(manifest, i);
-            writes.put(executions.get(i));
-            delivery.start(entry, executions.get(i), now);
+            Execution execution = executions.get(i);
+            writes.put(execution);
+            if (execution.state() == ExecutionState.RUNNING) {
+                delivery.start(entry, execution, now);
+            } else if (!execution.awaitsWave()) {
+                slots.enqueue(execution);
+            }
         }
     }
 
@@ -141,7 +181,9 @@ public final class GroupStarter {
         for (int i = 0; i < executions.size(); i++) {
             part(manifest, i);
             writes.put(executions.get(i));
-            notifications.started(entry, executions.get(i), now);
+            if (executions.get(i).state() == ExecutionState.RUNNING) {
+                notifications.started(entry, executions.get(i), now);
+            }
         }
     }
 
@@ -167,6 +209,7 @@ public final class GroupStarter {
                 .lastGroup(group.number())
                 .status(JobStatus.RUNNING)
                 .live(entry.live())
+                .lastNodes(Placement.nodesToRemember(entry, group))
                 .addRecent(new RecentGroup(group.number(), now, JobStatus.RUNNING, Duration.ZERO), RECENT));
         retention.prune(entry);
         writes.put(entry.job());

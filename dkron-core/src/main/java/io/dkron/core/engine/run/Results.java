@@ -6,6 +6,7 @@ import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.notice.RunWatch;
+import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
@@ -15,6 +16,7 @@ import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Records how executions ended, with all that follows: the job's counters, a retry, the end of the group. */
 public final class Results implements ExecutionFinisher {
@@ -22,6 +24,7 @@ public final class Results implements ExecutionFinisher {
     private final Writes writes;
     private final Delivery delivery;
     private final RetryHandler retries;
+    private final WaveScheduler waves;
     private final Retention retention;
     private final NotificationPolicy notifications;
     private final SuccessHandler successes;
@@ -32,6 +35,7 @@ public final class Results implements ExecutionFinisher {
             Writes writes,
             Delivery delivery,
             RetryHandler retries,
+            WaveScheduler waves,
             Retention retention,
             NotificationPolicy notifications,
             SuccessHandler successes) {
@@ -39,6 +43,7 @@ public final class Results implements ExecutionFinisher {
         this.writes = writes;
         this.delivery = delivery;
         this.retries = retries;
+        this.waves = waves;
         this.retention = retention;
         this.notifications = notifications;
         this.successes = successes;
@@ -70,9 +75,9 @@ public final class Results implements ExecutionFinisher {
      */
     public void finish(JobEntry entry, Execution ended, boolean mayRetry, Instant now) {
         RunGroup group = entry.groups().get(ended.group());
-        boolean wasLost = group.find(ended.id())
-                .filter(e -> e.state() == ExecutionState.LOST)
-                .isPresent();
+        Optional<ExecutionState> before = group.find(ended.id()).map(Execution::state);
+        boolean wasLost = before.equals(Optional.of(ExecutionState.LOST));
+        boolean neverStarted = before.equals(Optional.of(ExecutionState.WAITING));
         group.put(ended);
         if (ended.state().settled()) { // a lost one is asked for when its node is back
             delivery.forget(ended);
@@ -81,9 +86,10 @@ public final class Results implements ExecutionFinisher {
         count(entry, wasLost, ended);
         if (mayRetry && retries.wanted(entry, ended)) {
             retries.repeat(entry, ended, now);
-        } else {
+        } else if (!neverStarted || !ended.isLeftOut() || group.ended()) { // not one message for each node left out
             notifications.ended(entry, group, ended, wasLost, now);
         }
+        waves.review(entry, ended);
         settle(entry, group, now);
     }
 
@@ -122,6 +128,7 @@ public final class Results implements ExecutionFinisher {
         entry.set(state.with()
                 .status(state.lastGroup() == group.number() ? status : state.status())
                 .live(entry.live())
+                .lastNodes(Placement.nodesToRemember(entry, group))
                 .changeRecent(group.number(), status, group.took()));
         retention.prune(entry);
         writes.put(entry.job());

@@ -8,6 +8,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,7 +48,12 @@ public final class Retention {
     public void prune(JobEntry entry) {
         learn(entry);
         HashSet<ExecutionId> live = new HashSet<>(entry.live());
-        for (ExecutionId id : entry.kept().beyond(limit, id -> live.contains(id) || outbox.isOpen(entry.name(), id))) {
+        // The newest run in waves stays whole: its oldest executions are the ones that say why it stopped.
+        long whole = entry.definition().get(JobFields.WAVE).isPresent()
+                ? entry.state().lastGroup()
+                : Long.MAX_VALUE;
+        for (ExecutionId id : entry.kept()
+                .beyond(limit, id -> live.contains(id) || id.number() >= whole || outbox.isOpen(entry.name(), id))) {
             entry.kept().remove(id);
             writes.deleteLater(entry.name(), id);
         }

@@ -8,8 +8,10 @@ import io.dkron.core.engine.dispatch.OpenOrders;
 import io.dkron.core.engine.dispatch.Reconciliation;
 import io.dkron.core.engine.dispatch.SubstitutionHandler;
 import io.dkron.core.engine.notice.NotificationPolicy;
+import io.dkron.core.engine.placement.NodeSlots;
 import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.placement.RunsByNode;
+import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
@@ -20,6 +22,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
 import java.time.Instant;
+import java.util.Set;
 
 /**
  * Constructs the parts that start, watch and end executions, and connects them. They exist once for each leadership.
@@ -28,7 +31,9 @@ public final class Runs {
     private final Placement placement;
     private final Cancellations cancellations;
     private final Delivery delivery;
-    private final RetryHandler retries;
+    private final RunsByNode runs;
+    private final DeferredStarter deferred;
+    private final WaveScheduler waves;
     private final Results results;
     private final GroupStarter groups;
     private final Reports reports;
@@ -48,18 +53,23 @@ public final class Runs {
             SuccessHandler successes) {
         ExecutionFinisher finisher = this::end; // whoever starts a run may have to end it, and an end may start a retry
         RunNumbers numbers = new RunNumbers();
-        RunsByNode runs = new RunsByNode(jobs);
-        placement = new Placement(context, members, runs);
+        NodeSlots slots = new NodeSlots(members);
+        runs = new RunsByNode(jobs, slots);
+        placement = new Placement(context, members, runs, slots);
         cancellations = new Cancellations(context.fence(), writes);
         OpenOrders orders = new OpenOrders(context.fence(), jobs, members, writes, runs, cancellations);
-        SubstitutionHandler substitutes = new SubstitutionHandler(placement, writes, numbers, finisher);
+        SubstitutionHandler substitutes = new SubstitutionHandler(placement, slots, writes, numbers, finisher);
         delivery = new Delivery(
                 context, jobs, members, placement, timers, writes, orders, notifications, substitutes, finisher);
-        retries =
-                new RetryHandler(context, jobs, members, placement, timers, writes, sizes, numbers, delivery, finisher);
-        results = new Results(jobs, writes, delivery, retries, retention, notifications, successes);
+        deferred = new DeferredStarter(
+                context, jobs, members, placement, slots, timers, writes, delivery, substitutes, finisher);
+        slots.onRoom(deferred::wake);
+        waves = new WaveScheduler(jobs, timers, writes, deferred, finisher);
+        RetryHandler retries =
+                new RetryHandler(context, members, placement, slots, writes, sizes, numbers, delivery, deferred);
+        results = new Results(jobs, writes, delivery, retries, waves, retention, notifications, successes);
         groups = new GroupStarter(
-                context, placement, writes, sizes, numbers, retention, notifications, delivery, results);
+                context, placement, slots, writes, sizes, numbers, retention, notifications, delivery, results);
         reports = new Reports(
                 context.settings().processFor(),
                 sizes.output(context.settings().outputLimit()),
@@ -101,8 +111,23 @@ public final class Runs {
         return delivery;
     }
 
-    public RetryHandler retries() {
-        return retries;
+    /** An execution of an earlier leader that runs or is lost takes its slots. Call it before anything is started. */
+    public void occupy(Execution execution) {
+        runs.add(execution);
+    }
+
+    /** Takes over a waiting execution of an earlier leader. */
+    public void resume(JobEntry entry, Execution waiting) {
+        waves.review(entry, waiting);
+        if (!waiting.awaitsWave()) {
+            deferred.schedule(waiting);
+        }
+    }
+
+    /** Call whenever gossip reports a change; {@code nodes} came, went, or have another journal. */
+    public void membersChanged(Set<String> nodes, Instant now) {
+        lostNodes.changed(nodes, now);
+        deferred.membersChanged();
     }
 
     public Results results() {

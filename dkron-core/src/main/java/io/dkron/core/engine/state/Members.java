@@ -13,9 +13,15 @@ import java.util.TreeSet;
 /** The members of the cluster as gossip last showed them. */
 public final class Members {
     private final Map<String, Member> byName = new LinkedHashMap<>();
+    private boolean anyHasSlots;
 
     public Collection<Member> all() {
         return Collections.unmodifiableCollection(byName.values());
+    }
+
+    /** Whether any member limits its load by {@code slots}. */
+    public boolean anyHasSlots() {
+        return anyHasSlots;
     }
 
     public Optional<Member> find(String node) {
@@ -44,6 +50,7 @@ public final class Members {
         Map<String, Member> before = new LinkedHashMap<>(byName);
         byName.clear();
         members.forEach(m -> byName.put(m.name(), m));
+        anyHasSlots = members.stream().anyMatch(member -> member.slots() > 0);
         Set<String> changed = new TreeSet<>(before.keySet());
         changed.removeAll(byName.keySet());
         byName.forEach((name, member) -> {

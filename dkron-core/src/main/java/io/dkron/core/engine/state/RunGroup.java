@@ -3,6 +3,7 @@ package io.dkron.core.engine.state;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.Termination;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.time.Nanos;
@@ -106,31 +107,43 @@ public final class RunGroup {
         return Duration.between(start, end);
     }
 
-    /**
-     * The status over all nodes. Only the last attempt of each node counts. Executions that another node took over do not
-     * count, cancelled ones only if nothing else ended.
-     */
-    public JobStatus status() {
-        if (!ended()) {
-            return JobStatus.RUNNING;
-        }
+    /** The last attempt of each first execution, on whichever node. Cancelled and replaced executions do not count. */
+    public Collection<Execution> lastAttempts() {
         Map<String, Execution> last = new HashMap<>();
         for (Execution execution : executions.values()) {
             if (execution.state() != ExecutionState.CANCELLED
                     && execution.replacement().isEmpty()) {
-                last.merge(execution.node(), execution, (a, b) -> a.attempt() > b.attempt() ? a : b);
+                last.merge(execution.origin(), execution, (a, b) -> a.attempt() > b.attempt() ? a : b);
             }
         }
+        return last.values();
+    }
+
+    /** The status over the {@link #lastAttempts}. A run in waves that left nodes out is never a success. */
+    public JobStatus status() {
+        if (!ended()) {
+            return JobStatus.RUNNING;
+        }
+        Collection<Execution> last = lastAttempts();
         if (last.isEmpty()) {
             return JobStatus.CANCELLED;
         }
         int good = 0;
-        for (Execution execution : last.values()) {
+        for (Execution execution : last) {
             good += execution.success() ? 1 : 0;
         }
-        if (good == last.size()) {
-            return JobStatus.SUCCESS;
+        if (good < last.size()) {
+            return good == 0 ? JobStatus.FAILED : JobStatus.PARTIALLY_FAILED;
         }
-        return good == 0 ? JobStatus.FAILED : JobStatus.PARTIALLY_FAILED;
+        JobStatus status = JobStatus.SUCCESS;
+        for (Execution execution : executions.values()) {
+            if (execution.isLeftOut()) {
+                if (execution.termination().reason().equals(Optional.of(Termination.Reason.NOT_STARTED))) {
+                    return JobStatus.PARTIALLY_FAILED; // stopped for a lost execution that succeeded after all
+                }
+                status = JobStatus.CANCELLED;
+            }
+        }
+        return status;
     }
 }

@@ -1,0 +1,31 @@
+package io.dkron.core.engine.placement;
+
+import java.util.Locale;
+
+/** Why a member cannot take a job. The texts are public API. */
+public enum Exclusion {
+    /** It has {@code run-jobs: false}. */
+    RUNS_NO_JOBS,
+    /** It lacks one of the job's tags. */
+    TAGS,
+    /** It has fewer slots than the job's weight. */
+    TOO_SMALL,
+    /** It cannot run such an order. */
+    UNSUPPORTED,
+    /** It is not in the leader's region. */
+    REGION,
+    /** It has left the cluster. */
+    LEFT,
+    /** It is out of reach or shutting down, and expected back. */
+    AWAY;
+
+    /** Whether it may end by itself, so that an execution which is bound to the member waits for a while. */
+    public boolean isTemporary() {
+        return this == AWAY;
+    }
+
+    /** The form in JSON. */
+    public String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,75 @@
+package io.dkron.core.engine.placement;
+
+import io.dkron.core.cluster.Member;
+import io.dkron.core.cluster.TargetSelector;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Says whether a member can take a job, and why not. The leader chooses by it, and the API explains by it. Load is not
+ * judged here: a node that is merely full makes a run wait; see {@link NodeSlots}. Pure.
+ */
+public final class NodeFilter {
+    private final String region;
+
+    /** @param region the leader's; empty for all regions */
+    public NodeFilter(String region) {
+        this.region = region;
+    }
+
+    /** Why the member cannot be chosen for a new run; empty if it can. A lasting reason comes before a temporary one. */
+    public Optional<Exclusion> check(Member member, JobDefinition job) {
+        return mismatch(member, job)
+                .or(() -> TargetSelector.inRegion(member, region) ? Optional.empty() : Optional.of(Exclusion.REGION))
+                .or(() -> unavailable(member));
+    }
+
+    /** Why the member does not run this job, whatever its state. */
+    Optional<Exclusion> mismatch(Member member, JobDefinition job) {
+        if (!TargetSelector.accepts(member, job.tags())) {
+            return Optional.of(member.runsJobs() ? Exclusion.TAGS : Exclusion.RUNS_NO_JOBS);
+        }
+        int slots = member.slots();
+        if (slots > 0 && slots < job.get(JobFields.WEIGHT)) {
+            return Optional.of(Exclusion.TOO_SMALL);
+        }
+        return Optional.empty();
+    }
+
+    /** Why nothing starts on the member now. */
+    Optional<Exclusion> unavailable(Member member) {
+        if (!member.alive()) {
+            return Optional.of(member.away() ? Exclusion.AWAY : Exclusion.LEFT);
+        }
+        return Optional.empty();
+    }
+
+    /** The reason for people. It completes "node a1 ...". */
+    public String describe(Exclusion reason, Member member, JobDefinition job) {
+        return switch (reason) {
+            case RUNS_NO_JOBS -> "has run-jobs: false";
+            case TAGS -> missingTags(member, job);
+            case TOO_SMALL ->
+                "has slots: " + member.slots() + ", less than the job's weight of " + job.get(JobFields.WEIGHT);
+            case UNSUPPORTED -> "cannot run this job";
+            case REGION -> "is in region " + member.tags().get("region") + ", but the leader is in " + region;
+            case LEFT -> "has left the cluster";
+            case AWAY -> member.present() ? "is shutting down" : "is out of reach";
+        };
+    }
+
+    private static String missingTags(Member member, JobDefinition job) {
+        List<String> missing = new ArrayList<>();
+        job.tags().forEach((key, tag) -> {
+            String wanted = TargetSelector.value(tag);
+            String actual = member.tags().get(key);
+            if (!wanted.equals(actual)) {
+                missing.add(key + "=" + wanted + (actual == null ? "" : " (it has " + key + "=" + actual + ")"));
+            }
+        });
+        return (missing.size() == 1 ? "lacks the tag " : "lacks the tags ") + String.join(", ", missing);
+    }
+}

@@ -1,0 +1,150 @@
+package io.dkron.core.engine.run;
+
+import io.dkron.core.cluster.Member;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.dispatch.Delivery;
+import io.dkron.core.engine.dispatch.ExecutionFinisher;
+import io.dkron.core.engine.dispatch.SubstitutionHandler;
+import io.dkron.core.engine.placement.NodeSlots;
+import io.dkron.core.engine.placement.Placement;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.engine.state.Members;
+import io.dkron.core.engine.state.Timers;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.Termination.Reason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Starts executions that were recorded as waiting: retries, later waves, and those whose node was full. Each starts once its
+ * time has come, its node is there, and it is next in line for that node's slots (protocol P29).
+ */
+final class DeferredStarter {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    /** Before all other timers, except that {@link WaveScheduler} may first stop a wave. */
+    private static final Instant AT_ONCE = Instant.EPOCH.plusNanos(1);
+
+    private final LeaderContext context;
+    private final Jobs jobs;
+    private final Members members;
+    private final Placement placement;
+    private final NodeSlots slots;
+    private final Timers timers;
+    private final Writes writes;
+    private final Delivery delivery;
+    private final SubstitutionHandler substitutes;
+    private final ExecutionFinisher finisher;
+    private final Set<String> woken = new HashSet<>();
+
+    DeferredStarter(
+            LeaderContext context,
+            Jobs jobs,
+            Members members,
+            Placement placement,
+            NodeSlots slots,
+            Timers timers,
+            Writes writes,
+            Delivery delivery,
+            SubstitutionHandler substitutes,
+            ExecutionFinisher finisher) {
+        this.context = context;
+        this.jobs = jobs;
+        this.members = members;
+        this.placement = placement;
+        this.slots = slots;
+        this.timers = timers;
+        this.writes = writes;
+        this.delivery = delivery;
+        this.substitutes = substitutes;
+        this.finisher = finisher;
+    }
+
+    /** Looks at the execution when its {@code notBefore} has come. */
+    void schedule(Execution waiting) {
+        Instant due = waiting.notBefore().orElse(AT_ONCE);
+        schedule(waiting, due, due);
+    }
+
+    private void schedule(Execution waiting, Instant at, Instant since) {
+        timers.at(
+                at,
+                now -> jobs.find(waiting.job())
+                        .ifPresent(entry -> entry.find(waiting.id())
+                                .filter(e -> e.key().equals(waiting.key()) && e.state() == ExecutionState.WAITING)
+                                .ifPresent(e -> tryStart(entry, e, since, now))));
+    }
+
+    /** Nodes may have gone, or have other slots. */
+    void membersChanged() {
+        slots.awaitedNodes().forEach(this::wake);
+    }
+
+    /** The node may have room. Its line is served after the present step, one execution in each step. */
+    void wake(String node) {
+        if (slots.first(node).isPresent() && woken.add(node)) {
+            timers.at(AT_ONCE, now -> {
+                woken.remove(node);
+                slots.first(node).ifPresent(first -> {
+                    JobEntry entry = jobs.find(first.job()).orElseThrow();
+                    tryStart(entry, entry.find(first.id()).orElseThrow(), now, now); // leaving the line wakes the next
+                });
+            });
+        }
+    }
+
+    /** @param since from when it has been waiting for its node to be there */
+    private void tryStart(JobEntry entry, Execution waiting, Instant since, Instant now) {
+        Optional<Member> node = placement.bound(entry.definition(), waiting.node());
+        if (node.isEmpty()) {
+            slots.dequeue(waiting);
+            withoutNode(entry, waiting, since, now);
+        } else if (slots.isTurnOf(waiting, node.get(), entry.definition())) {
+            Execution running =
+                    waiting.running(now).with().journal(node.get().journalId()).build();
+            entry.update(running);
+            writes.put(running);
+            writes.guard(entry.name());
+            delivery.start(entry, running, now);
+            slots.dequeue(waiting);
+        } else {
+            slots.enqueue(waiting);
+        }
+    }
+
+    private void withoutNode(JobEntry entry, Execution waiting, Instant since, Instant now) {
+        boolean excluded = placement.excludes(entry.definition(), waiting.node());
+        String reason = "node " + waiting.node() + (excluded ? " no longer matches the job" : " is gone");
+        Optional<Execution> instead = substitutes.replace(entry, waiting, reason, now);
+        if (instead.isPresent()) {
+            instead.filter(e -> e.state() == ExecutionState.RUNNING).ifPresent(e -> delivery.start(entry, e, now));
+        } else if (!excluded && isExpected(waiting.node(), now) && now.isBefore(deadline(entry, since))) {
+            schedule(waiting, now.plus(POLL_INTERVAL), since);
+        } else { // no retry: it would be for the same node, and would wait as long
+            finisher.end(
+                    waiting.with().startedAt(now).build(),
+                    ExecutionState.FAILED,
+                    Reason.NOT_STARTED,
+                    reason + (waiting.attempt() > 1 ? ", so the attempt was not repeated" : ", so nothing was started"),
+                    false,
+                    now);
+        }
+    }
+
+    private boolean isExpected(String node, Instant now) {
+        return members.find(node).isPresent() ? placement.isExpectedBack(node) : now.isBefore(context.membersKnownAt());
+    }
+
+    /** An execution waits for its node as long as the job's firings do, and at least as long as a lost execution. */
+    private Instant deadline(JobEntry entry, Instant since) {
+        Instant from = since.isAfter(context.electedAt()) ? since : context.electedAt();
+        Duration grace = context.grace(entry.definition());
+        Duration lost = context.settings().lostAfter();
+        return from.plus(grace.compareTo(lost) > 0 ? grace : lost);
+    }
+}

@@ -1,0 +1,105 @@
+package io.dkron.core.engine.run;
+
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.dispatch.ExecutionFinisher;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.engine.state.Timers;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.Termination.Reason;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.Wave;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Takes a group through its waves (protocol P29). All its executions are recorded at the start, each with the number of
+ * its wave. The next step follows from their states alone, so a new leader continues where another one stopped.
+ */
+final class WaveScheduler {
+    private final Jobs jobs;
+    private final Timers timers;
+    private final Writes writes;
+    private final DeferredStarter starter;
+    private final ExecutionFinisher finisher;
+    private final Set<RunGroup> changed = new HashSet<>();
+
+    WaveScheduler(Jobs jobs, Timers timers, Writes writes, DeferredStarter starter, ExecutionFinisher finisher) {
+        this.jobs = jobs;
+        this.timers = timers;
+        this.writes = writes;
+        this.starter = starter;
+        this.finisher = finisher;
+    }
+
+    /** Has the execution's group looked at after the present step, before anything that waits is started. */
+    void review(JobEntry entry, Execution execution) {
+        RunGroup group = entry.groups().get(execution.group());
+        if (execution.wave() > 0 && changed.add(group)) {
+            timers.at(Instant.EPOCH, now -> {
+                if (jobs.find(entry.name()).filter(present -> present == entry).isPresent()) {
+                    advance(entry, group, now);
+                }
+                changed.remove(group);
+            });
+        }
+    }
+
+    private void advance(JobEntry entry, RunGroup group, Instant now) {
+        List<Execution> unstarted = group.executions().stream()
+                .filter(e -> e.state() == ExecutionState.WAITING && e.attempt() == 1)
+                .toList();
+        if (unstarted.isEmpty()) {
+            return;
+        }
+        Wave wave = entry.definition().get(JobFields.WAVE).orElse(Wave.DEFAULT);
+        long failures = group.lastAttempts().stream()
+                .filter(e -> e.state().ended() && !e.success())
+                .count();
+        if (failures > wave.maxFailures()) {
+            leaveOut(entry, unstarted, failures, wave, now);
+            return;
+        }
+        int current = group.executions().stream()
+                .filter(e -> !e.state().ended())
+                .mapToInt(Execution::wave)
+                .min()
+                .orElseThrow();
+        for (Execution execution : unstarted) {
+            if (execution.wave() == current && execution.awaitsWave()) {
+                release(entry, execution, now.plus(wave.pauseDuration()));
+            }
+        }
+    }
+
+    /** The end of the pause is stored, so that a new leader neither repeats nor skips it. */
+    private void release(JobEntry entry, Execution execution, Instant due) {
+        Execution released = execution.waiting(due);
+        entry.update(released);
+        writes.put(released);
+        writes.guard(entry.name());
+        starter.schedule(released);
+        writes.endStep();
+    }
+
+    private void leaveOut(JobEntry entry, List<Execution> unstarted, long failures, Wave wave, Instant now) {
+        writes.warn("waves stopped job=" + entry.name() + " group="
+                + unstarted.get(0).group() + " failed=" + failures + " not_started=" + unstarted.size());
+        String message = "not started: " + failures + (failures == 1 ? " node" : " nodes")
+                + " failed, and max_failures is " + wave.maxFailures();
+        for (Execution execution : unstarted) {
+            finisher.end(
+                    execution.with().startedAt(now).build(),
+                    ExecutionState.CANCELLED,
+                    Reason.NOT_STARTED,
+                    message,
+                    false,
+                    now);
+            writes.endStep();
+        }
+    }
+}
