@@ -12,6 +12,7 @@ if (page === 'login') {
     await import(`./${page}.js`);
 } else if (await startAccount()) {
     startShell();
+    import('./suspension-banner.js').then((banner) => banner.startSuspensions());
     if (page !== 'alerts') {
         (await import('./alert-banner.js')).startAlerts();
     }

@@ -14,7 +14,7 @@ import { say } from './words.js';
  * @typedef {{id: string, changes: {field: string, before: unknown, after: unknown}[]}} Revision
  */
 
-const KINDS = ['job', 'run', 'executions', 'alert', 'calendar', 'secret', 'user', 'token', 'session', 'login', 'member', 'raft', 'cluster'];
+const KINDS = ['job', 'run', 'executions', 'alert', 'calendar', 'secret', 'user', 'token', 'session', 'login', 'member', 'cordon', 'suspension', 'raft', 'cluster'];
 const JOB_KINDS = ['job', 'run', 'executions', 'alert'];
 const COLUMNS = ['time', 'caller', 'action', 'detail'];
 const HOUR = 3_600_000;
@@ -52,7 +52,7 @@ function detailOf({ kind, name, detail }) {
     if (id) {
         return el('a', { href: noun === 'group' ? jobPage(name, id) : runPage(name, id) }, say('audit.run'));
     }
-    const [, expectation, until] = (kind === 'alert' && /^(start_within|done_by|longest|unusual)(?: until (\S+))?$/.exec(detail)) || [];
+    const [, expectation, until] = (kind === 'alert' && /^(start_within|done_by|longest|unusual|suspend_after)(?: until (\S+))?$/.exec(detail)) || [];
     if (expectation) {
         return [say(`alerts.kind.${expectation}`), until ? `, ${say('alerts.until', stamp(instant(until), Date.now()))}` : null];
     }

@@ -17,12 +17,14 @@ import { chip, setChip, statusIcon } from './status.js';
 import { live } from './stream.js';
 import { cut, plain } from './text.js';
 import { eachSecond } from './ticker.js';
+import { instant, stamp } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 const COLUMNS = ['name', 'role', 'status', 'address', 'version', 'clock', 'tags', 'actions'];
 const PEER_COLUMNS = ['node', 'id', 'address', 'state', 'voter', 'actions'];
 const READ_EACH = 5; // seconds; clocks and indexes change without an event
 const LONGEST_TAG = 80;
+const LONGEST_REASON = 40;
 
 class Members extends Page {
     #members = new Map();
@@ -33,9 +35,10 @@ class Members extends Page {
     }
 
     async read(signal) {
-        const [overview, members, reasons] = await Promise.all([
-            get('/v1/overview', { signal }), get('/v1/members', { signal }), readReasons(signal)]);
+        const [overview, members, cordons, reasons] = await Promise.all([
+            get('/v1/overview', { signal }), get('/v1/members', { signal }), get('/v1/cordons', { signal }), readReasons(signal)]);
         const raft = overview.cluster.raft ? await get('/v1/raft', { signal }) : null;
+        members.forEach((member) => { member.cordon = cordons.find(({ node }) => node === member.Name); }); // with what still runs
         return { overview, members, reasons, raft };
     }
 
@@ -50,7 +53,7 @@ class Members extends Page {
     }
 
     events(list) {
-        if (list.some(({ type }) => type === 'member' || type === 'cluster')) {
+        if (list.some(({ type }) => ['member', 'cluster', 'maintenance'].includes(type))) {
             this.reloadSoon(1000);
         }
     }
@@ -69,6 +72,11 @@ class Members extends Page {
         this.howToLeave = el('p', { class: 'muted small-print' }, say(may('admin') ? 'members.leave.others' : 'members.readOnly'));
         this.store = el('dl', { class: 'run-facts store-facts' });
         this.storeChip = el('span', { class: 'count' });
+        if (may('run')) {
+            const suspend = async () => (await import('./maintenance-dialogs.js')).suspend();
+            this.querySelector('.page-head').append(el('div', { class: 'actions' },
+                el('button', { type: 'button', class: 'button', on: { click: suspend } }, icon('disabled'), el('span', {}, say('suspend.title')))));
+        }
         this.body.append(this.line,
             panel('h-store', say('store.title'), this.storeChip, this.store),
             panel('h-members', say('members.list'), this.count, this.table, this.howToLeave, this.alone),
@@ -151,7 +159,8 @@ class MemberRow {
         this.page = page;
         this.chip = chip('');
         this.cells = Object.fromEntries(COLUMNS.map((name) => [name, el('td', { role: 'cell', class: `c-${name}` })]));
-        this.cells.status.append(this.chip);
+        this.cordon = el('span');
+        this.cells.status.append(this.chip, this.cordon);
         this.cells.clock.dataset.label = say('members.column.clock');
         this.node = el('tr', { role: 'row' }, Object.values(this.cells));
     }
@@ -162,6 +171,7 @@ class MemberRow {
         const leads = member.Name === state.leader;
         const here = member.Name === state.node;
         setChip(this.chip, status);
+        setChildren(this.cordon, JSON.stringify(member.cordon ?? null), () => cordonNote(member.cordon));
         setChildren(cells.name, JSON.stringify([member.Name, leads, here]), () => [
             bdi(member.Name, { class: 'strong' }),
             leads ? el('span', { class: 'badge' }, icon('leader'), say('members.leads')) : null,
@@ -175,7 +185,8 @@ class MemberRow {
         this.#clock(state.clock_offsets?.[member.Name], here);
         setChildren(cells.tags, JSON.stringify(member.Tags), () => shownTags(member).map(([key, value]) =>
             el('span', { class: 'pair mono', title: plain(`${key}=${value}`) }, bdi(cut(`${key}=${value}`, LONGEST_TAG)))));
-        setChildren(cells.actions, `${status} ${here} ${leads} ${refusal}`, () => this.#actions(member, status, here, refusal));
+        setChildren(cells.actions, `${status} ${here} ${leads} ${refusal} ${Boolean(member.cordon)}`,
+            () => [this.#cordonButton(member), ' ', this.#actions(member, status, here, refusal)].flat());
     }
 
     #clock(seconds, here) {
@@ -184,6 +195,15 @@ class MemberRow {
         setText(cell, here ? say('members.clock.here') : clock ? clock.text : '\u2013');
         cell.classList.toggle('is-off', !here && Boolean(clock?.off));
         cell.title = here ? '' : say(!clock ? 'members.clock.unknown' : clock.off ? 'members.clock.off' : 'members.clock.what');
+    }
+
+    #cordonButton({ Name: name, cordon }) {
+        if (!may('admin')) {
+            return [];
+        }
+        return needsLeader(cordon ? button('enable', 'uncordon', name, (node) => this.page.act({
+            button: node, name, method: 'DELETE', url: `/v1/members/${encodeURIComponent(name)}/cordon`, done: 'uncordon.done', failed: 'uncordon.failed',
+        })) : button('disabled', 'cordon', name, async () => (await import('./maintenance-dialogs.js')).cordon(name)), 'admin');
     }
 
     #actions(member, status, here, refusal) {
@@ -284,6 +304,20 @@ function rows(known, items, keyOf, make, update) {
         kept.set(keyOf(item), row);
     }
     return kept;
+}
+
+/** Why and until when a member is cordoned, and whether anything still runs there. */
+function cordonNote(cordon) {
+    if (!cordon) {
+        return [];
+    }
+    const end = instant(cordon.until);
+    const running = Number(cordon.running);
+    return [
+        el('span', { class: 'strong below' }, say('cordon.state'), end === null ? '' : ` ${say('maintenance.until', stamp(end, Date.now()))}`),
+        el('span', { class: 'muted below', title: plain(`${cordon.reason} (${cordon.by})`) }, bdi(cut(cordon.reason, LONGEST_REASON))),
+        el('span', { class: 'muted below' }, running === 0 ? say('cordon.idle') : sayCount('cordon.running', running)),
+    ];
 }
 
 function aloneHint(member) {

@@ -24,6 +24,7 @@ const FOLDED_ROWS = 4;
 /** @type {Record<string, {look: string, icon: string, parts: (problem: Problem) => RowParts, all?: string}>} */
 const KINDS = {
     failed: { look: 'failed', icon: 'failed', parts: failedParts, all: runsPage({ state: 'failed', range: '7d' }) },
+    suspended: { look: 'failed', icon: 'disabled', parts: alertParts },
     missed: { look: 'missed', icon: 'missed', parts: missedParts, all: runsPage({ state: 'missed', range: '7d' }) },
     hanging: { look: 'waiting', icon: 'running', parts: hangingParts },
     late: { look: 'waiting', icon: 'clock', parts: alertParts },

@@ -21,10 +21,12 @@ export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE }, 
         .filter((alert) => wanted(alert.kind) && !hanging.some((job) => job.alert === alert))
         .map((alert) => ({ name: alert.job, alert }));
     const long = others((kind) => kind === 'longest');
-    const late = others((kind) => kind !== 'longest' && kind !== 'unusual');
+    const late = others((kind) => !['longest', 'unusual', 'suspend_after'].includes(kind));
+    const suspended = others((kind) => kind === 'suspend_after');
     const unusual = others((kind) => kind === 'unusual');
     return [
         { kind: 'failed', total: broken.total, problems: broken.jobs },
+        { kind: 'suspended', total: suspended.length, problems: suspended },
         { kind: 'missed', total: missed.total, problems: missed.jobs },
         { kind: 'hanging', total: Math.max(overdue.total, hanging.length + long.length), problems: [...hanging, ...long] },
         { kind: 'late', total: late.length, problems: late },

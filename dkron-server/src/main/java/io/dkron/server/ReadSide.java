@@ -13,6 +13,7 @@ import io.dkron.server.audit.AuditFeed;
 import io.dkron.server.backup.CommitFeed;
 import io.dkron.server.cluster.Clusters;
 import io.dkron.server.live.LiveHub;
+import io.dkron.server.live.MaintenanceEvents;
 import io.dkron.server.live.OutputHub;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.secret.SecretDirectory;
@@ -114,7 +115,10 @@ record ReadSide(
             listener = listener.andThen(audit.listener());
         }
         // The model comes after those: it reports the batch as applied.
-        parts.cluster().listener(listener.andThen(model).andThen(BatchListener.of(changed)));
+        parts.cluster()
+                .listener(listener.andThen(model)
+                        .andThen(new MaintenanceEvents(layout.keys(), live))
+                        .andThen(BatchListener.of(changed)));
         return new ReadSide(
                 live, outputs, waits, applied, model, reading, lists, accounts, secrets, records, commits, audits);
     }

@@ -203,6 +203,7 @@ public final class Server {
                 (int) settings.bytes(Setting.OUTPUT_LIMIT)));
         cluster = new ClusterService(membership, readiness, settings.string(Setting.BACKEND), this::leave);
         ServerGauges.register(metrics, jobs, copy.model(), readiness, cluster, leading);
+        ServerGauges.registerMaintenance(metrics, records);
     }
 
     /**

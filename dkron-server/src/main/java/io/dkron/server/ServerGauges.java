@@ -1,11 +1,13 @@
 package io.dkron.server;
 
 import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.ReadModel;
+import io.dkron.server.service.RecordService;
 import java.util.stream.Stream;
 
 /** Gauges whose values are read whenever somebody asks for the metrics. */
@@ -36,5 +38,16 @@ final class ServerGauges {
         metrics.ledJobs(
                 () -> cluster.leads() ? model.jobs().unordered().stream().map(CatalogJob::job) : Stream.empty());
         metrics.clockOffsets(cluster::clockOffsets);
+    }
+
+    static void registerMaintenance(ServerMetrics metrics, RecordService records) {
+        metrics.gauge(
+                "dkron_cordons",
+                "Cordoned nodes.",
+                () -> records.all(StoredKinds.CORDONS).size());
+        metrics.gauge(
+                "dkron_suspensions",
+                "Suspensions that users created.",
+                () -> records.all(StoredKinds.SUSPENSIONS).size());
     }
 }

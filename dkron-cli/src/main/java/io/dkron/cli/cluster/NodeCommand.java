@@ -21,8 +21,8 @@ import picocli.CommandLine.Spec;
 /** {@code dkron node} and its subcommands. */
 @Command(
         name = "node",
-        description = "List the servers and agents of the cluster.",
-        subcommands = NodeCommand.ListCommand.class)
+        description = "List and cordon the servers and agents of the cluster.",
+        subcommands = {NodeCommand.ListCommand.class, CordonCommands.Cordon.class, CordonCommands.Uncordon.class})
 public final class NodeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -75,8 +75,9 @@ public final class NodeCommand implements Callable<Integer> {
                     new ArrayList<>(List.of(List.of("NAME", "ROLE", "STATUS", "ADDRESS", "VERSION", "TAGS")));
             for (NodeRow node : NodeRow.all(api)) {
                 String role = node.name().equals(leader) ? "leader" : node.server() ? "server" : "agent";
+                String status = node.status() + (node.cordoned() ? ",cordoned" : "");
                 String version = node.tags().getOrDefault("version", "-");
-                rows.add(Stream.of(node.name(), role, node.status(), node.address(), version, tags(node))
+                rows.add(Stream.of(node.name(), role, status, node.address(), version, tags(node))
                         .map(Safe::text)
                         .toList());
             }

@@ -29,16 +29,20 @@ public final class StatusCommand extends ApiCommand {
         List<NodeRow> nodes = NodeRow.all(api);
         String leader = Fields.text(cluster, "leader");
         boolean storeUp = Fields.text(cluster, "store_status").equals("ok");
-        TextTable.print(
-                List.of(
-                        row("Leader", leader.isEmpty() ? "none is elected" : leader),
-                        row("Store", Fields.text(cluster, "store") + (storeUp ? ", available" : ", unavailable")),
-                        row("Servers", alive(nodes, true) + "; " + redundancy(cluster)),
-                        row("Agents", alive(nodes, false)),
-                        row("Jobs", jobs(Fields.object(overview, "jobs"))),
-                        row("Running", Fields.number(overview, "running")),
-                        row("As seen by", Fields.text(cluster, "node"))),
-                out());
+        List<List<String>> rows = new ArrayList<>(List.of(
+                row("Leader", leader.isEmpty() ? "none is elected" : leader),
+                row("Store", Fields.text(cluster, "store") + (storeUp ? ", available" : ", unavailable")),
+                row("Servers", alive(nodes, true) + "; " + redundancy(cluster)),
+                row("Agents", alive(nodes, false)),
+                row("Jobs", jobs(Fields.object(overview, "jobs"))),
+                row("Running", Fields.number(overview, "running"))));
+        List<String> cordoned =
+                nodes.stream().filter(NodeRow::cordoned).map(NodeRow::name).toList();
+        if (!cordoned.isEmpty()) {
+            rows.add(row("Cordoned", String.join(", ", cordoned)));
+        }
+        rows.add(row("As seen by", Fields.text(cluster, "node")));
+        TextTable.print(rows, out());
         return leader.isEmpty() || !storeUp ? FAILED : OK;
     }
 
@@ -73,7 +77,7 @@ public final class StatusCommand extends ApiCommand {
 
     private static String jobs(Map<String, Object> counts) {
         List<String> parts = new ArrayList<>(List.of(Fields.number(counts, "total")));
-        for (String state : List.of("failed", "partially_failed", "disabled")) {
+        for (String state : List.of("failed", "partially_failed", "disabled", "suspended")) {
             if (!Fields.number(counts, state).matches("0?")) {
                 parts.add(Fields.number(counts, state) + " " + state.replace('_', ' '));
             }

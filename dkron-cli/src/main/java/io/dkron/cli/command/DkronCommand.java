@@ -10,6 +10,7 @@ import io.dkron.cli.backup.BackupCommand;
 import io.dkron.cli.backup.RestoreCommand;
 import io.dkron.cli.cluster.NodeCommand;
 import io.dkron.cli.cluster.StatusCommand;
+import io.dkron.cli.cluster.SuspensionCommands;
 import io.dkron.cli.days.AlertsCommand;
 import io.dkron.cli.days.CalendarCommand;
 import io.dkron.cli.days.ReportCommand;
@@ -59,6 +60,8 @@ public final class DkronCommand implements Callable<Integer> {
             "job",
             "status",
             "node",
+            "suspend",
+            "resume",
             "apply",
             "validate",
             "login",
@@ -140,6 +143,8 @@ public final class DkronCommand implements Callable<Integer> {
         commands.put("job", JobCommand.class);
         commands.put("status", StatusCommand.class);
         commands.put("node", NodeCommand.class);
+        commands.put("suspend", SuspensionCommands.Suspend.class);
+        commands.put("resume", SuspensionCommands.Resume.class);
         commands.put("apply", ApplyCommand.class);
         commands.put("validate", ValidateCommand.class);
         commands.put("import", ImportCommand.class);

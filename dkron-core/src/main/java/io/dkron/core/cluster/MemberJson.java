@@ -1,6 +1,7 @@
 package io.dkron.core.cluster;
 
 import io.dkron.core.json.JsonOut;
+import java.util.Map;
 
 /** Members in the JSON of the API. Stateless. */
 public final class MemberJson {
@@ -12,6 +13,11 @@ public final class MemberJson {
      * @param listed whether to add {@code id} and {@code statusText}, which Dkron 4 has only in its list of members
      */
     public static void write(JsonOut json, Member member, boolean listed) {
+        write(json, member, listed, Map.of());
+    }
+
+    /** The same with further fields at the end. */
+    public static void write(JsonOut json, Member member, boolean listed, Map<String, Object> more) {
         json.startObject()
                 .text("Name", member.name())
                 .text("Addr", member.address())
@@ -29,6 +35,7 @@ public final class MemberJson {
         if (listed) {
             json.text("id", member.id()).text("statusText", member.status().text());
         }
+        more.forEach((name, value) -> json.name(name).value(value));
         json.endObject();
     }
 }

@@ -8,6 +8,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,6 +39,12 @@ public record Suspension(String id, String jobs, MaintenanceWindow window) {
         return Grant.parse(Role.RUN.text() + ":" + text)
                 .filter(grant -> grant.scope().equals(text))
                 .isPresent();
+    }
+
+    /** Whether one of the stored suspensions covers the job, or its own failures have suspended it. */
+    public static boolean isSuspended(Job job, Collection<Suspension> stored) {
+        return job.state().watch().isOpen(Alert.Kind.SUSPEND_AFTER)
+                || (!stored.isEmpty() && stored.stream().anyMatch(each -> each.covers(job.definition())));
     }
 
     /** The suspension that the job's {@code suspend_after} caused; empty if it has none. */

@@ -6,6 +6,7 @@ import io.dkron.core.cluster.MemberJson;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Request;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.JobRules;
 import io.dkron.core.json.Json;
@@ -22,6 +23,7 @@ import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.HistoryService;
+import io.dkron.server.service.RecordService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -52,6 +54,12 @@ public class MembersResource {
     private ClusterService cluster;
 
     @Inject
+    private CordonsResource cordons;
+
+    @Inject
+    private RecordService records;
+
+    @Inject
     private Settings settings;
 
     @GET
@@ -61,11 +69,17 @@ public class MembersResource {
         List<Member> members = cluster.members();
         return call.ok(Rendered.json(json -> {
                     json.startArray();
-                    members.forEach(member -> MemberJson.write(json, member, !call.v1()));
+                    members.forEach(member -> MemberJson.write(json, member, !call.v1(), cordonOf(member)));
                     json.endArray();
                 }))
                 .header("X-Total-Count", members.size())
                 .build();
+    }
+
+    private Map<String, Object> cordonOf(Member member) {
+        return records.find(StoredKinds.CORDONS, member.name())
+                .map(cordon -> Map.<String, Object>of("cordon", cordon.fields()))
+                .orElse(Map.of());
     }
 
     /** The names of the members that match the tags in the body. */
@@ -82,6 +96,21 @@ public class MembersResource {
                 }))
                 .header("X-Total-Count", matching.size())
                 .build();
+    }
+
+    @POST
+    @Needs(Role.ADMIN)
+    @Path("{name}/cordon")
+    public CompletionStage<Response> cordon(
+            @Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
+        return cordons.cordon(Call.of(http), name, body);
+    }
+
+    @DELETE
+    @Needs(Role.ADMIN)
+    @Path("{name}/cordon")
+    public CompletionStage<Response> uncordon(@Context HttpServletRequest http, @PathParam("name") String name) {
+        return cordons.lift(Call.of(http), name);
     }
 
     /** Forgets a failed member. */

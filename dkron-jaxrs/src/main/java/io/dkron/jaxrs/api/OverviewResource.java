@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.access.Role;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.Job;
@@ -10,6 +11,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.store.StoreException;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -23,6 +25,7 @@ import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
+import io.dkron.server.service.RecordService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -57,6 +60,9 @@ public class OverviewResource {
     @Inject
     private ClusterService cluster;
 
+    @Inject
+    private RecordService records;
+
     /**
      * The optional parts of the answer: results over time, and the maximum lengths of two lists. A list with 0 is left
      * out.
@@ -90,6 +96,7 @@ public class OverviewResource {
         json.number(
                         "disabled",
                         all.stream().filter(job -> job.definition().disabled()).count())
+                .number("suspended", all.stream().filter(this::isSuspended).count())
                 .endObject();
         json.number(
                 "running",
@@ -108,6 +115,10 @@ public class OverviewResource {
             owners(json.name("owners"), all, wanted.owners());
         }
         json.endObject();
+    }
+
+    private boolean isSuspended(Job job) {
+        return Suspension.isSuspended(job, records.all(StoredKinds.SUSPENSIONS).values());
     }
 
     private void cluster(JsonOut json) {

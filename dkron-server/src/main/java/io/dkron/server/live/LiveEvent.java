@@ -21,6 +21,7 @@ public record LiveEvent(EventId id, Type type, Optional<JobName> job, String dat
         ALERT("alert"),
         MEMBER("member"),
         CLUSTER("cluster"),
+        MAINTENANCE("maintenance"),
         /** The watcher has missed events and must read everything again. */
         RESET("reset");
 
@@ -32,7 +33,7 @@ public record LiveEvent(EventId id, Type type, Optional<JobName> job, String dat
 
         /** Whether such events belong to commits. These are the same on every server, with the same ids. */
         boolean ofCommit() {
-            return this != MEMBER && this != CLUSTER && this != RESET;
+            return this != MEMBER && this != CLUSTER && this != MAINTENANCE && this != RESET;
         }
 
         /** The name of the server-sent event. */

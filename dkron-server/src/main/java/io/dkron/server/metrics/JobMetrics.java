@@ -160,7 +160,7 @@ public final class JobMetrics {
         for (Map.Entry<Job, Runs> each : shown) {
             Job job = each.getKey();
             for (Alert.Kind kind : Alert.Kind.values()) {
-                if (job.definition().expect().has(kind)) {
+                if (job.definition().expect().has(kind) || job.state().watch().isOpen(kind)) {
                     out.sample(
                             name,
                             "job_name",

@@ -6,6 +6,7 @@ import io.dkron.core.engine.Request;
 import io.dkron.core.kind.RecordCache;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.kind.StoredKind;
+import io.dkron.core.maintenance.Suspension;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
@@ -24,5 +25,13 @@ public record RecordService(RecordCache cache, LeaderRoute leader) {
     /** See {@link Event.ChangeRecord} for the outcomes. */
     public CompletionStage<Outcome> change(Request request, RecordChange<?> change) {
         return leader.ask(request, now -> new Event.ChangeRecord(now, request, change));
+    }
+
+    public CompletionStage<Outcome> suspend(Request request, Suspension suspension) {
+        return leader.ask(request, now -> new Event.Suspend(now, request, suspension));
+    }
+
+    public CompletionStage<Outcome> resume(Request request, String suspension) {
+        return leader.ask(request, now -> new Event.Resume(now, request, suspension));
     }
 }

@@ -3,7 +3,6 @@ package io.dkron.core.engine.state;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.commit.Writes;
-import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
@@ -63,9 +62,7 @@ public final class Jobs {
 
     /** Whether a suspension covers the job now, or its own failures have suspended it (protocol P30). */
     public boolean isSuspended(JobEntry entry) {
-        return entry.state().watch().isOpen(Alert.Kind.SUSPEND_AFTER)
-                || (!suspensions.isEmpty()
-                        && suspensions.values().stream().anyMatch(each -> each.covers(entry.definition())));
+        return Suspension.isSuspended(entry.job(), suspensions.values());
     }
 
     /** Takes a job into memory and schedules its next firing. */

@@ -1,0 +1,73 @@
+// Lines above the pages that say which jobs are suspended, why, and until when.
+
+import { request } from './api.js';
+import { bdi, el, setChildren } from './dom.js';
+import { live } from './stream.js';
+import { eachSecond } from './ticker.js';
+import { instant, stamp } from './time.js';
+import { say, sayCount } from './words.js';
+
+/** @typedef {{id: string, jobs: string, reason: string, until: string|null, by: string, automatic: boolean, job_count: number, may_resume: boolean}} Suspension */
+
+const SHOWN = 3;
+
+const node = el('section', { id: 'suspensions', class: 'banner suspensions' });
+/** @type {Suspension[]} */
+let suspensions = [];
+let expanded = false;
+let stale = true;
+let reading = false;
+
+/** Shows them, and reads them again at most once a second after they changed. */
+export function startSuspensions() {
+    node.setAttribute('aria-label', say('suspensions.banner'));
+    live.addEventListener('stale', () => { stale = true; });
+    live.addEventListener('batch', (event) => {
+        stale ||= /** @type {CustomEvent<{type: string, data: {kind?: string}}[]>} */ (event).detail.some(({ type, data }) =>
+            type === 'maintenance' || (type === 'alert' && data.kind === 'suspend_after') || (type === 'job-deleted' && suspensions.length > 0));
+    });
+    eachSecond(() => stale && !reading && read());
+}
+
+async function read() {
+    [stale, reading] = [false, true];
+    try {
+        suspensions = (await request('/v1/suspensions')).data;
+        draw();
+    } catch (failure) { // the page says that the server is away
+        setTimeout(() => { stale ||= !(/** @type {{needsLogin?: boolean}} */ (failure)).needsLogin; }, 10_000);
+    } finally {
+        reading = false;
+    }
+}
+
+function draw() {
+    const shown = expanded ? suspensions : suspensions.slice(0, SHOWN);
+    const expand = () => {
+        expanded = true;
+        draw();
+    };
+    setChildren(node, JSON.stringify([shown, suspensions.length]), () => [
+        ...shown.map(line),
+        ...(shown.length < suspensions.length
+            ? [el('button', { type: 'button', class: 'button small', on: { click: expand } }, sayCount('suspensions.more', suspensions.length - shown.length))] : []),
+    ]);
+    if (suspensions.length === 0) {
+        node.remove();
+    } else if (!node.isConnected) {
+        document.getElementById('alerts')?.before(node);
+    }
+}
+
+/** @param {Suspension} suspension */
+function line(suspension) {
+    const { jobs, reason, by, automatic } = suspension;
+    const end = instant(suspension.until);
+    const resume = async () => (await import('./maintenance-dialogs.js')).resume(suspension);
+    return el('p', { class: 'alert-line' },
+        el('span', {},
+            el('strong', {}, jobs === '*' ? say('suspensions.all') : [say('suspensions.some'), ' ', bdi(jobs)]), ' ',
+            end === null ? say('suspensions.open') : say('maintenance.until', stamp(end, Date.now())), ': ', bdi(reason),
+            automatic ? null : [' (', bdi(by), ')']),
+        suspension.may_resume ? el('button', { type: 'button', class: 'button small', on: { click: resume } }, say('suspensions.resume')) : null);
+}
