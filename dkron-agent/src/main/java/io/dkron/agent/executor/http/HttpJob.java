@@ -1,7 +1,6 @@
 package io.dkron.agent.executor.http;
 
 import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallTls;
 import io.dkron.agent.executor.call.Secrets;
@@ -10,6 +9,7 @@ import io.dkron.core.job.ExpectedCodes;
 import io.dkron.core.job.HeaderLines;
 import io.dkron.core.job.HeaderLines.Header;
 import io.dkron.core.json.Json;
+import io.dkron.core.text.Re2;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,6 +40,8 @@ record HttpJob(
         Optional<Pattern> expression,
         CallTls tls,
         String remarks) {
+    private static final int MAX_EXPRESSION_ITEMS = 100_000;
+
 
     static HttpJob of(SortedMap<String, String> config) throws BadConfigException {
         String url = required(config, "url");
@@ -144,17 +146,12 @@ record HttpJob(
     }
 
     private static Optional<Pattern> expression(String text) throws BadConfigException {
-        if (ExpressionSize.isTooLarge(text)) {
-            throw new BadConfigException("expectBody is too large: with its repetitions written out it exceeds "
-                    + ExpressionSize.MAX + " items");
+        if (text.isEmpty()) {
+            return Optional.empty();
         }
-        try {
-            return text.isEmpty() ? Optional.empty() : Optional.of(Pattern.compile(text));
-        } catch (PatternSyntaxException e) {
-            throw new BadConfigException("expectBody is not an RE2 expression: " + e.getMessage());
-        } catch (StackOverflowError e) { // its parser calls itself for each parenthesis
-            throw new BadConfigException("expectBody is not an RE2 expression: it is nested too deeply");
-        }
+        StringBuilder fault = new StringBuilder();
+        return Optional.of(Re2.compile(text, MAX_EXPRESSION_ITEMS, fault::append)
+                .orElseThrow(() -> new BadConfigException("expectBody " + fault)));
     }
 
     /** The configuration as JSON, without secrets; a body may hold any, so its size stands for it. */

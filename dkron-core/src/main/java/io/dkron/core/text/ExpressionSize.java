@@ -1,4 +1,4 @@
-package io.dkron.agent.executor.http;
+package io.dkron.core.text;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -10,8 +10,6 @@ import java.util.regex.Pattern;
  * own, so {@code ((a{1000}){1000}){1000}} would fill the heap. Stateless.
  */
 final class ExpressionSize {
-    static final int MAX = 100_000;
-
     private static final Pattern REPETITION = Pattern.compile("\\{(\\d{1,4})(?:,(\\d{0,4}))?\\}");
     private static final Pattern NAMED_CLASS = Pattern.compile("\\[:\\^?[a-z]{1,8}:\\]");
 
@@ -20,15 +18,15 @@ final class ExpressionSize {
 
     private ExpressionSize() {}
 
-    /** Whether it has more than {@link #MAX} items once its repetitions are written out. Its syntax is not checked. */
-    static boolean isTooLarge(String expression) {
+    /** Whether it has more than {@code max} items once its repetitions are written out. Its syntax is not checked. */
+    static boolean exceeds(String expression, int max) {
         Matcher repetition = REPETITION.matcher(expression);
         Matcher empty = EMPTY.matcher(expression);
         Deque<Long> groupStarts = new ArrayDeque<>();
         long size = 0;
         long lastItem = 0;
         int at = 0;
-        while (at < expression.length() && size <= MAX) {
+        while (at < expression.length() && size <= max) {
             if (repetition.region(at, expression.length()).lookingAt()) {
                 long times = Math.max(1, Math.max(number(repetition.group(1)), number(repetition.group(2))));
                 size += lastItem * (times - 1);
@@ -47,7 +45,7 @@ final class ExpressionSize {
                 at = end;
             }
         }
-        return size > MAX;
+        return size > max;
     }
 
     private static int number(String digits) {

@@ -1,4 +1,4 @@
-package io.dkron.agent.executor.http;
+package io.dkron.core.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +15,7 @@ class ExpressionSizeTest {
                 "(a{1000})(?i){1000}"
             })
     void nestedRepetitionsMultiply(String expression) {
-        assertThat(ExpressionSize.isTooLarge(expression)).isTrue();
+        assertThat(ExpressionSize.exceeds(expression, 100_000)).isTrue();
     }
 
     @ParameterizedTest
@@ -30,6 +30,6 @@ class ExpressionSizeTest {
                 "a){5}"
             })
     void otherExpressionsAreLeftToTheLibrary(String expression) {
-        assertThat(ExpressionSize.isTooLarge(expression)).isFalse();
+        assertThat(ExpressionSize.exceeds(expression, 100_000)).isFalse();
     }
 }
