@@ -1,6 +1,7 @@
 package io.dkron.agent.executor;
 
 import io.dkron.agent.process.SecretVariables;
+import io.dkron.core.execution.RunVariables;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,7 @@ record InheritedEnvironment(Optional<String> locale, String files) {
     /** Turns a copy of this process's environment into that of its jobs. */
     void apply(Map<String, String> environment) {
         SecretVariables.removeFrom(environment);
+        environment.keySet().removeIf(RunVariables::isVariable); // of the run that started this node
         locale.ifPresent(before -> {
             environment.remove("LC_ALL");
             if (!before.isEmpty()) {

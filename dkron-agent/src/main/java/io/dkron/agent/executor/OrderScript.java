@@ -1,6 +1,7 @@
 package io.dkron.agent.executor;
 
 import io.dkron.agent.process.Programs;
+import io.dkron.core.execution.RunVariables;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -66,6 +67,12 @@ final class OrderScript {
                 .append("cd ")
                 .append(quote(command.cwd().toString()))
                 .append(" || exit 125\n");
+        if (command.user().isPresent()) {
+            // Its user cannot enter the run's directory, but can open the file through a descriptor of the first
+            // process.
+            script.append("exec 8<\"$_dk_d/result\"\n")
+                    .append("export " + RunVariables.RESULT + "=\"/proc/${_dk_me%% *}/fd/8\"\n");
+        }
         String env = variables(command, wrapped, script);
         script.append("exec 4>&-").append(env).append(' ').append(quote(setsid.toString()));
         command.user()

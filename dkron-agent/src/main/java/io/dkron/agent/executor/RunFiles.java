@@ -23,7 +23,8 @@ import java.util.regex.Pattern;
 /**
  * The files by which a node and a run's supervisor communicate, in the run's directory: {@code order}, what to execute;
  * {@code input}; {@code claim}, which only the one that starts the run can create; {@code status}, how it ended,
- * preallocated; {@code pipe}, if the output has to go through one. They outlive both.
+ * preallocated; {@code pipe}, if the output has to go through one;
+ * {@code result}, which the process creates unless it runs as another user. They outlive both.
  */
 final class RunFiles {
     private static final Logger LOG = System.getLogger(RunFiles.class.getName());
@@ -72,7 +73,10 @@ final class RunFiles {
             PrivateFiles.folder(directory);
         }
         if (command.payload().isPresent()) {
-            writeInput(command.payload().get(), command.user());
+            writeForUser("input", command.payload().get(), command.user());
+        }
+        if (command.user().isPresent()) {
+            writeForUser("result", new byte[0], command.user());
         }
         PrivateFiles.write(directory.resolve("status"), NO_STATUS);
         if (piped) {
@@ -91,15 +95,15 @@ final class RunFiles {
     }
 
     /** The job has it open, but may open it again by its name, as {@code /dev/stdin}: so it belongs to the job's user. */
-    private void writeInput(byte[] payload, Optional<Accounts.Account> user) throws IOException {
-        Path input = directory.resolve("input");
-        PrivateFiles.write(input, payload);
+    private void writeForUser(String name, byte[] content, Optional<Accounts.Account> user) throws IOException {
+        Path file = directory.resolve(name);
+        PrivateFiles.write(file, content);
         if (user.isPresent()) {
             try {
                 Files.setAttribute(
-                        input, "unix:uid", (int) Long.parseLong(user.get().uid()));
+                        file, "unix:uid", (int) Long.parseLong(user.get().uid()));
             } catch (FileSystemException e) { // only root may do this; else chroot fails too, and the output says so
-                LOG.log(Level.DEBUG, "input of a run stays with the user of the node file=" + input, e);
+                LOG.log(Level.DEBUG, "file of a run stays with the user of the node file=" + file, e);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.dkron.agent.executor;
 import io.dkron.agent.executor.Accounts.Account;
 import io.dkron.core.job.ByteSize;
 import io.dkron.core.job.CommandLine;
+import io.dkron.core.job.ParameterUse;
 import io.dkron.core.job.ShellEnv;
 import io.dkron.core.job.ShellScript;
 import io.dkron.core.text.GoBool;
@@ -54,9 +55,11 @@ record ShellCommand(
         }
     }
 
-    static ShellCommand of(SortedMap<String, String> config, String job, Accounts accounts) throws CannotRunException {
+    /** @param params values of the job's parameters, by name */
+    static ShellCommand of(SortedMap<String, String> config, String job, Map<String, String> params, Accounts accounts)
+            throws CannotRunException {
         try {
-            return read(config, job, accounts);
+            return read(config, job, params, accounts);
         } catch (InvalidPathException e) {
             throw new CannotRunException("\"" + e.getInput() + "\" cannot be the name of a file: " + e.getReason()
                     + ". If it is one, the node runs in a locale without these characters: start it with"
@@ -64,7 +67,8 @@ record ShellCommand(
         }
     }
 
-    private static ShellCommand read(SortedMap<String, String> config, String job, Accounts accounts)
+    private static ShellCommand read(
+            SortedMap<String, String> config, String job, Map<String, String> params, Accounts accounts)
             throws CannotRunException {
         String command = config.getOrDefault("command", "");
         if (command.isBlank()) {
@@ -75,7 +79,7 @@ record ShellCommand(
         Optional<Account> user = su.isEmpty() ? Optional.empty() : Optional.of(accounts.find(su));
         List<Map.Entry<String, String>> own = environment(config.getOrDefault("env", ""));
         Path cwd = directory(config.getOrDefault("cwd", ""));
-        Program program = shell ? script(command) : program(command, cwd, own);
+        Program program = shell ? script(command) : program(command, params, cwd, own);
         List<String> argv = program.argv();
         for (String word : argv) {
             if (word.indexOf('\0') >= 0) {
@@ -104,12 +108,13 @@ record ShellCommand(
                 ScriptInspection.named(command, cwd, program.file()));
     }
 
-    /** With that variable, unless the job sets it. */
-    ShellCommand withDefault(String name, String value) {
+    /** With these variables, except for those that the job sets. */
+    ShellCommand withDefaults(Map<String, String> variables) {
         return new ShellCommand(
                 text,
                 argv,
-                Stream.concat(Stream.of(Map.entry(name, value)), env.stream()).toList(),
+                Stream.concat(Map.copyOf(variables).entrySet().stream(), env.stream())
+                        .toList(),
                 cwd,
                 payload,
                 user,
@@ -137,7 +142,8 @@ record ShellCommand(
                 first.endsWith(".sh") ? SystemPrograms.find(first) : Optional.empty());
     }
 
-    private static Program program(String command, Path cwd, List<Map.Entry<String, String>> env)
+    private static Program program(
+            String command, Map<String, String> params, Path cwd, List<Map.Entry<String, String>> env)
             throws CannotRunException {
         StringBuilder fault = new StringBuilder();
         List<String> words = CommandLine.parse(command, fault::append)
@@ -147,7 +153,7 @@ record ShellCommand(
             throw new CannotRunException("shell: Command missing");
         }
         String program = words.get(0);
-        List<String> argv = new ArrayList<>(words);
+        List<String> argv = new ArrayList<>(ParameterUse.words(words, params));
         if (program.indexOf('/') >= 0) {
             checkProgram(program, cwd.resolve(program));
             return new Program(argv, Optional.empty());

@@ -1,5 +1,7 @@
 package io.dkron.agent.executor;
 
+import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.RunVariables;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.Executor;
@@ -12,7 +14,9 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -158,11 +162,16 @@ public final class ShellExecutor implements Executor, AutoCloseable {
     }
 
     private ShellCommand command(RunContext context) throws ShellCommand.CannotRunException {
-        ShellCommand command =
-                ShellCommand.of(context.order().config(), context.order().job().value(), accounts);
-        return context.traceParent()
-                .map(span -> command.withDefault("TRACEPARENT", span))
-                .orElse(command);
+        RunOrder order = context.order();
+        ShellCommand command = ShellCommand.of(
+                order.config(), order.job().value(), order.variables().params(), accounts);
+        Map<String, String> variables = new HashMap<>(order.variables().environment());
+        context.traceParent().ifPresent(span -> variables.put("TRACEPARENT", span));
+        if (command.user().isEmpty()) { // another user reaches the file in another way; see OrderScript
+            variables.put(
+                    RunVariables.RESULT, context.resultFile().toAbsolutePath().toString());
+        }
+        return command.withDefaults(variables);
     }
 
     private ShellRun adopted(RunContext context, RunFiles files) {

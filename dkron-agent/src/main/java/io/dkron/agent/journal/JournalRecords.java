@@ -2,7 +2,9 @@ package io.dkron.agent.journal;
 
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.execution.RunKey;
+import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.RunVariables;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -66,8 +68,29 @@ final class JournalRecords {
         return record(NUMBER, out -> out.writeLong(last));
     }
 
+    /**
+     * Older versions stop reading before the variables. If the run needs them, those versions find a deadline that has passed:
+     * they follow its process, but do not start it.
+     */
     static byte[] accepted(AcceptedRun run) {
-        return record(keeps(run) ? ACCEPTED_KEEPING : ACCEPTED, out -> write(out, run));
+        RunOrder order = run.order();
+        return record(keeps(run) ? ACCEPTED_KEEPING : ACCEPTED, out -> {
+            write(out, order.variables().required() ? with(run, order.until(Instant.EPOCH)) : run);
+            if (!order.variables().equals(RunVariables.NONE)) {
+                ValueCodec.write(out, order.deadline());
+                ValueCodec.write(out, order.variables());
+            }
+        });
+    }
+
+    private static AcceptedRun withVariables(AcceptedRun run, DataInputStream in) throws IOException {
+        return in.available() > 0
+                ? with(run, run.order().until(ValueCodec.instant(in)).with(ValueCodec.variables(in)))
+                : run;
+    }
+
+    private static AcceptedRun with(AcceptedRun run, RunOrder order) {
+        return new AcceptedRun(run.number(), order, run.at());
     }
 
     static byte[] ended(AcceptedRun run, RunReport report) {
@@ -119,7 +142,7 @@ final class JournalRecords {
             case OPENED -> visitor.opened(ValueCodec.text(in));
             case FENCE -> visitor.fence(ValueCodec.fence(in));
             case NUMBER -> visitor.number(in.readLong());
-            case ACCEPTED, ACCEPTED_KEEPING -> visitor.accepted(run(kind, in));
+            case ACCEPTED, ACCEPTED_KEEPING -> visitor.accepted(withVariables(run(kind, in), in));
             case RESULT, RESULT_KEEPING -> visitor.ended(run(kind, in));
             case OVER -> {
                 Tombstones.Print print = new Tombstones.Print(in.readLong(), in.readLong());

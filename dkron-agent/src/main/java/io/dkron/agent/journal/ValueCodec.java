@@ -4,9 +4,11 @@ import io.dkron.core.cluster.Fence;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.LogLimits;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.RunVariables;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
@@ -57,11 +59,7 @@ final class ValueCodec {
         text(out, order.job().value());
         out.writeLong(order.group());
         text(out, order.executor());
-        out.writeInt(order.config().size());
-        for (Map.Entry<String, String> entry : order.config().entrySet()) {
-            text(out, entry.getKey());
-            text(out, entry.getValue());
-        }
+        texts(out, order.config());
         out.writeBoolean(order.timeout().isPresent());
         if (order.timeout().isPresent()) {
             out.writeLong(order.timeout().get().getSeconds());
@@ -78,10 +76,7 @@ final class ValueCodec {
         JobName job = new JobName(text(in));
         long group = in.readLong();
         String executor = text(in);
-        SortedMap<String, String> config = new TreeMap<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            config.put(text(in), text(in));
-        }
+        SortedMap<String, String> config = texts(in);
         Optional<Duration> timeout =
                 in.readBoolean() ? Optional.of(Duration.ofSeconds(in.readLong(), in.readInt())) : Optional.empty();
         return new AcceptedRun(number, new RunOrder(id, key, job, group, executor, config, timeout, instant(in)), at);
@@ -108,6 +103,28 @@ final class ValueCodec {
         return new AcceptedRun(accepted.number(), keeping, accepted.at());
     }
 
+    static void write(DataOutputStream out, RunVariables variables) throws IOException {
+        texts(out, variables.run());
+        texts(out, variables.params());
+        out.writeInt(variables.upstream().size());
+        for (Map.Entry<String, SortedMap<String, String>> parent :
+                variables.upstream().entrySet()) {
+            text(out, parent.getKey());
+            texts(out, parent.getValue());
+        }
+        out.writeBoolean(variables.required());
+    }
+
+    static RunVariables variables(DataInputStream in) throws IOException {
+        SortedMap<String, String> run = texts(in);
+        SortedMap<String, String> params = texts(in);
+        SortedMap<String, SortedMap<String, String>> upstream = new TreeMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            upstream.put(text(in), texts(in));
+        }
+        return new RunVariables(run, params, upstream, in.readBoolean());
+    }
+
     static void write(DataOutputStream out, RunReport report) throws IOException {
         write(out, report.key());
         write(out, report.id());
@@ -127,6 +144,8 @@ final class ValueCodec {
         if (exitCode.isPresent()) {
             out.writeInt(exitCode.getAsInt());
         }
+        texts(out, report.result().values());
+        text(out, report.result().warning());
     }
 
     static RunReport report(DataInputStream in) throws IOException {
@@ -143,8 +162,19 @@ final class ValueCodec {
         Termination termination = in.available() > 0
                 ? Termination.parse(text(in), in.readBoolean() ? OptionalInt.of(in.readInt()) : OptionalInt.empty())
                 : Termination.NONE;
+        ResultValues result = in.available() > 0 ? new ResultValues(texts(in), text(in)) : ResultValues.NONE;
         return new RunReport(
-                id, key, job, state, startedAt, finishedAt, error, new OutputTail(tail, size), lost, termination);
+                id,
+                key,
+                job,
+                state,
+                startedAt,
+                finishedAt,
+                error,
+                new OutputTail(tail, size),
+                lost,
+                termination,
+                result);
     }
 
     private static ExecutionState state(String text) throws IOException {
@@ -172,6 +202,22 @@ final class ValueCodec {
 
     private static ExecutionId id(DataInputStream in) throws IOException {
         return new ExecutionId(in.readLong(), text(in));
+    }
+
+    private static void texts(DataOutputStream out, Map<String, String> texts) throws IOException {
+        out.writeInt(texts.size());
+        for (Map.Entry<String, String> entry : texts.entrySet()) {
+            text(out, entry.getKey());
+            text(out, entry.getValue());
+        }
+    }
+
+    private static SortedMap<String, String> texts(DataInputStream in) throws IOException {
+        SortedMap<String, String> texts = new TreeMap<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            texts.put(text(in), text(in));
+        }
+        return texts;
     }
 
     static void text(DataOutputStream out, String text) throws IOException {

@@ -147,7 +147,7 @@ public final class Reporter {
         long bytes = 0;
         for (AcceptedRun run : due) {
             Optional<RunReport> report = journal.result(run.order().key()); // empty: acknowledged meanwhile
-            bytes += report.map(r -> r.output().bytes().length).orElse(0);
+            bytes += report.map(RunReport::size).orElse(0);
             if (bytes > MOST_BYTES && !batch.reports().isEmpty()) {
                 break;
             }

@@ -4,13 +4,16 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.dkron.agent.rpc.proto.Order;
 import io.dkron.agent.rpc.proto.Report;
 import io.dkron.agent.rpc.proto.Time;
+import io.dkron.agent.rpc.proto.Values;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.LogLimits;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.RunVariables;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
@@ -20,6 +23,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Converts domain values to messages and back. Throws IllegalArgumentException for malformed messages. */
@@ -29,6 +33,9 @@ public final class Messages {
      * fail the run, and this is part of the reason.
      */
     private static final String WITH_SECRETS = " with secrets (this node needs a newer version)";
+
+    /** Likewise, where a run needs its variables. It precedes the suffix for secrets. */
+    private static final String WITH_VARIABLES = " with run variables (this node needs a newer version)";
 
     private Messages() {}
 
@@ -78,8 +85,17 @@ public final class Messages {
                             Time.newBuilder().setSeconds(a.getSeconds()).setNanos(a.getNano())));
             message.setKeep(limits);
         });
+        RunVariables variables = order.variables();
+        message.putAllVariables(variables.run()).putAllParams(variables.params());
+        variables
+                .upstream()
+                .forEach((job, result) -> message.putUpstream(
+                        job, Values.newBuilder().putAllValues(result).build()));
+        if (variables.required()) {
+            message.setExecutor(order.executor() + WITH_VARIABLES);
+        }
         if (!order.secrets().isNone()) {
-            message.setExecutor(order.executor() + WITH_SECRETS)
+            message.setExecutor(message.getExecutor() + WITH_SECRETS)
                     .putAllSecrets(order.secrets().byName())
                     .setSecretsTrouble(order.secrets().trouble());
         }
@@ -87,8 +103,21 @@ public final class Messages {
     }
 
     private static String executor(Order message) {
-        String name = message.getExecutor();
-        return name.endsWith(WITH_SECRETS) ? name.substring(0, name.length() - WITH_SECRETS.length()) : name;
+        return without(WITH_VARIABLES, without(WITH_SECRETS, message.getExecutor()));
+    }
+
+    private static String without(String suffix, String name) {
+        return name.endsWith(suffix) ? name.substring(0, name.length() - suffix.length()) : name;
+    }
+
+    private static RunVariables variables(Order message) {
+        SortedMap<String, SortedMap<String, String>> upstream = new TreeMap<>();
+        message.getUpstreamMap().forEach((job, result) -> upstream.put(job, new TreeMap<>(result.getValuesMap())));
+        return new RunVariables(
+                new TreeMap<>(message.getVariablesMap()),
+                new TreeMap<>(message.getParamsMap()),
+                upstream,
+                message.getExecutor().contains(WITH_VARIABLES));
     }
 
     private static LogLimits limits(io.dkron.agent.rpc.proto.LogLimits message) {
@@ -116,7 +145,8 @@ public final class Messages {
                 instant(message.getDeadline()),
                 message.getJournal(),
                 message.hasKeep() ? Optional.of(limits(message.getKeep())) : Optional.empty(),
-                new SecretValues(message.getSecretsMap(), message.getSecretsTrouble()));
+                new SecretValues(message.getSecretsMap(), message.getSecretsTrouble()),
+                variables(message));
     }
 
     public static Report of(RunReport report) {
@@ -132,6 +162,8 @@ public final class Messages {
                 .setOutput(UnsafeByteOperations.unsafeWrap(report.output().bytes()))
                 .setOutputSize(report.output().size())
                 .setLost(report.lost())
+                .putAllResult(report.result().values())
+                .setResultWarning(report.result().warning())
                 .setReason(report.termination().reasonText());
         report.termination().exitCode().ifPresent(message::setExitCode);
         return message.build();
@@ -154,7 +186,8 @@ public final class Messages {
                 message.getLost(),
                 Termination.parse(
                         message.getReason(),
-                        message.hasExitCode() ? OptionalInt.of(message.getExitCode()) : OptionalInt.empty()));
+                        message.hasExitCode() ? OptionalInt.of(message.getExitCode()) : OptionalInt.empty()),
+                new ResultValues(new TreeMap<>(message.getResultMap()), message.getResultWarning()));
     }
 
     public static Time of(Instant instant) {

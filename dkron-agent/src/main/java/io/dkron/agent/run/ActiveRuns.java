@@ -6,6 +6,7 @@ import io.dkron.agent.log.VisibleText;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
@@ -201,7 +202,14 @@ final class ActiveRuns {
                 order.secrets().masked(result.error()),
                 tail(run), // before lost(): reading may fail too
                 run.printed().lost(),
-                result.termination()));
+                result.termination(),
+                values(run)));
+    }
+
+    private static ResultValues values(ActiveRun run) {
+        return run.printed().onDisk().isPresent() // else it has no directory
+                ? ResultFileReader.read(run.resultFile(), run.accepted().order())
+                : ResultValues.NONE;
     }
 
     private OutputTail tail(ActiveRun run) {

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 final class ResultWriter {
     private static final Logger LOG = System.getLogger(ResultWriter.class.getName());
     private static final int MOST = 1_000;
-    private static final int MOST_BYTES = 2 << 20; // of outputs
+    private static final int MOST_BYTES = 2 << 20; // of outputs and results
     private static final int MANY_OPEN = 16;
     private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
@@ -108,7 +108,7 @@ final class ResultWriter {
                 break;
             }
             batch.add(report.get());
-            bytes += report.get().output().bytes().length;
+            bytes += report.get().size();
         }
         return batch;
     }

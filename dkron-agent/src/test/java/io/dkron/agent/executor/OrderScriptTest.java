@@ -18,7 +18,7 @@ class OrderScriptTest {
 
     private String executed(OrderScript script, String env) throws Exception {
         ShellCommand command =
-                ShellCommand.of(new TreeMap<>(Map.of("command", "env", "env", env)), "job1", new Accounts());
+                ShellCommand.of(new TreeMap<>(Map.of("command", "env", "env", env)), "job1", Map.of(), new Accounts());
         Path order = Files.writeString(directory.resolve("order"), script.of(command));
         Process shell = new ProcessBuilder("/bin/sh", "-c", "_dk_d=$1; . \"$1/order\"", "sh", directory.toString())
                 .redirectErrorStream(true)

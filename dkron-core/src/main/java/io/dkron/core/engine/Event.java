@@ -4,6 +4,7 @@ import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.feature.Feature;
@@ -18,6 +19,7 @@ import io.dkron.core.kind.RecordChange;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.problem.Problem;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -330,8 +332,25 @@ public sealed interface Event {
      * Outcome.JobNotFound}, {@link Outcome.JobDisabled}, {@link Outcome.NoTarget}. {@link Effect.GroupEnded} follows.
      *
      * @param evenDisabled dialect v1 runs a disabled job
+     * @param input as the caller gave it; {@link Outcome.Invalid} if its values do not fit the job's parameters
      */
-    record Run(Instant now, Request request, JobName job, boolean evenDisabled) implements Command {}
+    record Run(Instant now, Request request, JobName job, boolean evenDisabled, RunInput input) implements Command {
+        public Run(Instant now, Request request, JobName job, boolean evenDisabled) {
+            this(now, request, job, evenDisabled, RunInput.NONE);
+        }
+
+        @Override
+        public Set<Feature> features() {
+            Set<Feature> used = EnumSet.noneOf(Feature.class);
+            if (input.at().isPresent() || !input.params().isEmpty()) {
+                used.add(Feature.PARAMETERS);
+            }
+            if (input.alone()) {
+                used.add(Feature.PIPELINES);
+            }
+            return used;
+        }
+    }
 
     /**
      * Delete the ended executions of a job and reset its counters. Answered by {@link Outcome.ExecutionsDeleted},

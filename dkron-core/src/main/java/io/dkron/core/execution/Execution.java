@@ -2,7 +2,9 @@ package io.dkron.core.execution;
 
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
+import io.dkron.core.time.Nanos;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -229,6 +231,14 @@ public record Execution(
 
     public boolean success() {
         return state == ExecutionState.SUCCESS;
+    }
+
+    /** The instant that its run works for: the one it was given, else when it was due or requested. The same for all attempts. */
+    public Instant worksFor() {
+        return input.at()
+                .or(() -> scheduledAt)
+                .orElseGet(() ->
+                        input.ticket().queuedAt().orElse(Nanos.instant(group)).truncatedTo(ChronoUnit.SECONDS));
     }
 
     /** This execution with its result, and the reason that the state implies. */

@@ -118,8 +118,21 @@ public final class ExecutionJson {
         }
         if (v4 && view != View.EVENT) {
             notifications(json, e);
+            inputAndResult(json, e);
         }
         json.endObject();
+    }
+
+    private static void inputAndResult(JsonOut json, Execution e) {
+        if (!e.input().isNone()) {
+            json.time("at", e.worksFor());
+        }
+        if (!e.input().params().isEmpty()) {
+            json.name("params").map(e.input().params());
+        }
+        if (!e.result().isEmpty()) {
+            json.name("result").map(e.result());
+        }
     }
 
     private static void terminationAndCallers(JsonOut json, Execution e) {

@@ -1,7 +1,10 @@
 package io.dkron.core.execution;
 
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.ParameterValues;
 import io.dkron.core.time.Nanos;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -38,6 +41,13 @@ public record PendingRun(
 
     public PendingRun withInput(RunInput value) {
         return new PendingRun(job, jobUid, trigger, cause, dueAt, startedBy, value);
+    }
+
+    /** This run with the defaults of the job's parameters for which it has no value yet. */
+    public PendingRun withDefaults(JobDefinition definition) {
+        return definition.isSet(JobFields.PARAMS)
+                ? withInput(input.withParams(ParameterValues.withDefaults(definition, input.params())))
+                : this;
     }
 
     /** A firing of the job's schedule. */

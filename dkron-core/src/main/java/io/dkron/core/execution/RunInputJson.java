@@ -1,8 +1,10 @@
 package io.dkron.core.execution;
 
+import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.Problems;
+import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -44,6 +46,24 @@ public final class RunInputJson {
         }
         input.ticket().queuedAt().ifPresent(at -> json.time("queued_at", at));
         json.endObject();
+    }
+
+    /** An object with this field alone. */
+    public static byte[] write(RunInput input) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (JsonOut json = Json.writer(out)) {
+            write(json.startObject(), input);
+            json.endObject();
+        }
+        return out.toByteArray();
+    }
+
+    /** @throws io.dkron.core.problem.InvalidInputException if {@link #write(RunInput)} did not write it */
+    public static RunInput read(byte[] written) {
+        Problems problems = new Problems();
+        RunInput input = read(new JsonFields(Json.readObject(written), Set.of(FIELD), "", problems), problems);
+        problems.orThrow();
+        return input;
     }
 
     /** Reads the field of that record. Fields of later versions are ignored. */

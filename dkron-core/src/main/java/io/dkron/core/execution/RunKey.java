@@ -41,6 +41,11 @@ public record RunKey(String jobUid, String cause, String node, int attempt) {
         return firing.matches() ? Optional.of(Nanos.instant(Long.parseLong(firing.group(1)))) : Optional.empty();
     }
 
+    /** Whether a client asked for its run. */
+    public boolean isRequested() {
+        return cause.startsWith("request:");
+    }
+
     // Written out, since this is a key of many maps, and the first compiler makes slow code of the generated methods.
 
     @Override

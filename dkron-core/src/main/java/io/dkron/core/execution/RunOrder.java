@@ -2,7 +2,7 @@ package io.dkron.core.execution;
 
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
-import io.dkron.core.job.SecretUse;
+import io.dkron.core.job.RequestTemplate;
 import io.dkron.core.job.SecretValues;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *     not know whether it has seen the order before (protocol P11)
  * @param keep limits for keeping the complete output on the node; empty not to keep it
  * @param secrets that the configuration refers to; only in memory and on the way to the node
+ * @param variables what the run is told about itself
  */
 public record RunOrder(
         ExecutionId id,
@@ -36,7 +37,24 @@ public record RunOrder(
         Instant deadline,
         String journal,
         Optional<LogLimits> keep,
-        SecretValues secrets) {
+        SecretValues secrets,
+        RunVariables variables) {
+    /** An order without variables. Plug-ins may be compiled against this constructor. */
+    public RunOrder(
+            ExecutionId id,
+            RunKey key,
+            JobName job,
+            long group,
+            String executor,
+            SortedMap<String, String> config,
+            Optional<Duration> timeout,
+            Instant deadline,
+            String journal,
+            Optional<LogLimits> keep,
+            SecretValues secrets) {
+        this(id, key, job, group, executor, config, timeout, deadline, journal, keep, secrets, RunVariables.NONE);
+    }
+
     /** An order for any journal, without keeping the output. */
     public RunOrder(
             ExecutionId id,
@@ -81,12 +99,17 @@ public record RunOrder(
 
     /** This order with the secrets that it refers to. */
     public RunOrder with(SecretValues values) {
-        return new RunOrder(id, key, job, group, executor, config, timeout, deadline, journal, keep, values);
+        return new RunOrder(id, key, job, group, executor, config, timeout, deadline, journal, keep, values, variables);
     }
 
-    /** This order as its executor needs it: with secrets in place of the references in its configuration. */
+    /** This order with these variables. */
+    public RunOrder with(RunVariables values) {
+        return new RunOrder(id, key, job, group, executor, config, timeout, deadline, journal, keep, secrets, values);
+    }
+
+    /** This order as its executor needs it: with secrets and parameters in place of the references in a request. */
     public RunOrder filled() {
-        return secrets.isNone()
+        return secrets.isNone() && variables.params().isEmpty()
                 ? this
                 : new RunOrder(
                         id,
@@ -94,28 +117,41 @@ public record RunOrder(
                         job,
                         group,
                         executor,
-                        SecretUse.filled(executor, config, secrets),
+                        RequestTemplate.filled(executor, config, secrets, variables.params()),
                         timeout,
                         deadline,
                         journal,
                         keep,
-                        secrets);
+                        secrets,
+                        variables);
     }
 
     /** This order with another deadline. */
     public RunOrder until(Instant limit) {
-        return new RunOrder(id, key, job, group, executor, config, timeout, limit, journal, keep, secrets);
+        return new RunOrder(id, key, job, group, executor, config, timeout, limit, journal, keep, secrets, variables);
     }
 
     /** This order for another journal. */
     public RunOrder forJournal(String id) {
-        return new RunOrder(this.id, key, job, group, executor, config, timeout, deadline, id, keep, secrets);
+        return new RunOrder(
+                this.id, key, job, group, executor, config, timeout, deadline, id, keep, secrets, variables);
     }
 
     /** This order, with the output kept within the limits. */
     public RunOrder keeping(LogLimits limits) {
         return new RunOrder(
-                id, key, job, group, executor, config, timeout, deadline, journal, Optional.of(limits), secrets);
+                id,
+                key,
+                job,
+                group,
+                executor,
+                config,
+                timeout,
+                deadline,
+                journal,
+                Optional.of(limits),
+                secrets,
+                variables);
     }
 
     public RunOrder {
@@ -128,6 +164,7 @@ public record RunOrder(
         Objects.requireNonNull(journal, "journal");
         Objects.requireNonNull(keep, "keep");
         Objects.requireNonNull(secrets, "secrets");
+        Objects.requireNonNull(variables, "variables");
         config = Collections.unmodifiableSortedMap(new TreeMap<>(config));
     }
 

@@ -15,6 +15,7 @@ import java.util.Objects;
  * @param output the last part of the output, without the error line
  * @param lost which part of the output is missing, and why, in one line; usually empty
  * @param termination {@link Termination#NONE} from older agents
+ * @param result what the run hands on to its followers
  */
 public record RunReport(
         ExecutionId id,
@@ -26,7 +27,23 @@ public record RunReport(
         String error,
         OutputTail output,
         String lost,
-        Termination termination) {
+        Termination termination,
+        ResultValues result) {
+    /** A report without a result. */
+    public RunReport(
+            ExecutionId id,
+            RunKey key,
+            JobName job,
+            ExecutionState state,
+            Instant startedAt,
+            Instant finishedAt,
+            String error,
+            OutputTail output,
+            String lost,
+            Termination termination) {
+        this(id, key, job, state, startedAt, finishedAt, error, output, lost, termination, ResultValues.NONE);
+    }
+
     /** A report without reason and exit code. */
     public RunReport(
             ExecutionId id,
@@ -64,8 +81,19 @@ public record RunReport(
         Objects.requireNonNull(output, "output");
         Objects.requireNonNull(lost, "lost");
         Objects.requireNonNull(termination, "termination");
+        Objects.requireNonNull(result, "result");
         if (!state.ended() || state == ExecutionState.LOST) {
             throw new IllegalArgumentException("an agent does not report " + state);
         }
+    }
+
+    /** This report with a result. */
+    public RunReport with(ResultValues values) {
+        return new RunReport(id, key, job, state, startedAt, finishedAt, error, output, lost, termination, values);
+    }
+
+    /** The bytes of its output and its result, by which batches of reports are bounded. */
+    public int size() {
+        return output.bytes().length + result.size();
     }
 }

@@ -14,6 +14,14 @@ public interface RunContext {
     /** The directory of this run; deleted after the leader acknowledged the result. */
     Path directory();
 
+    /**
+     * The file to which the run may write its result, in the format of {@link io.dkron.core.execution.ResultValues#parse}. The
+     * node reads it when the run has ended, and masks secrets. It does not exist before.
+     */
+    default Path resultFile() {
+        return directory().resolve("result");
+    }
+
     /** The output of the run. Safe from any thread. Counts and drops bytes beyond the limit. */
     OutputSink output();
 

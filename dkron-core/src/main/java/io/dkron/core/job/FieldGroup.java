@@ -6,6 +6,7 @@ import java.util.Locale;
 public enum FieldGroup {
     GENERAL("General", "Name, owner and labels."),
     EXECUTOR("Executor", "What the job runs."),
+    PARAMETERS("Parameters", "Values that can differ from run to run."),
     SCHEDULE("Schedule", "When the job runs."),
     CALENDARS("Calendars", "Days on which the schedule applies."),
     DEPENDENCIES("Dependencies", "The job after which this one runs."),

@@ -352,6 +352,13 @@ public final class JobFields {
             .needs(Feature.WAVES)
             .add();
 
+    public static final JobField<List<JobParameter>> PARAMS = field(
+                    "params", new ParametersType(), FieldGroup.PARAMETERS, "Parameters")
+            .help("Values that a run can be given, by name. A process gets limit as DKRON_PARAM_LIMIT.")
+            .example("{\"limit\":{\"type\":\"integer\",\"default\":100,\"max\":1000}}")
+            .needs(Feature.PARAMETERS)
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

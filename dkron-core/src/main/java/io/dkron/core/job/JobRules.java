@@ -42,6 +42,7 @@ public final class JobRules {
             shell(job, problems);
         }
         SecretUse.check(job.executor(), job.executorConfig(), problems);
+        ParameterUse.check(job, problems);
         boolean ordered = job.startsAt().isEmpty()
                 || job.expiresAt().isEmpty()
                 || !job.startsAt().get().isAfter(job.expiresAt().get());
@@ -108,6 +109,7 @@ public final class JobRules {
         CallDoubts.of(job, doubts);
         ShellDoubts.of(job, doubts);
         SecretUse.doubts(job, doubts);
+        ParameterUse.doubts(job, doubts);
         CredentialWarnings.of(job, doubts);
         return doubts;
     }

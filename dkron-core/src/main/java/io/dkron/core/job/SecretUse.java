@@ -1,24 +1,19 @@
 package io.dkron.core.job;
 
 import io.dkron.core.json.Json;
-import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * How configurations of executors refer to secrets: shell jobs by {@code env_secrets}, {@code VARIABLE=NAME,…}; http and grpc
@@ -33,14 +28,6 @@ public final class SecretUse {
     private static final Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
     private static final String BEGIN = "${secret:";
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{secret:([^{}]*)}");
-    /** User and password of a URL; of each one, where several are listed. */
-    private static final Pattern USER_INFO = Pattern.compile("(?<=://)[^/?#]*(?=@)");
-    /** What follows the name of a field in a form. */
-    private static final Pattern FORM_VALUE = Pattern.compile("(?<==)[^&]+");
-
-    private static final Pattern ESCAPE = Pattern.compile("%\\p{XDigit}{2}");
-    private static final Pattern UNRESERVED = Pattern.compile("[\\w.~!$'()*-]*");
-    private static final String FORM = "application/x-www-form-urlencoded";
     private static final Map<String, List<String>> TEXTS = Map.of(
             "http",
             List.of("url", "headers", "body"),
@@ -158,97 +145,6 @@ public final class SecretUse {
                                 : ": a process gets secrets in variables, by " + VARIABLES));
             }
         });
-    }
-
-    /**
-     * The configuration of a call with values in place of references: escaped where the text is JSON, percent-encoded in the
-     * query, user and password of a URL and in the values of a form, and unchanged elsewhere.
-     *
-     * @param values all that it refers to
-     */
-    public static SortedMap<String, String> filled(
-            String executor, SortedMap<String, String> config, SecretValues values) {
-        if (!isCall(executor) || values.byName().isEmpty()) {
-            return config;
-        }
-        SortedMap<String, String> filled = new TreeMap<>(config);
-        for (String key : byKey(executor, config).keySet()) {
-            filled.compute(key, (k, text) -> {
-                if (key.equals("url")) {
-                    return address(text, values);
-                }
-                return executor.equals("http") && key.equals("body") && isForm(config) && !isJson(text)
-                        ? within(FORM_VALUE, text, values, value -> replaced(value, values, SecretUse::encodedOnce))
-                        : text(text, values);
-            });
-        }
-        return filled;
-    }
-
-    private static String address(String text, SecretValues values) {
-        int query = text.indexOf('?');
-        int end = query < 0 ? text.length() : query;
-        return within(USER_INFO, text.substring(0, end), values, user -> userInfo(user, values))
-                + replaced(text.substring(end), values, SecretValues::encoded);
-    }
-
-    /** A secret that stands alone before the {@code @} may hold both parts, so its first colon stays. */
-    private static String userInfo(String text, SecretValues values) {
-        if (REFERENCE.matcher(text).replaceAll("").contains(":")) {
-            return replaced(text, values, SecretUse::encodedOnce);
-        }
-        return replaced(
-                text,
-                values,
-                value -> Stream.of(value.split(":", 2))
-                        .map(SecretUse::encodedOnce)
-                        .collect(Collectors.joining(":")));
-    }
-
-    /** Leaves a value that is fully percent-encoded already, as secrets for these places used to be stored. */
-    private static String encodedOnce(String value) {
-        return UNRESERVED.matcher(ESCAPE.matcher(value).replaceAll("")).matches() ? value : SecretValues.encoded(value);
-    }
-
-    private static boolean isForm(Map<String, String> config) {
-        return HeaderLines.parse(config.getOrDefault("headers", ""), fault -> {}) // the run reports it
-                .orElse(List.of())
-                .stream()
-                .anyMatch(header -> header.name().equalsIgnoreCase("Content-Type")
-                        && header.value().toLowerCase(Locale.ROOT).startsWith(FORM));
-    }
-
-    /** Fills the matches of {@code parts} by {@code fill}, and the text between them with unchanged values. */
-    private static String within(Pattern parts, String text, SecretValues values, UnaryOperator<String> fill) {
-        StringBuilder filled = new StringBuilder();
-        Matcher part = parts.matcher(text);
-        int done = 0;
-        while (part.find()) {
-            filled.append(replaced(text.substring(done, part.start()), values, value -> value))
-                    .append(fill.apply(part.group()));
-            done = part.end();
-        }
-        return filled + replaced(text.substring(done), values, value -> value);
-    }
-
-    private static String text(String text, SecretValues values) {
-        return replaced(text, values, isJson(text) ? SecretUse::inJson : value -> value);
-    }
-
-    private static String replaced(String text, SecretValues values, UnaryOperator<String> form) {
-        return REFERENCE
-                .matcher(text)
-                .replaceAll(reference -> Matcher.quoteReplacement(
-                        form.apply(values.byName().getOrDefault(reference.group(1), reference.group()))));
-    }
-
-    private static boolean isJson(String text) {
-        try {
-            Json.read(text.getBytes(StandardCharsets.UTF_8));
-            return true;
-        } catch (MalformedInputException e) {
-            return false;
-        }
     }
 
     /** As it stands between the quotes of a JSON text. */

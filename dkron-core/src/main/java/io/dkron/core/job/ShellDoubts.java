@@ -45,8 +45,11 @@ final class ShellDoubts {
             String what = BUILT_INS.contains(first) ? first : first.substring(0, first.indexOf('=') + 1) + "…";
             doubts.add("command: " + what + " works only in a shell: set \"shell\": \"true\"");
         }
-        if (!command.unexpanded().isEmpty()) {
-            doubts.add("command: without a shell, nothing expands " + String.join(", ", command.unexpanded())
+        List<String> unexpanded = command.unexpanded().stream()
+                .filter(text -> !text.startsWith(ParameterUse.BEGIN)) // a shell would not help
+                .toList();
+        if (!unexpanded.isEmpty()) {
+            doubts.add("command: without a shell, nothing expands " + String.join(", ", unexpanded)
                     + ": set \"shell\": \"true\", or use single quotes if it is literal text");
         }
     }

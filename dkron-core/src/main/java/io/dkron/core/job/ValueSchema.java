@@ -29,6 +29,9 @@ public record ValueSchema(
     public static final ValueSchema DURATION = TEXT.format("duration");
     public static final ValueSchema TIME = TEXT.format("date-time");
 
+    /** A string, a number or a boolean, of which the text counts. */
+    public static final ValueSchema SCALAR = TEXT.format("scalar");
+
     /** The types of JSON Schema. */
     public enum Type {
         STRING,

@@ -66,6 +66,7 @@ class JobFieldReferenceTest {
             case EXECUTOR ->
                 "[shell](#the-shell-executor), [http](#the-http-executor), [grpc](#the-grpc-executor),"
                         + " [brokers](brokers.md)";
+            case PARAMETERS -> "[parameters](parameters.md)";
             case SCHEDULE ->
                 "[schedules](#schedules), [time zones](#time-zones)," + " [start and end](#start-end-and-disabling)";
             case CALENDARS -> "[calendars](calendars.md)";

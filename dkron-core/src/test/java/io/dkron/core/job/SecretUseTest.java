@@ -20,7 +20,7 @@ class SecretUseTest {
         for (int i = 0; i < config.length; i += 2) {
             map.put(config[i], config[i + 1]);
         }
-        return SecretUse.filled("http", map, VALUES);
+        return RequestTemplate.filled("http", map, VALUES, Map.of());
     }
 
     @Test
@@ -45,7 +45,7 @@ class SecretUseTest {
         """)
     void userAndPasswordOfAUrlAreEncoded(String url, String secret, String expected) {
         SecretValues values = new SecretValues(Map.of("s", secret), "");
-        assertThat(SecretUse.filled("http", new TreeMap<>(Map.of("url", url)), values))
+        assertThat(RequestTemplate.filled("http", new TreeMap<>(Map.of("url", url)), values, Map.of()))
                 .containsEntry("url", expected);
     }
 

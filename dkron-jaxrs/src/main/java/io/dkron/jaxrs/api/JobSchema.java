@@ -52,7 +52,9 @@ final class JobSchema {
 
     private static Map<String, Object> schema(ValueSchema value) {
         Map<String, Object> schema = new LinkedHashMap<>();
-        schema.put("type", value.type().text());
+        if (!value.equals(ValueSchema.SCALAR)) {
+            schema.put("type", value.type().text());
+        }
         if (STANDARD_FORMATS.contains(value.format())) {
             schema.put("format", value.format());
         }

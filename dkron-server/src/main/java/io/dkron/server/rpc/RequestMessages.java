@@ -33,6 +33,8 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.UnknownCommandException;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.RunInputJson;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
@@ -95,7 +97,11 @@ final class RequestMessages {
             e.disabled().ifPresent(toggle::setDisabled);
             message.setToggle(toggle);
         } else if (asked instanceof Event.Run e) {
-            message.setRun(ForwardRun.newBuilder().setJob(e.job().value()).setEvenDisabled(e.evenDisabled()));
+            ForwardRun.Builder run =
+                    message.getRunBuilder().setJob(e.job().value()).setEvenDisabled(e.evenDisabled());
+            if (!e.input().isNone()) {
+                run.setInput(ByteString.copyFrom(RunInputJson.write(e.input())));
+            }
         } else if (asked instanceof Event.DeleteExecutions e) {
             message.setDeleteExecutions(
                     ForwardDeleteExecutions.newBuilder().setJob(e.job().value()));
@@ -191,7 +197,10 @@ final class RequestMessages {
                         now, request, new JobName(toggle.getJob()), condition(toggle.getCondition()), disabled);
             case RUN:
                 ForwardRun run = message.getRun();
-                return now -> new Event.Run(now, request, new JobName(run.getJob()), run.getEvenDisabled());
+                RunInput input = run.getInput().isEmpty()
+                        ? RunInput.NONE
+                        : RunInputJson.read(run.getInput().toByteArray());
+                return now -> new Event.Run(now, request, new JobName(run.getJob()), run.getEvenDisabled(), input);
             case DELETE_EXECUTIONS:
                 JobName job = new JobName(message.getDeleteExecutions().getJob());
                 return now -> new Event.DeleteExecutions(now, request, job);

@@ -33,7 +33,7 @@ final class HttpExchange {
             if (!job.remarks().isEmpty()) {
                 run.print(job.remarks());
             }
-            new Request(HttpStep.first(job, run.context().traceParent())).send();
+            new Request(HttpStep.first(job, run.context())).send();
         } catch (UncheckedIOException e) {
             run.fail(e.getMessage());
         }

@@ -42,7 +42,6 @@ record HttpJob(
         String remarks) {
     private static final int MAX_EXPRESSION_ITEMS = 100_000;
 
-
     static HttpJob of(SortedMap<String, String> config) throws BadConfigException {
         String url = required(config, "url");
         String method = method(required(config, "method"));

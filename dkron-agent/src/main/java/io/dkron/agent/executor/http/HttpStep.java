@@ -1,11 +1,14 @@
 package io.dkron.agent.executor.http;
 
 import io.dkron.agent.executor.call.BadConfigException;
+import io.dkron.core.executor.RunContext;
 import io.dkron.core.job.HeaderLines.Header;
 import java.net.URI;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -23,12 +26,16 @@ record HttpStep(URI url, String method, byte[] body, List<Header> headers, int r
             Set.of("authorization", "cookie", "cookie2", "www-authenticate", "proxy-authorization");
     private static final Set<String> OF_THE_BODY = Set.of("content-type", "content-encoding", "content-language");
 
-    /** @param traceParent sent unless the job sets that header itself */
-    static HttpStep first(HttpJob job, Optional<String> traceParent) {
+    /** Has the headers that describe the run too, except for those that the job sets itself. */
+    static HttpStep first(HttpJob job, RunContext run) {
         List<Header> headers = new ArrayList<>(job.headers());
-        if (headers.stream().noneMatch(header -> header.name().equalsIgnoreCase("traceparent"))) {
-            traceParent.ifPresent(span -> headers.add(new Header("traceparent", span)));
-        }
+        Map<String, String> ours = new LinkedHashMap<>(run.order().variables().headers());
+        run.traceParent().ifPresent(span -> ours.put("traceparent", span));
+        ours.forEach((name, value) -> {
+            if (job.headers().stream().noneMatch(header -> header.name().equalsIgnoreCase(name))) {
+                headers.add(new Header(name, value));
+            }
+        });
         return new HttpStep(job.url(), job.method(), job.body(), List.copyOf(headers), 0);
     }
 

@@ -12,6 +12,9 @@ import java.util.Map;
 
 /** Merges effects for the same member into one call. */
 final class CallMerger {
+    /** Of the variables in one call, so that it fits into a message however they are encoded. */
+    private static final int MAX_CHARACTERS = 1 << 20;
+
     private CallMerger() {}
 
     /**
@@ -35,9 +38,25 @@ final class CallMerger {
             }
         }
         List<Effect> effects = new ArrayList<>();
-        orders.forEach((node, list) -> effects.add(new Effect.Dispatch(fence, node, list)));
+        orders.forEach(
+                (node, list) -> split(list).forEach(part -> effects.add(new Effect.Dispatch(fence, node, part))));
         effects.addAll(rest);
         acks.forEach((node, keys) -> effects.add(new Effect.Acknowledge(node, keys)));
         return effects;
+    }
+
+    private static List<List<RunOrder>> split(List<RunOrder> orders) {
+        List<List<RunOrder>> parts = new ArrayList<>();
+        int from = 0;
+        int characters = 0;
+        for (int i = 0; i < orders.size(); i++) {
+            characters += orders.get(i).variables().size();
+            if (characters >= MAX_CHARACTERS || i == orders.size() - 1) {
+                parts.add(orders.subList(from, i + 1));
+                from = i + 1;
+                characters = 0;
+            }
+        }
+        return parts;
     }
 }

@@ -67,9 +67,17 @@ public final class Delivery {
     public void start(JobEntry entry, Execution execution, Instant now) {
         notifications.started(entry, execution, now);
         jobs.lookAgain(entry);
-        OpenOrder order = new OpenOrder(Orders.of(execution, entry.definition(), deadline(now)), now);
+        OpenOrder order = Orders.of(execution, entry, now, deadline(now));
         orders.add(order, execution);
-        send(order);
+        if (order.fault.isEmpty()) {
+            send(order);
+        } else { // in a step of its own, since the caller may still be recording the group
+            timers.at(now, later -> {
+                if (orders.contains(order)) {
+                    resend(order, later);
+                }
+            });
+        }
     }
 
     private Instant deadline(Instant now) {
@@ -164,23 +172,24 @@ public final class Delivery {
             return;
         }
         orders.remove(sent.key());
-        orders.execution(sent).ifPresent(e -> undelivered(e, reason, now));
+        orders.execution(sent).ifPresent(e -> undelivered(e, reason, sent.fault.isEmpty(), now));
     }
 
-    private void undelivered(Execution execution, String reason, Instant now) {
+    /** @param sound whether the order itself can be run, so that another node or attempt may succeed */
+    private void undelivered(Execution execution, String reason, boolean sound, Instant now) {
         if (execution.cancelAsked()) {
             finisher.end(
                     execution, ExecutionState.CANCELLED, Reason.CANCELLED, "cancelled before it started", false, now);
             return;
         }
         JobEntry entry = entry(execution);
-        Optional<Execution> instead = execution.state() == ExecutionState.LOST
+        Optional<Execution> instead = execution.state() == ExecutionState.LOST || !sound
                 ? Optional.empty()
                 : substitutes.replace(entry, execution, reason, now);
         if (instead.isPresent()) {
             start(entry, instead.get(), now);
         } else {
-            finisher.end(execution, ExecutionState.FAILED, Reason.NOT_STARTED, reason, true, now);
+            finisher.end(execution, ExecutionState.FAILED, Reason.NOT_STARTED, reason, sound, now);
         }
     }
 
@@ -191,6 +200,8 @@ public final class Delivery {
             orders.remove(sent.key());
         } else if (execution.get().cancelAsked()) {
             giveUp(sent, "cancelled before it started", now);
+        } else if (sent.fault.isPresent()) {
+            giveUp(sent, sent.fault.get(), now);
         } else if (placement.excludes(
                 entry(execution.get()).definition(), sent.key().node())) {
             giveUp(sent, "node " + sent.key().node() + " no longer matches the job", now);

@@ -1,21 +1,46 @@
 package io.dkron.core.engine.dispatch;
 
+import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.LogLimits;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.RunVariables;
 import io.dkron.core.job.ByteSize;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.KeepLogs;
+import io.dkron.core.job.ParameterValues;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Makes the order for an execution. */
 final class Orders {
     private Orders() {}
 
-    static RunOrder of(Execution execution, JobDefinition job, Instant deadline) {
+    static OpenOrder of(Execution execution, JobEntry entry, Instant now, Instant deadline) {
+        JobDefinition job = entry.definition();
+        RunOrder order = withoutVariables(execution, job, deadline);
+        return ParameterValues.forAttempt(job, execution.input().params())
+                .match(
+                        params -> new OpenOrder(
+                                order.with(RunVariables.of(
+                                        execution, entry.timetable().zone(), params, job.executorConfig())),
+                                now,
+                                Optional.empty()),
+                        problems -> new OpenOrder(order, now, Optional.of(fault(problems))));
+    }
+
+    private static String fault(List<Problem> problems) {
+        return problems.stream()
+                .map(problem -> problem.field() + " " + problem.message())
+                .collect(Collectors.joining("; ", "never started: its values do not fit the job's parameters: ", ""));
+    }
+
+    private static RunOrder withoutVariables(Execution execution, JobDefinition job, Instant deadline) {
         Optional<Duration> timeout = GoDuration.parse(job.timeout()).filter(d -> !d.isNegative() && !d.isZero());
         return new RunOrder(
                 execution.id(),

@@ -79,7 +79,7 @@ public final class Reconciliation {
 
     private OpenOrder open(JobEntry entry, Execution execution, Instant now) {
         Instant deadline = now.plus(context.settings().dispatchFor());
-        return new OpenOrder(Orders.of(execution, entry.definition(), deadline), now);
+        return Orders.of(execution, entry, now, deadline);
     }
 
     private void ask(OpenOrder order, Execution execution, Instant now) {

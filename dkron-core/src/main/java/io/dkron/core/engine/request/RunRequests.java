@@ -23,11 +23,14 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.ParameterValues;
+import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 
 /** Does what requests ask of executions: run a job now, cancel executions, delete those that have ended. */
 public final class RunRequests {
@@ -76,9 +79,14 @@ public final class RunRequests {
         if (entry.get().definition().disabled() && !event.evenDisabled()) {
             return new Outcome.JobDisabled(event.job());
         }
-        OptionalLong group = admission
-                .submit(entry.get(), requested(event, entry.get(), Trigger.MANUAL), event.now())
-                .startedGroup();
+        Validated<SortedMap<String, String>> params =
+                ParameterValues.resolve(entry.get().definition(), event.input().params());
+        if (!params.problems().isEmpty()) {
+            return new Outcome.Invalid(params.problems());
+        }
+        PendingRun run = requested(event, entry.get(), Trigger.MANUAL)
+                .withInput(event.input().withParams(params.orThrow()));
+        OptionalLong group = admission.submit(entry.get(), run, event.now()).startedGroup();
         if (group.isEmpty()) {
             return new Outcome.NoTarget(event.job());
         }

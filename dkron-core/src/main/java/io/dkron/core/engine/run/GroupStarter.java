@@ -15,13 +15,16 @@ import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.RecentGroup;
+import io.dkron.core.time.Nanos;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,7 +100,7 @@ public final class GroupStarter {
                 run.cause(),
                 run.scheduledAt(),
                 run.startedBy(),
-                run.input(),
+                input(entry, run, number, now),
                 now,
                 plan(entry.definition(), targets, forced));
         List<Execution> executions = manifest.executions();
@@ -118,6 +121,16 @@ public final class GroupStarter {
             record(entry, manifest, executions, now);
         }
         return number;
+    }
+
+    private static RunInput input(JobEntry entry, PendingRun run, long number, Instant now) {
+        RunInput input = run.withDefaults(entry.definition()).input();
+        // A run without an instant works for the time in its group's number, which stays ahead if the clock is set
+        // back.
+        boolean ahead = Nanos.instant(number).isAfter(now.plusSeconds(1));
+        return ahead && input.at().isEmpty() && run.scheduledAt().isEmpty()
+                ? input.withAt(run.dueAt().truncatedTo(ChronoUnit.SECONDS))
+                : input;
     }
 
     private List<RemainingWork.Start.Target> plan(JobDefinition job, List<Member> nodes, boolean forced) {
@@ -169,7 +182,7 @@ public final class GroupStarter {
     }
 
     private void part(RemainingWork.Start manifest, int recorded) {
-        if (recorded > 0 && recorded % sizes.executions() == 0) {
+        if (recorded > 0 && recorded % sizes.executions(manifest.input()) == 0) {
             writes.part(() -> manifest.after(recorded));
         }
         writes.guard(manifest.job());

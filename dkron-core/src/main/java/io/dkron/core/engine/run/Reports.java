@@ -7,11 +7,13 @@ import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.placement.RunsByNode;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.engine.state.Unreadable;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.Termination;
@@ -39,6 +41,7 @@ public final class Reports {
 
     private final Duration processFor;
     private final int outputLimit;
+    private final SizeLimits sizes;
     private final Jobs jobs;
     private final Timers timers;
     private final Writes writes;
@@ -49,11 +52,12 @@ public final class Reports {
 
     /**
      * @param processFor how long processors may take for one execution
-     * @param outputLimit most bytes of output stored with an execution
+     * @param outputLimit most bytes of output stored with an execution, if the store has room for them
      */
     Reports(
             Duration processFor,
             int outputLimit,
+            SizeLimits sizes,
             Jobs jobs,
             Timers timers,
             Writes writes,
@@ -62,6 +66,7 @@ public final class Reports {
             Results results) {
         this.processFor = processFor;
         this.outputLimit = outputLimit;
+        this.sizes = sizes;
         this.jobs = jobs;
         this.timers = timers;
         this.writes = writes;
@@ -89,23 +94,41 @@ public final class Reports {
         entry.get().update(known); // one whose record was unreadable has its key again
         runs.add(known);
         results.books().watch().started(entry.get(), known, now);
-        OutputTail output = Outputs.withError(report.error(), report.output(), outputLimit);
+        ResultValues result = storable(known, report.result());
+        Execution withResult = known.with().result(result.values()).build();
+        OutputTail output = Outputs.withError(report.error(), report.output(), sizes.output(outputLimit, withResult));
         Instant started = start(known, report);
         Duration behind = behind(known.startedAt(), started);
-        Execution ended = known.ended(
-                        report.state(),
-                        started.plus(behind),
-                        report.finishedAt().plus(behind),
-                        output)
+        Execution ended = withResult
+                .ended(report.state(), started.plus(behind), report.finishedAt().plus(behind), output)
                 .with()
                 .termination(termination(report))
-                .processorErrors(report.lost().isEmpty() ? List.of() : List.of("output: " + report.lost()))
+                .processorErrors(losses(report, result))
                 .build();
         if (entry.get().definition().processors().isEmpty()) {
             store(entry.get(), ended, node, now);
         } else {
             process(entry.get(), ended, node, now);
         }
+    }
+
+    private ResultValues storable(Execution execution, ResultValues result) {
+        return result.values().isEmpty()
+                        || sizes.holdsResult(
+                                execution.with().result(result.values()).build())
+                ? result
+                : ResultValues.dropped("it is too large for the store");
+    }
+
+    private static List<String> losses(RunReport report, ResultValues result) {
+        List<String> losses = new ArrayList<>(0);
+        if (!report.lost().isEmpty()) {
+            losses.add("output: " + report.lost());
+        }
+        if (!result.warning().isEmpty()) {
+            losses.add("result: " + result.warning());
+        }
+        return losses;
     }
 
     /** Older agents name the exit code only in the error line, which does not show whether a timeout caused the exit. */
@@ -159,7 +182,8 @@ public final class Reports {
         List<String> errors = new ArrayList<>(done.ended().processorErrors()); // of an output that came incomplete
         errors.addAll(event.errors());
         Execution.Builder handled = done.ended().with().processorErrors(errors);
-        event.output().ifPresent(o -> handled.output(Outputs.withError("", o, outputLimit)));
+        event.output()
+                .ifPresent(o -> handled.output(Outputs.withError("", o, sizes.output(outputLimit, done.ended()))));
         Execution ended = handled.build();
         Optional<JobEntry> entry = jobs.find(ended.job())
                 .filter(e -> e.find(ended.id())

@@ -72,7 +72,8 @@ public final class Runs {
                 context, placement, slots, writes, sizes, numbers, retention, notifications, delivery, results);
         reports = new Reports(
                 context.settings().processFor(),
-                sizes.output(context.settings().outputLimit()),
+                context.settings().outputLimit(),
+                sizes,
                 jobs,
                 timers,
                 writes,

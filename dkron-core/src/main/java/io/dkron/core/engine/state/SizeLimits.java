@@ -1,5 +1,8 @@
 package io.dkron.core.engine.state;
 
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.RunInputJson;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -42,6 +45,35 @@ public final class SizeLimits {
     /** Most bytes of output stored with an execution, if so many are wanted. The store holds them as base64. */
     public int output(int wanted) {
         return Math.min(wanted, (record - EXECUTION) / 4 * 3);
+    }
+
+    /** As {@link #output(int)}, beside the input and the result of this execution. */
+    public int output(int wanted, Execution ended) {
+        return (int) Math.min(wanted, Math.max(0, room(ended)) / 4 * 3);
+    }
+
+    /** Whether the record of this execution has room for its result. */
+    public boolean holdsResult(Execution ended) {
+        return room(ended) >= 0;
+    }
+
+    /** The input counts twice, since the same batch may record a retry. */
+    private long room(Execution ended) {
+        if (!bounded()) {
+            return record - EXECUTION;
+        }
+        int result = ended.result().isEmpty() ? 0 : Json.write(ended.result()).length;
+        return record - EXECUTION - 2L * bytes(ended.input()) - result;
+    }
+
+    private static int bytes(RunInput input) {
+        return input.params().isEmpty() && input.upstream().isEmpty() ? 0 : RunInputJson.write(input).length;
+    }
+
+    /** As {@link #executions()}, if each of them and the record of the remaining work hold this input. */
+    public int executions(RunInput input) {
+        int bytes = bounded() ? bytes(input) : 0;
+        return bytes == 0 ? executions() : Math.max(1, Math.min(executions(), record / (bytes + (1 << 10)) - 1));
     }
 
     /** How many executions are recorded with their job, and how many in each part that follows. */

@@ -1,0 +1,165 @@
+package io.dkron.agent.run;
+
+import static io.dkron.agent.run.TestNode.direct;
+import static io.dkron.agent.run.TestNode.shell;
+import static io.dkron.agent.run.TestNode.text;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.dkron.agent.journal.Journal;
+import io.dkron.agent.rpc.Messages;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.ResultValues;
+import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.RunVariables;
+import io.dkron.core.job.SecretValues;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The variables that a process gets, and the result that it writes. */
+class VariablesAndResultTest {
+    private static final String HOSTILE = "a 'b' \"c\" $(echo ran) `echo ran` \\n ${secret:x} ${param:v}\n\nd=é";
+    private static final SecretValues SECRETS = new SecretValues(Map.of("x", "hunter22"), "");
+
+    @TempDir
+    private Path directory;
+
+    private static RunVariables variables() {
+        SortedMap<String, SortedMap<String, String>> upstream = new TreeMap<>();
+        upstream.put("extract", new TreeMap<>(Map.of("key", HOSTILE)));
+        return new RunVariables(
+                new TreeMap<>(Map.of(RunVariables.ATTEMPT, "2")), new TreeMap<>(Map.of("v", HOSTILE)), upstream, true);
+    }
+
+    /** Runs the script after a restart of the node, in a process that began before it. */
+    private RunReport acrossRestart(String script, String secretVariables) throws IOException {
+        Path go = directory.resolve("go");
+        RunOrder order = shell(
+                        "until [ -e '" + go + "' ]; do sleep 0.05; done; " + script, "env_secrets", secretVariables)
+                .with(SECRETS)
+                .with(variables());
+        try (TestNode node = new TestNode(directory)) {
+            node.accept(order);
+            await("the process")
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> Files.exists(directory.resolve("runs/1/claim")));
+        }
+        Files.createFile(go);
+        try (TestNode node = new TestNode(directory)) {
+            return node.result(order);
+        }
+    }
+
+    @Test
+    void valuesArriveUnchangedAsVariablesAndAsWords() {
+        try (TestNode node = new TestNode(directory)) {
+            RunOrder script = shell(
+                    "printf '[%s]' \"$DKRON_ATTEMPT\" \"$DKRON_PARAM_V\" \"$DKRON_FROM_EXTRACT_KEY\"",
+                    "env_secrets", "A=x");
+            assertThat(text(node.run(script.with(SECRETS).with(variables()))))
+                    .isEqualTo("[2][" + HOSTILE + "][" + HOSTILE + "]");
+            assertThat(text(node.run(direct("printf [%s] x${param:v}y").with(variables()))))
+                    .isEqualTo("[x" + HOSTILE + "y]");
+            assertThat(text(node.run(direct("printf [%s] ${param:v}")))).isEqualTo("[${param:v}]");
+            assertThat(text(node.run(shell("echo \"[$DKRON_PARAM_V]\"")))).isEqualTo("[]\n");
+        }
+    }
+
+    @Test
+    void theJobsOwnVariablesWin() {
+        try (TestNode node = new TestNode(directory)) {
+            assertThat(text(node.run(shell("echo $DKRON_ATTEMPT", "env", "DKRON_ATTEMPT=own")
+                            .with(variables()))))
+                    .isEqualTo("own\n");
+        }
+    }
+
+    @Test
+    void aResultIsReportedUnchangedButForSecretsAlsoAfterAFailure() {
+        RunOrder order = shell(
+                        "printf 'v<<END\\n%s\\nEND\\npw=x%s\\n' \"$DKRON_PARAM_V\" \"$A\" >\"$DKRON_RESULT\"; exit 3",
+                        "env_secrets", "A=x", "cwd", "/")
+                .with(SECRETS)
+                .with(variables());
+        try (TestNode node = new TestNode(directory)) {
+            RunReport report = node.run(order);
+            assertThat(report.state()).isEqualTo(ExecutionState.FAILED);
+            assertThat(report.result()).isEqualTo(ResultValues.of(Map.of("v", HOSTILE, "pw", "x***")));
+            assertThat(Messages.report(Messages.of(report)).result()).isEqualTo(report.result());
+        }
+    }
+
+    @Test
+    void thereIsNoFileUnlessTheProcessWritesOne() {
+        try (TestNode node = new TestNode(directory)) {
+            RunReport report = node.run(shell("[ -n \"$DKRON_RESULT\" ] && [ ! -e \"$DKRON_RESULT\" ]"));
+            assertThat(report.state()).isEqualTo(ExecutionState.SUCCESS);
+            assertThat(report.result()).isEqualTo(ResultValues.NONE);
+            assertThat(node.run(shell("mkfifo \"$DKRON_RESULT\"")).result())
+                    .isEqualTo(ResultValues.dropped("it is not a regular file"));
+        }
+    }
+
+    @Test
+    void anotherUserCanWriteItAlsoFromAChildWithoutOurDescriptors() {
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root may change its user");
+        try (TestNode node = new TestNode(directory)) {
+            RunReport report = node.run(shell(
+                    "id -un | sed s/^/user=/ >\"$DKRON_RESULT\"; (exec 8<&-; echo b=2 >>\"$DKRON_RESULT\"); true",
+                    "su",
+                    "nobody",
+                    "cwd",
+                    "/"));
+            assertThat(text(report)).isEmpty();
+            assertThat(report.result().values()).isEqualTo(Map.of("user", "nobody", "b", "2"));
+        }
+    }
+
+    @Test
+    void aResultSurvivesARestartOfTheNode() throws IOException {
+        assertThat(acrossRestart("echo a=$DKRON_ATTEMPT >\"$DKRON_RESULT\"", "").result())
+                .isEqualTo(ResultValues.of(Map.of("a", "2")));
+    }
+
+    @Test
+    void aResultThatCannotBeMaskedAfterARestartIsDropped() throws IOException {
+        RunReport report = acrossRestart("echo a=$A >\"$DKRON_RESULT\"", "A=x");
+        assertThat(report.state()).isEqualTo(ExecutionState.SUCCESS);
+        assertThat(report.result().values()).isEmpty();
+        assertThat(report.result().warning()).contains("no longer has the secrets");
+    }
+
+    @Test
+    void theJournalKeepsTheVariablesAndTheDeadline() {
+        RunOrder order = direct("true").with(variables());
+        Path file = directory.resolve("journal");
+        try (Journal journal = Journal.open(file, InstantSource.system())) {
+            journal.accept(List.of(order));
+        }
+        try (Journal journal = Journal.open(file, InstantSource.system())) {
+            assertThat(journal.open().get(0).order()).isEqualTo(order);
+        }
+    }
+
+    @Test
+    void anOlderAgentFindsNoExecutorForARunThatNeedsItsVariables() {
+        RunOrder needing = direct("true").with(SECRETS).with(variables());
+        assertThat(Messages.of(needing).getExecutor()).startsWith("shell with run variables");
+        assertThat(Messages.order(Messages.of(needing))).isEqualTo(needing);
+        RunOrder plain =
+                direct("true").with(new RunVariables(variables().run(), new TreeMap<>(), new TreeMap<>(), false));
+        assertThat(Messages.of(plain).getExecutor()).isEqualTo("shell");
+        assertThat(Messages.order(Messages.of(plain))).isEqualTo(plain);
+    }
+}

@@ -1,0 +1,139 @@
+package io.dkron.core.execution;
+
+import io.dkron.core.time.Rfc3339;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What an executor tells a run about itself. An older leader sends none of it.
+ *
+ * @param run the variables that every run has, such as {@value #SCHEDULED_AT}, by name
+ * @param params a value for each parameter of the job, by the parameter's name
+ * @param upstream results of the run's parents, by job name and key
+ * @param required the run would be wrong without them, so an agent that does not know variables must not start it
+ */
+public record RunVariables(
+        SortedMap<String, String> run,
+        SortedMap<String, String> params,
+        SortedMap<String, SortedMap<String, String>> upstream,
+        boolean required) {
+    public static final RunVariables NONE = new RunVariables(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), false);
+
+    public static final String SCHEDULED_AT = "DKRON_SCHEDULED_AT";
+    public static final String SCHEDULED_DATE = "DKRON_SCHEDULED_DATE";
+    public static final String RUN_ID = "DKRON_RUN_ID";
+    public static final String ATTEMPT = "DKRON_ATTEMPT";
+    public static final String TRIGGER = "DKRON_TRIGGER";
+
+    /** Names the file for the run's result. The executor sets it, since it knows how the process sees that file. */
+    public static final String RESULT = "DKRON_RESULT";
+
+    private static final String PARAM = "DKRON_PARAM_";
+    private static final String FROM = "DKRON_FROM_";
+    private static final List<String> NAMES = List.of(SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT);
+
+    public RunVariables {
+        run = RunInput.copyOf(run);
+        params = RunInput.copyOf(params);
+        SortedMap<String, SortedMap<String, String>> results = new TreeMap<>();
+        upstream.forEach((job, result) -> results.put(job, RunInput.copyOf(result)));
+        upstream = RunInput.copyOf(results);
+    }
+
+    /**
+     * @param zone of the job
+     * @param config of the job's executor
+     */
+    public static RunVariables of(
+            Execution execution, ZoneId zone, SortedMap<String, String> params, Map<String, String> config) {
+        Instant at = execution.worksFor();
+        SortedMap<String, String> run = new TreeMap<>();
+        run.put(SCHEDULED_AT, Rfc3339.format(at));
+        run.put(SCHEDULED_DATE, LocalDate.ofInstant(at, zone).toString());
+        run.put(RUN_ID, Long.toString(execution.group()));
+        run.put(ATTEMPT, Integer.toString(execution.attempt()));
+        run.put(TRIGGER, execution.trigger().text());
+        RunInput input = execution.input();
+        boolean required = !params.isEmpty()
+                || input.upstream().values().stream().anyMatch(result -> !result.isEmpty())
+                || input.backfill().isPresent()
+                || input.at().isPresent() && execution.key().isRequested()
+                || mentionsAny(config.getOrDefault("command", ""));
+        return new RunVariables(run, params, input.upstream(), required);
+    }
+
+    private static boolean mentionsAny(String command) {
+        return command.contains("DKRON_") && NAMES.stream().anyMatch(command::contains);
+    }
+
+    /** The number of characters in its parameters and results, which can be many. */
+    public int size() {
+        return size(params)
+                + upstream.values().stream().mapToInt(RunVariables::size).sum();
+    }
+
+    private static int size(Map<String, String> values) {
+        int size = 0;
+        for (Map.Entry<String, String> entry : values.entrySet()) {
+            size += entry.getKey().length() + entry.getValue().length();
+        }
+        return size;
+    }
+
+    /** All variables of a process, except for {@value #RESULT}. */
+    public SortedMap<String, String> environment() {
+        SortedMap<String, String> all = new TreeMap<>(run);
+        params.forEach((name, value) -> all.put(parameterVariable(name), value));
+        // In the order of the names: of the keys B_C of job a and C of job a_b, the latter counts.
+        upstream.forEach(
+                (job, result) -> result.forEach((key, value) -> all.put(upstreamPrefix(job) + upper(key), value)));
+        return Collections.unmodifiableSortedMap(all);
+    }
+
+    /** The variables in {@link #run} as headers of a request: {@code Dkron-Run-Id} for {@value #RUN_ID}. */
+    public Map<String, String> headers() {
+        Map<String, String> headers = new LinkedHashMap<>();
+        run.forEach((variable, value) -> {
+            char[] name = variable.toLowerCase(Locale.ROOT).replace('_', '-').toCharArray();
+            for (int i = 0; i < name.length; i++) {
+                name[i] = i == 0 || name[i - 1] == '-' ? Character.toUpperCase(name[i]) : name[i];
+            }
+            headers.put(new String(name), value);
+        });
+        return headers;
+    }
+
+    /** {@code DKRON_PARAM_DRY_RUN} for {@code dry-run}. */
+    public static String parameterVariable(String parameter) {
+        return PARAM + upper(parameter);
+    }
+
+    /** What the variables with a parent's result begin with: {@code DKRON_FROM_LOAD_RATES_} for {@code load-rates}. */
+    public static String upstreamPrefix(String job) {
+        return FROM + upper(job) + "_";
+    }
+
+    /** Whether runs get a variable of this name. Such a variable is no setting, and no run inherits it from its node. */
+    public static boolean isVariable(String name) {
+        return NAMES.contains(name)
+                || name.startsWith(PARAM)
+                || name.startsWith(FROM) && name.indexOf('_', FROM.length()) > 0;
+    }
+
+    /** In upper case, with {@code _} for each character that the name of a shell's variable cannot have. */
+    private static String upper(String name) {
+        StringBuilder upper = new StringBuilder(name.length());
+        name.codePoints()
+                .forEach(c ->
+                        upper.append(c < 128 && Character.isLetterOrDigit(c) ? (char) Character.toUpperCase(c) : '_'));
+        return upper.toString();
+    }
+}

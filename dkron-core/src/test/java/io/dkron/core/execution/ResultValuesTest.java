@@ -1,0 +1,64 @@
+package io.dkron.core.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.job.SecretValues;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ResultValuesTest {
+    private static ResultValues parse(String text) {
+        return ResultValues.parse(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void valuesAreTakenAsTheyAre() {
+        ResultValues result = parse("a= \"x\" $(y) =<<z \n\nempty=\ntext<<END\none\n\nb=2\nEND\nnone<<E\nE\nlast=é");
+        assertThat(result.values())
+                .isEqualTo(
+                        Map.of("a", " \"x\" $(y) =<<z ", "empty", "", "text", "one\n\nb=2", "none", "", "last", "é"));
+        assertThat(result.warning()).isEmpty();
+    }
+
+    @Test
+    void ofKeysThatBecomeOneVariableTheLastValueCounts() {
+        assertThat(parse("rows=1\nROWS=2\n").values()).isEqualTo(Map.of("rows", "2"));
+    }
+
+    @Test
+    void otherLinesAreSkippedWithAWarningThatDoesNotQuoteThem() {
+        ResultValues result = parse("a=1\nhunter22\nb-c=2\nd=3\n");
+        assertThat(result.values()).containsOnlyKeys("a", "d");
+        assertThat(result.warning()).isEqualTo("line 2 was skipped: it is not KEY=value");
+        assertThat(parse("a=1\nb<<END\nc=2\n").values()).containsOnlyKeys("a");
+    }
+
+    @Test
+    void aFileThatIsTooLargeOrNoTextIsDropped() {
+        String largest = "a=" + "x".repeat(ResultValues.MAX_BYTES - 2);
+        assertThat(parse(largest).values()).containsOnlyKeys("a");
+        assertThat(parse(largest + "\n")).isEqualTo(ResultValues.dropped("it is larger than 32 KiB"));
+        assertThat(parse("a=\0")).isEqualTo(ResultValues.dropped("it is not UTF-8 text"));
+        assertThat(ResultValues.parse(new byte[] {'a', '=', (byte) 0xff}).values())
+                .isEmpty();
+    }
+
+    @Test
+    void valuesFromAMapObeyTheSameRules() {
+        ResultValues result = ResultValues.of(Map.of("a", "x\ny", "b c", "1"));
+        assertThat(result.values()).isEqualTo(Map.of("a", "x\ny"));
+        assertThat(result.warning()).isNotEmpty();
+        assertThat(ResultValues.of(Map.of("a", "x".repeat(ResultValues.MAX_BYTES)))
+                        .values())
+                .isEmpty();
+    }
+
+    @Test
+    void secretsAreMaskedInValuesAndDroppedAsKeys() {
+        ResultValues result =
+                parse("a=x hunter22 y\nhunter22=1\nb=\n").masked(new SecretValues(Map.of("db", "hunter22"), ""));
+        assertThat(result.values()).isEqualTo(Map.of("a", "x *** y", "b", ""));
+        assertThat(result.warning()).isEqualTo("a value was skipped: its key contains a secret");
+    }
+}
