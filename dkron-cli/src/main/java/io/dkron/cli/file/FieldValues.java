@@ -53,6 +53,9 @@ final class FieldValues {
     }
 
     private Object typed(String path, ValueSchema schema, Object value) {
+        if (schema.format().equals("parameters")) {
+            return asWritten(path, value);
+        }
         if (schema.type() == Type.OBJECT && schema.items().isPresent() && value instanceof Map) {
             ValueSchema items = schema.items().get();
             if (items.type() == Type.STRING) {
@@ -67,6 +70,19 @@ final class FieldValues {
             problems.add(new Problem(path, "must be true or false; \"" + text + "\" is a string"));
         }
         return plain;
+    }
+
+    /** The type of a parameter decides what a scalar means, so that the default 1.10 of a string does not become 1.1. */
+    private Object asWritten(String path, Object value) {
+        if (value instanceof Map) {
+            Map<String, Object> entries = new LinkedHashMap<>();
+            Json.object(value).forEach((key, each) -> entries.put(key, asWritten(path + "." + key, each)));
+            return entries;
+        }
+        if (value instanceof List<?> list) {
+            return list.stream().map(each -> asWritten(path, each)).toList();
+        }
+        return value instanceof Written written && written.value() != Json.NULL ? written.text() : plain(path, value);
     }
 
     private Object texts(String path, Object value) {

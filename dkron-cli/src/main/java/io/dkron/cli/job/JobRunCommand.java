@@ -6,6 +6,8 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.When;
+import io.dkron.core.feature.Feature;
+import io.dkron.core.json.Json;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -46,6 +49,9 @@ final class JobRunCommand extends ApiCommand {
             description = "maximum wait, such as 5m; the run itself continues")
     private Optional<String> timeout = Optional.empty();
 
+    @Mixin
+    private RunOptions options;
+
     JobRunCommand(Surroundings surroundings) {
         super(surroundings);
     }
@@ -53,7 +59,14 @@ final class JobRunCommand extends ApiCommand {
     @Override
     protected int run(ApiClient api) {
         Optional<Duration> longest = timeout.map(this::duration);
-        Answer answer = api.ask(Call.post(Call.job(name, "/run")).with("Prefer", "respond-async"));
+        Map<String, Object> body = options.body(this::wrong);
+        if (!body.isEmpty() && !RunOptions.isSupported(api, Feature.PARAMETERS)) {
+            failed("the server does not support " + Feature.PARAMETERS.description() + "; upgrade it");
+            return FAILED;
+        }
+        String path = Call.job(name, "/run");
+        Call call = body.isEmpty() ? Call.post(path) : Call.post(path, Json.write(body));
+        Answer answer = api.ask(call.with("Prefer", "respond-async"));
         String group = answer.header("Dkron-Execution-Group").orElse("");
         if (!wait) {
             out().println(Safe.text(name) + " started, group " + group);
@@ -118,6 +131,7 @@ final class JobRunCommand extends ApiCommand {
                         success
                                 ? surroundings().terminal().green(line)
                                 : surroundings().terminal().red(line));
+        Fields.texts(run, "result").forEach((key, value) -> out().println("  " + Safe.text(key + "=" + value)));
         if (!success) {
             out().println("  see: dkron job logs " + Safe.text(name) + " " + Runs.id(run));
         }

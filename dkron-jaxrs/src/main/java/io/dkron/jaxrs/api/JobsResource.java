@@ -232,15 +232,17 @@ public class JobsResource {
     @POST
     @Needs(Role.RUN)
     @Path("{job}")
-    public CompletionStage<Response> run(@Context HttpServletRequest http, @PathParam("job") String job) {
-        return runs.run(Call.of(http), job, "");
+    public CompletionStage<Response> run(
+            @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
+        return runs.run(Call.of(http), job, body, "");
     }
 
     @POST
     @Needs(Role.RUN)
     @Path("{job}/run")
-    public CompletionStage<Response> runV4(@Context HttpServletRequest http, @PathParam("job") String job) {
-        return runs.run(Call.of(http), job, "/run");
+    public CompletionStage<Response> runV4(
+            @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
+        return runs.run(Call.of(http), job, body, "/run");
     }
 
     /** One action on many jobs. */

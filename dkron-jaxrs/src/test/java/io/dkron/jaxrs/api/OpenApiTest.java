@@ -12,6 +12,7 @@ import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Notification;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
@@ -94,6 +95,10 @@ class OpenApiTest {
                 .startedBy("anna")
                 .cancelledBy("ben")
                 .processorErrors(List.of("files: cannot write"))
+                .input(RunInput.NONE.withParams(new TreeMap<>(Map.of("limit", "5"))))
+                .result(new TreeMap<>(Map.of("rows", "42")))
+                .wave(1)
+                .firstNode(Optional.of("m"))
                 .build()
                 .told(List.of(new Notification(
                         Notification.Channel.MAIL, Notification.Moment.END, false, 3, Instant.EPOCH, "no")));

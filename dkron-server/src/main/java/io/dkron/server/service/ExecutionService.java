@@ -5,6 +5,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -222,7 +223,13 @@ public final class ExecutionService {
      * @param atMost how long to wait; zero for not at all
      */
     public CompletionStage<RunAnswer> run(Request request, JobName job, boolean evenDisabled, Duration atMost) {
-        return leader.ask(request, now -> new Event.Run(now, request, job, evenDisabled))
+        return run(request, job, evenDisabled, RunInput.NONE, atMost);
+    }
+
+    /** As {@link #run(Request, JobName, boolean, Duration)}, with values for its parameters or another instant. */
+    public CompletionStage<RunAnswer> run(
+            Request request, JobName job, boolean evenDisabled, RunInput input, Duration atMost) {
+        return leader.ask(request, now -> new Event.Run(now, request, job, evenDisabled, input))
                 .thenCompose(outcome -> begun(outcome)
                         .map(run -> awaitEnd(run, atMost))
                         .orElseGet(() ->
