@@ -37,6 +37,11 @@ const ended = (over) => execution({ state: 'success', finished_at: '2026-11-24T1
 test('a group runs while one of it has no result; then the newest attempt on each node counts', () => {
     assert.equal(groupStatus([ended({}), execution({ node_name: 'a2' })]), 'running');
     assert.equal(groupStatus([ended({ state: 'failed' }), execution({ attempt: 2, state: 'waiting' })]), 'running');
+    const good = ended({ state: 'success', node_name: 'b' });
+    assert.equal(groupStatus([ended({ state: 'failed', node_name: 'a' }), { ...good, attempt: 2, first_node: 'a' }]), 'success');
+    assert.equal(groupStatus([ended({ state: 'failed', node_name: 'a', replacement: 'b' }), good]), 'success');
+    assert.equal(groupStatus([good, ended({ state: 'cancelled', node_name: 'c', wave: 2 })]), 'cancelled');
+    assert.equal(groupStatus([good, ended({ state: 'cancelled', node_name: 'c', wave: 2, reason: 'not-started' })]), 'partially_failed');
     assert.equal(groupStatus([ended({ state: 'failed' }), ended({ attempt: 2 })]), 'success');
     assert.equal(groupStatus([ended({ state: 'failed' }), ended({ node_name: 'a2' })]), 'partially_failed');
     assert.equal(groupStatus([ended({ state: 'lost' })]), 'failed');

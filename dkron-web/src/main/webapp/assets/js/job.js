@@ -452,11 +452,13 @@ class Job extends Page {
         const { command } = config;
         delete config.command;
         const when = (text) => (instant(text) === null ? say('never') : agoNode(instant(text), job.timezone));
+        const showNodes = async ({ currentTarget }) => (await import('./job-nodes.js')).showNodes(job.name, currentTarget);
         const rows = [
             command !== undefined ? fact(say('fact.command'), code(command)) : null,
             fact(say('fact.executor'), bdi(job.executor || say('none')), ' ', pairs(config)),
             job.owner ? fact(say('fact.owner'), bdi(job.owner), job.owner_email ? el('span', { class: 'muted' }, ' ', bdi(job.owner_email)) : null) : null,
             pairs(job.tags).length ? fact(say('fact.tags'), pairs(job.tags)) : null,
+            fact(say('fact.nodes'), el('button', { type: 'button', class: 'link', on: { click: showNodes } }, say('nodes.show'))),
             pairs(job.metadata).length ? fact(say('fact.metadata'), metadataLinks(job.metadata)) : null,
             job.parent_job && job.schedule ? fact(say('fact.parent'), el('a', { href: jobPage(job.parent_job) }, bdi(job.parent_job))) : null,
             job.dependent_jobs?.length ? fact(say('fact.dependents'), job.dependent_jobs.map((name) => el('a', { class: 'pair', href: jobPage(name) }, bdi(name)))) : null,

@@ -39,6 +39,10 @@ class Members extends Page {
             get('/v1/overview', { signal }), get('/v1/members', { signal }), get('/v1/cordons', { signal }), readReasons(signal)]);
         const raft = overview.cluster.raft ? await get('/v1/raft', { signal }) : null;
         members.forEach((member) => { member.cordon = cordons.find(({ node }) => node === member.Name); }); // with what still runs
+        if (members.some((member) => member.Tags?.dkron_slots)) {
+            const { data } = await request('/v1/members/match?explain', { method: 'POST', body: '{}', signal });
+            members.forEach((member) => { member.usage = data.find(({ name }) => name === member.Name); });
+        }
         return { overview, members, reasons, raft };
     }
 
@@ -160,7 +164,8 @@ class MemberRow {
         this.chip = chip('');
         this.cells = Object.fromEntries(COLUMNS.map((name) => [name, el('td', { role: 'cell', class: `c-${name}` })]));
         this.cordon = el('span');
-        this.cells.status.append(this.chip, this.cordon);
+        this.slots = el('span', { class: 'muted below nowrap' });
+        this.cells.status.append(this.chip, this.slots, this.cordon);
         this.cells.clock.dataset.label = say('members.column.clock');
         this.node = el('tr', { role: 'row' }, Object.values(this.cells));
     }
@@ -171,6 +176,7 @@ class MemberRow {
         const leads = member.Name === state.leader;
         const here = member.Name === state.node;
         setChip(this.chip, status);
+        setText(this.slots, member.usage?.slots ? say('nodes.slots', number(member.usage.load), number(member.usage.slots)) : '');
         setChildren(this.cordon, JSON.stringify(member.cordon ?? null), () => cordonNote(member.cordon));
         setChildren(cells.name, JSON.stringify([member.Name, leads, here]), () => [
             bdi(member.Name, { class: 'strong' }),

@@ -10,23 +10,25 @@ export function unfinished(state) {
     return state === 'running' || state === 'waiting';
 }
 
-/** The status of a run group: the newest attempt on each node counts. */
+/** The status of a run group: executions that were retried or replaced, on any node, do not count. */
 export function groupStatus(executions) {
     if (executions.some((execution) => unfinished(execution.state))) {
         return 'running';
     }
     const newest = new Map();
-    for (const execution of executions) {
-        const known = newest.get(execution.node_name);
-        if (!known || execution.attempt > known.attempt) {
-            newest.set(execution.node_name, execution);
+    for (const execution of executions.filter(({ replacement }) => !replacement)) {
+        const origin = execution.first_node ?? execution.node_name;
+        if (!(newest.get(origin)?.attempt >= execution.attempt)) {
+            newest.set(origin, execution);
         }
     }
+    const leftOut = [...newest.values()].filter(({ wave, state }) => wave && state === 'cancelled');
     const states = [...newest.values()].map((execution) => execution.state);
     const good = states.filter((state) => state === 'success').length;
     const bad = states.filter((state) => state === 'failed' || state === 'lost').length;
     if (good > 0) {
-        return bad > 0 ? 'partially_failed' : 'success';
+        const incomplete = bad > 0 || leftOut.some(({ reason }) => reason === 'not-started');
+        return incomplete ? 'partially_failed' : leftOut.length > 0 ? 'cancelled' : 'success';
     }
     return bad > 0 ? 'failed' : 'cancelled';
 }

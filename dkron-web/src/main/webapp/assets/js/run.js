@@ -163,12 +163,13 @@ class Run extends Page {
 
     #attempts(members) {
         const good = members.filter((member) => member.state === 'success').length;
-        const rows = members.map((member) => {
+        const rows = [...members].sort((a, b) => (a.wave ?? 0) - (b.wave ?? 0)).map((member) => {
             const [started, ended] = [instant(member.started_at), instant(member.finished_at)];
             const here = member.id === this.execution.id;
             const name = el(here ? 'span' : 'a', here ? { 'aria-current': 'true', class: 'strong' } : { href: runPage(this.job, member.id) }, bdi(member.node_name));
             return el('tr', { class: here ? 'picked' : '' },
-                el('th', { scope: 'row' }, name), el('td', {}, say('run.attempt', number(member.attempt))), el('td', {}, chip(member.state)),
+                el('th', { scope: 'row' }, name), member.wave ? el('td', {}, say('run.inWave', number(member.wave))) : null,
+                el('td', {}, say('run.attempt', number(member.attempt))), el('td', {}, chip(member.state)),
                 el('td', {}, timeNode(started)), el('td', {}, ended === null ? el('span', { 'data-since': started }) : span(ended - started)),
                 el('td', { class: 'mono attempt-reason' }, bdi(cut(this.#reasonFor(member), 160))));
         });
@@ -177,6 +178,9 @@ class Run extends Page {
     }
 
     #reasonFor(execution) {
+        if (execution.state === 'cancelled' && execution.reason === 'not-started') {
+            return say('reason.leftOut');
+        }
         return limitWords(execution) || (this.#reasons.get(execution.id) ?? '');
     }
 
@@ -227,6 +231,8 @@ function factsOf(execution) {
     return [
         fact(say('run.node'), el('a', { href: nodeTimeline(execution.node_name, started, ended), title: say('runs.onNode.then', plain(execution.node_name)) }, bdi(execution.node_name))),
         fact(say('run.attemptFact'), number(execution.attempt)),
+        execution.first_node ? fact(say('run.firstNode'), bdi(execution.first_node)) : null,
+        execution.wave ? fact(say('run.wave'), number(execution.wave)) : null,
         fact(say('run.trigger'), trigger),
         execution.started_by ? fact(say('run.startedBy'), bdi(execution.started_by)) : null,
         execution.cancelled_by ? fact(say('run.cancelledBy'), bdi(execution.cancelled_by)) : null,

@@ -21,6 +21,7 @@ import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.HistoryService;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.LaggingAnswers;
+import io.dkron.server.service.PlacementService;
 import io.dkron.server.service.Readiness;
 import io.dkron.server.service.RecordService;
 import io.dkron.server.service.ReportingService;
@@ -102,6 +103,11 @@ public class Producers {
     @Produces
     ClusterService cluster() {
         return node.server().cluster();
+    }
+
+    @Produces
+    PlacementService placement() {
+        return node.server().placement();
     }
 
     @Produces

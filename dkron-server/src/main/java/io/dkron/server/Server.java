@@ -11,6 +11,7 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.placement.NodeFilter;
 import io.dkron.core.store.Layout;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.audit.LoginAudit;
@@ -46,6 +47,7 @@ import io.dkron.server.service.LaggingAnswers;
 import io.dkron.server.service.LeaderRoute;
 import io.dkron.server.service.NodeOutputs;
 import io.dkron.server.service.OutputFollower;
+import io.dkron.server.service.PlacementService;
 import io.dkron.server.service.RecordService;
 import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.SettlingRoute;
@@ -102,6 +104,7 @@ public final class Server {
     private final LoginAudit logins;
     private final ExecutionService executions;
     private final ClusterService cluster;
+    private final PlacementService placement;
     private final NodeOutputs outputs;
     private final LaggingAnswers lagging = new LaggingAnswers();
     private final LeaderBarrier barrier;
@@ -202,6 +205,8 @@ public final class Server {
                 parts.limits(),
                 (int) settings.bytes(Setting.OUTPUT_LIMIT)));
         cluster = new ClusterService(membership, readiness, settings.string(Setting.BACKEND), this::leave);
+        placement = new PlacementService(membership::outlook, () -> new NodeFilter(cluster.region()), copy.model());
+        metrics.add(out -> placement.writeMetrics(out, clocks.engine().instant()));
         ServerGauges.register(metrics, jobs, copy.model(), readiness, cluster, leading);
         ServerGauges.registerMaintenance(metrics, records);
     }
@@ -330,6 +335,10 @@ public final class Server {
 
     public ExecutionService executions() {
         return executions;
+    }
+
+    public PlacementService placement() {
+        return placement;
     }
 
     public ClusterService cluster() {

@@ -23,6 +23,7 @@ public final class SelfMember {
             "dkron_version",
             "dkron_rpc_addr",
             Member.RUN_JOBS_TAG,
+            Member.SLOTS_TAG,
             "server",
             "version",
             "rpc_addr",
@@ -83,6 +84,9 @@ public final class SelfMember {
         tags.putIfAbsent("role", "dkron");
         if (!runsJobs) {
             tags.put(Member.RUN_JOBS_TAG, "false");
+        }
+        if (settings.integer(Setting.SLOTS) > 0) {
+            tags.put(Member.SLOTS_TAG, Integer.toString(settings.integer(Setting.SLOTS)));
         }
         if (server) {
             serverTags(tags, settings.integer(Setting.BOOTSTRAP_EXPECT), rpc);

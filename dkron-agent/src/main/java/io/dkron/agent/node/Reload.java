@@ -20,7 +20,7 @@ import java.util.TreeMap;
 /** Applies a configuration that was read again to a running node. */
 public final class Reload {
     private static final Logger LOG = System.getLogger(Reload.class.getName());
-    private static final Set<Setting> LIVE = EnumSet.of(Setting.TAG, Setting.TAGS, Setting.LOG_LEVEL);
+    private static final Set<Setting> LIVE = EnumSet.of(Setting.TAG, Setting.TAGS, Setting.SLOTS, Setting.LOG_LEVEL);
 
     private final Peers peers;
     private final RpcSecurity security;

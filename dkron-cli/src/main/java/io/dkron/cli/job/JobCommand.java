@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
             JobRunCommand.class,
             JobLogsCommand.class,
             JobHistoryCommand.class,
+            JobNodesCommand.class,
             JobRestoreCommand.class,
             JobCancelCommand.class,
             SwitchCommands.Enable.class,

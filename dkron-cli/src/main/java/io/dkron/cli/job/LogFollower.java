@@ -9,7 +9,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -134,9 +133,7 @@ final class LogFollower {
         if (Runs.succeeded(executions)) {
             return ApiCommand.OK;
         }
-        Map<String, Map<String, Object>> last = new LinkedHashMap<>();
-        executions.forEach(run -> last.put(Runs.node(run), run)); // keeps the last attempt on each node
-        for (Map<String, Object> run : last.values()) {
+        for (Map<String, Object> run : Runs.lastAttempts(executions)) {
             if (!Fields.flag(run, "success")) {
                 note.accept(Safe.text(Runs.node(run)) + ": " + Fields.text(run, "state"));
             }

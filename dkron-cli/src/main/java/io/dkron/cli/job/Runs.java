@@ -7,6 +7,8 @@ import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.When;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import java.util.Set;
 final class Runs {
     private static final Set<String> UNDER_WAY = Set.of("running", "waiting");
     private static final int NEWEST = 200;
+    private static final int LARGEST_GROUP = 10_000;
 
     private final ApiClient api;
     private final String job;
@@ -27,13 +30,21 @@ final class Runs {
 
     /** The last 200 executions, newest first, without their output; empty if the job does not exist. */
     Optional<List<Map<String, Object>>> newest() {
-        return api.find(Call.get(Call.job(job, "/executions?_end=" + NEWEST + "&output_size_limit=0")))
+        return newest(NEWEST);
+    }
+
+    private Optional<List<Map<String, Object>>> newest(int count) {
+        return api.find(Call.get(Call.job(job, "/executions?_end=" + count + "&output_size_limit=0")))
                 .map(Answer::objects);
     }
 
     /** The executions of a run group, oldest first; empty if the job does not exist. */
     Optional<List<Map<String, Object>>> ofGroup(String group) {
-        return newest().map(all -> {
+        Optional<List<Map<String, Object>>> listed = newest();
+        boolean cut = listed.filter(all -> all.size() == NEWEST
+                        && Fields.number(all.get(NEWEST - 1), "group").equals(group))
+                .isPresent();
+        return (cut ? newest(LARGEST_GROUP) : listed).map(all -> {
             List<Map<String, Object>> found = new java.util.ArrayList<>(all.stream()
                     .filter(run -> Fields.number(run, "group").equals(group))
                     .toList());
@@ -69,11 +80,21 @@ final class Runs {
         return Fields.text(execution, "node_name");
     }
 
-    /** Whether the last attempt on each node succeeded; false if there are no executions. */
+    /** Whether all {@link #lastAttempts} succeeded; false if there are no executions. */
     static boolean succeeded(List<Map<String, Object>> group) {
-        Map<String, Boolean> byNode = new java.util.HashMap<>();
-        group.forEach(run -> byNode.put(node(run), Fields.flag(run, "success")));
-        return !byNode.isEmpty() && byNode.values().stream().allMatch(ok -> ok);
+        Collection<Map<String, Object>> last = lastAttempts(group);
+        return !last.isEmpty() && last.stream().allMatch(run -> Fields.flag(run, "success"));
+    }
+
+    /** The executions that were neither retried, on any node, nor replaced. The group is ordered oldest first. */
+    static Collection<Map<String, Object>> lastAttempts(List<Map<String, Object>> group) {
+        Map<String, Map<String, Object>> byFirstNode = new LinkedHashMap<>();
+        for (Map<String, Object> run : group) {
+            if (!run.containsKey("replacement")) {
+                byFirstNode.put(run.containsKey("first_node") ? Fields.text(run, "first_node") : node(run), run);
+            }
+        }
+        return byFirstNode.values();
     }
 
     /** The duration of the execution, up to now if it still runs. */

@@ -155,6 +155,14 @@ public enum Setting {
             "maximum number of concurrent runs on this node; further ones go to another matching node, or fail",
             1,
             1_000_000),
+    SLOTS(
+            "slots",
+            SettingType.INT,
+            "0",
+            "maximum total weight of the runs on this node; further ones go to another matching node, or wait; 0 for no"
+                    + " limit",
+            0,
+            1_000_000),
     EXECUTIONS_KEPT("executions-kept", SettingType.INT, "100", "number of executions kept per job", 1, 1_000_000),
     AUDIT_FILE(
             "audit-file",

@@ -363,12 +363,17 @@ final class HistoryChecker {
             }
             Execution old = oldExecutions.get(key);
             boolean wasEnded = old != null && old.state().ended();
-            boolean repeated = put.stream().anyMatch(r -> r.key().equals(e.key().next()));
+            boolean repeated = put.stream()
+                    .anyMatch(r -> r.key().jobUid().equals(e.key().jobUid())
+                            && r.group() == e.group()
+                            && r.origin().equals(e.origin())
+                            && r.attempt() == e.attempt() + 1);
             if (e.state() == ExecutionState.RUNNING && (old == null || old.state() == ExecutionState.WAITING)) {
                 owe(message(e, Channel.PRE_WEBHOOK, Moment.START));
             } else if (e.state().ended()
                     && !wasEnded
                     && !repeated
+                    && !e.isLeftOut() // told once for the group
                     && e.replacement().isEmpty()) {
                 owe(message(e, Channel.WEBHOOK, Moment.END));
             } else if (e.success() && wasEnded) {

@@ -60,6 +60,7 @@ final class SimulatedAgent {
     private Optional<Disk> copy = Optional.empty();
     private int journals;
     private long highest;
+    private int slots;
 
     SimulatedAgent(SimulatedCluster cluster, SimulatedNode node) {
         this.cluster = cluster;
@@ -74,8 +75,16 @@ final class SimulatedAgent {
         return shown.computeIfAbsent(status, this::describe);
     }
 
+    void limitTo(int count) {
+        slots = count;
+        shown.clear();
+    }
+
     private Member describe(MemberStatus status) {
         TreeMap<String, String> tags = new TreeMap<>(Map.of("role", "dkron", "n", node.name));
+        if (slots > 0) {
+            tags.put(Member.SLOTS_TAG, Integer.toString(slots));
+        }
         return new Member(
                 "id-" + node.name, node.name, "127.0.0.1", 8946, 6868, node.server, tags, status, ids.getFirst());
     }

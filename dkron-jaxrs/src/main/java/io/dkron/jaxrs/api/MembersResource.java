@@ -8,21 +8,29 @@ import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobRules;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
+import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
+import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.HistoryService;
+import io.dkron.server.service.JobService;
+import io.dkron.server.service.PlacementService;
 import io.dkron.server.service.RecordService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -37,6 +45,7 @@ import jakarta.ws.rs.core.Response;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
@@ -58,6 +67,12 @@ public class MembersResource {
 
     @Inject
     private RecordService records;
+
+    @Inject
+    private PlacementService placement;
+
+    @Inject
+    private JobService jobs;
 
     @Inject
     private Settings settings;
@@ -82,12 +97,15 @@ public class MembersResource {
                 .orElse(Map.of());
     }
 
-    /** The names of the members that match the tags in the body. */
+    /** The names of the members that match the tags in the body; with {@code explain}, a verdict on each member. */
     @POST
     @Needs(Role.READ)
     @Path("match")
     public Response match(@Context HttpServletRequest http, InputStream body) {
         Call call = Call.of(http);
+        if (call.query().flag("explain")) {
+            return explain(call, body);
+        }
         List<Member> matching = cluster.match(tags(body));
         return call.ok(Rendered.json(json -> {
                     json.startArray();
@@ -96,6 +114,42 @@ public class MembersResource {
                 }))
                 .header("X-Total-Count", matching.size())
                 .build();
+    }
+
+    private Response explain(Call call, InputStream body) {
+        JobDefinition job = call.query().has("job")
+                ? stored(call, call.query().value("job").orElse(""))
+                : JobDefinition.named("match").tags(tags(body)).build();
+        List<PlacementService.Verdict> verdicts = placement.explain(job);
+        return call.ok(Rendered.json(json -> {
+                    json.startArray();
+                    verdicts.forEach(verdict -> write(json, verdict));
+                    json.endArray();
+                }))
+                .header("X-Total-Count", verdicts.size())
+                .build();
+    }
+
+    private JobDefinition stored(Call call, String name) {
+        return Optional.of(name)
+                .filter(jobs::exists)
+                .flatMap(known -> jobs.find(new JobName(known)))
+                .map(CatalogJob::job)
+                .filter(JobVisibility.of(call, jobs)::has)
+                .orElseThrow(() -> ApiProblem.jobNotFound(name))
+                .definition();
+    }
+
+    private static void write(JsonOut json, PlacementService.Verdict verdict) {
+        json.startObject()
+                .text("name", verdict.member().name())
+                .bool("matches", verdict.exclusion().isEmpty());
+        verdict.exclusion().ifPresent(why -> json.text("reason", why.text()).text("detail", verdict.detail()));
+        json.number("load", verdict.load());
+        if (verdict.member().slots() > 0) {
+            json.number("slots", verdict.member().slots()).bool("full", verdict.full());
+        }
+        json.endObject();
     }
 
     @POST

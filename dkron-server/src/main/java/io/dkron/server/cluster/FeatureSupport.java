@@ -1,6 +1,7 @@
 package io.dkron.server.cluster;
 
 import io.dkron.agent.gossip.Peer;
+import io.dkron.core.cluster.Member;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.raft.RaftOperations;
@@ -8,6 +9,8 @@ import io.dkron.server.service.FeatureStatus;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,6 +37,29 @@ final class FeatureSupport {
                 .map(RaftOperations.Server::id)
                 .filter(id -> known.stream().noneMatch(name -> id.startsWith(name + "#")));
         return Stream.concat(known.stream(), unknown).sorted().toList();
+    }
+
+    /**
+     * The members for the engine. Their slots do not count while a server that may still lead has no queue: it would drop
+     * the runs that wait for them (protocol P26).
+     */
+    static List<Member> outlook(Collection<Peer> peers, FeatureSet used) {
+        String queues = Feature.QUEUES.text();
+        boolean limited = used.names().contains(queues)
+                || serversWithout(queues, peers, List.of()).isEmpty();
+        return peers.stream()
+                .map(Peer::outlook)
+                .map(member -> limited ? member : withoutSlots(member))
+                .toList();
+    }
+
+    private static Member withoutSlots(Member member) {
+        if (member.slots() == 0) {
+            return member;
+        }
+        SortedMap<String, String> tags = new TreeMap<>(member.tags());
+        tags.remove(Member.SLOTS_TAG);
+        return member.withTags(tags);
     }
 
     /** All features that this server has, another one announces, or the cluster uses, ordered by name. */

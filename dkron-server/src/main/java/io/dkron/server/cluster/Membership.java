@@ -65,7 +65,7 @@ public final class Membership implements ClusterService.View {
 
     /** The members as the engine needs them, see {@link Peer#outlook}. */
     public List<Member> outlook() {
-        return cluster.peers().all().stream().map(Peer::outlook).toList();
+        return FeatureSupport.outlook(cluster.peers().all(), usedFeatures());
     }
 
     /** {@inheritDoc} This node counts as leader only while its engine is in step with the store. */
@@ -127,8 +127,11 @@ public final class Membership implements ClusterService.View {
 
     @Override
     public List<FeatureStatus> features() {
-        FeatureSet used = model.leader().map(LeaderRecord::features).orElse(FeatureSet.NONE);
-        return FeatureSupport.list(used, cluster.peers().all(), raftServers());
+        return FeatureSupport.list(usedFeatures(), cluster.peers().all(), raftServers());
+    }
+
+    private FeatureSet usedFeatures() {
+        return model.leader().map(LeaderRecord::features).orElse(FeatureSet.NONE);
     }
 
     private List<RaftOperations.Server> raftServers() {

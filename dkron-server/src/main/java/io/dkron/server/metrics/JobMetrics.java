@@ -49,7 +49,7 @@ public final class JobMetrics {
         }
         Runs before = places.get(run.job());
         Optional<Duration> late = run.scheduledAt()
-                .filter(due -> run.attempt() == 1)
+                .filter(due -> run.attempt() == 1 && run.wave() <= 1)
                 .map(due -> Duration.between(due, run.startedAt()))
                 .or(() -> before.last().flatMap(Last::late));
         Last last = new Last(

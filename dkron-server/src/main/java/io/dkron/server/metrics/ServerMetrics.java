@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -42,6 +43,7 @@ public final class ServerMetrics {
     private final Map<Channel, Map<Told, LongAdder>> notifications = new EnumMap<>(Channel.class);
     private final Histogram dispatchDelay = new Histogram();
     private final Histogram storeCommit = new Histogram();
+    private final List<Consumer<MetricSet>> sources = new ArrayList<>();
     private final List<Gauge> gauges = new ArrayList<>();
     private final Map<MemberStatus, LongSupplier> members = new EnumMap<>(MemberStatus.class);
     private volatile Supplier<Map<String, Duration>> clockOffsets = Map::of;
@@ -91,6 +93,11 @@ public final class ServerMetrics {
     /** Adds a gauge whose value is read whenever the text is written. */
     public synchronized void gauge(String name, String help, LongSupplier value) {
         gauges.add(new Gauge(name, help, value));
+    }
+
+    /** Adds a source of metrics with labels, which is asked whenever the text is written. */
+    public synchronized void add(Consumer<MetricSet> source) {
+        sources.add(source);
     }
 
     /** Adds the members of one status to {@code dkron_members}. */
@@ -229,6 +236,7 @@ public final class ServerMetrics {
     private synchronized void writeGauges(MetricSet out) {
         gauges.forEach(gauge ->
                 out.single(GAUGE, gauge.name(), gauge.help(), gauge.value().getAsLong()));
+        sources.forEach(source -> source.accept(out));
         if (!members.isEmpty()) {
             out.metric(GAUGE, "dkron_members", "Members by status.");
             members.forEach((status, count) -> out.sample("dkron_members", "status", status.text(), count.getAsLong()));

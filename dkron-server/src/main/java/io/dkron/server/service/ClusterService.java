@@ -145,8 +145,12 @@ public final class ClusterService {
      * region with all tags. Counts in tags are ignored.
      */
     public List<Member> match(SortedMap<String, String> tags) {
-        String region = leader().orElseGet(this::self).tags().getOrDefault("region", "");
-        return TargetSelector.matching(tags, members(), region);
+        return TargetSelector.matching(tags, members(), region());
+    }
+
+    /** The region in which the leader chooses nodes. */
+    public String region() {
+        return leader().orElseGet(this::self).tags().getOrDefault("region", "");
     }
 
     /**

@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What this node has in memory: all jobs, the executions that run or wait, and whether new jobs are refused. It follows
@@ -146,6 +147,10 @@ public final class ReadModel implements BatchListener {
                         .thenComparing(Execution::id)
                         .thenComparing(Execution::job))
                 .toList();
+    }
+
+    Stream<Execution> unendedInAnyOrder() {
+        return unended.all();
     }
 
     /** The number of running executions. */

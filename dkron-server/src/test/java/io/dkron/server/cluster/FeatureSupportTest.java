@@ -66,6 +66,23 @@ class FeatureSupportTest {
     }
 
     @Test
+    void slotsDoNotCountWhileAServerWithoutQueuesMayLead() {
+        Peer plain = peer("agent", false, MemberStatus.ALIVE, Map.of());
+        Peer agent = plain.with(plain.member().withTags(new TreeMap<>(Map.of(Member.SLOTS_TAG, "4"))));
+        List<Peer> upgraded = List.of(agent, peer("s1", true, MemberStatus.ALIVE, CURRENT));
+        List<Peer> mixed = List.of(agent, peer("s1", true, MemberStatus.ALIVE, Map.of()));
+
+        assertThat(FeatureSupport.outlook(upgraded, FeatureSet.NONE).get(0).slots())
+                .isEqualTo(4);
+        assertThat(FeatureSupport.outlook(mixed, FeatureSet.NONE).get(0).slots())
+                .isZero();
+        assertThat(FeatureSupport.outlook(mixed, FeatureSet.parse("queues"))
+                        .get(0)
+                        .slots())
+                .isEqualTo(4);
+    }
+
+    @Test
     void theListIncludesFeaturesOfLaterVersions() {
         List<Peer> peers = List.of(
                 peer("old", true, MemberStatus.ALIVE, Map.of()),

@@ -46,7 +46,7 @@ class JobExamplesIT {
     private final Api api = bench.api();
 
     static List<JobExample> examples() {
-        return Stream.of(PAGE, "notifications.md", "brokers.md", "parameters.md")
+        return Stream.of(PAGE, "notifications.md", "brokers.md", "parameters.md", "placement.md")
                 .flatMap(page -> JobExample.of(page).stream())
                 .toList();
     }

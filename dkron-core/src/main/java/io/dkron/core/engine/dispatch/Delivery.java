@@ -187,7 +187,8 @@ public final class Delivery {
                 ? Optional.empty()
                 : substitutes.replace(entry, execution, reason, now);
         if (instead.isPresent()) {
-            start(entry, instead.get(), now);
+            instead.filter(e -> e.state() == ExecutionState.RUNNING) // else it waits for slots
+                    .ifPresent(e -> start(entry, e, now));
         } else {
             finisher.end(execution, ExecutionState.FAILED, Reason.NOT_STARTED, reason, sound, now);
         }

@@ -258,6 +258,19 @@ public final class Reconciliation {
         Duration grace = jobs.find(execution.job())
                 .map(entry -> context.grace(entry.definition()))
                 .orElse(context.settings().misfireGrace());
-        return execution.scheduledAt().orElse(execution.startedAt()).isBefore(now.minus(grace));
+        return execution
+                .scheduledAt()
+                .filter(due -> !mayHaveWaited(execution))
+                .orElse(execution.startedAt())
+                .isBefore(now.minus(grace));
+    }
+
+    /** The time that a run waits for its turn does not count against the grace. */
+    private boolean mayHaveWaited(Execution execution) {
+        return execution.wave() > 0
+                || execution.input().ticket().queuedAt().isPresent()
+                || members.find(execution.node())
+                        .filter(member -> member.slots() > 0)
+                        .isPresent();
     }
 }
