@@ -12,7 +12,7 @@ if (page === 'login') {
     await import(`./${page}.js`);
 } else if (await startAccount()) {
     startShell();
-    import('./suspension-banner.js').then((banner) => banner.startSuspensions());
+    import(`./suspension-banner.js`).then((banner) => banner.startSuspensions()); // backticks: not preloaded, so the page comes first
     if (page !== 'alerts') {
         (await import('./alert-banner.js')).startAlerts();
     }

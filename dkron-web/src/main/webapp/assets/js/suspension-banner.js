@@ -63,11 +63,11 @@ function draw() {
 function line(suspension) {
     const { jobs, reason, by, automatic } = suspension;
     const end = instant(suspension.until);
-    const resume = async () => (await import('./maintenance-dialogs.js')).resume(suspension);
+    const resume = async () => (await import(`./maintenance-dialogs.js`)).resume(suspension); // backticks: not preloaded
     return el('p', { class: 'alert-line' },
         el('span', {},
             el('strong', {}, jobs === '*' ? say('suspensions.all') : [say('suspensions.some'), ' ', bdi(jobs)]), ' ',
-            end === null ? say('suspensions.open') : say('maintenance.until', stamp(end, Date.now())), ': ', bdi(reason),
+            end === null ? say('suspensions.open') : say('maintenance.until', stamp(end, Date.now())), ' \u2013 ', bdi(reason),
             automatic ? null : [' (', bdi(by), ')']),
         suspension.may_resume ? el('button', { type: 'button', class: 'button small', on: { click: resume } }, say('suspensions.resume')) : null);
 }
