@@ -110,7 +110,9 @@ class OpenApiTest {
                         .get(0));
         assertThat(fields("Notification")).containsExactlyElementsOf(told.keySet());
         Member member = new Member("i", "n", "1.2.3.4", 1, 2, true, new TreeMap<>(), MemberStatus.ALIVE, "j");
-        assertThat(fields("Member")).isEqualTo(keys(Rendered.json(json -> MemberJson.write(json, member, true))));
+        assertThat(fields("Member"))
+                .isEqualTo(keys(
+                        Rendered.json(json -> MemberJson.write(json, member, true, Map.of("cordon", Map.of())))));
         Installed shell = new Installed("shell", List.of(new ConfigKey("command", true, false, "?")), List.of("n"));
         Map<String, Object> installed = Json.readObject(Rendered.json(json -> InstalledResource.write(json, shell)));
         assertThat(fields("Installed")).containsExactlyElementsOf(installed.keySet());
