@@ -28,6 +28,7 @@ import java.util.function.LongSupplier;
 public final class KnownExecutions implements BatchListener {
     private static final Logger LOG = System.getLogger(KnownExecutions.class.getName());
     private static final int ROW = 800; // memory of an execution in bytes, without long texts
+    private static final int ENTRY = 130; // of a key and its value in a map, without their characters
     private static final int READING = 2 << 20; // memory for reading some records with their outputs, in bytes
 
     private final Layout layout;
@@ -163,7 +164,19 @@ public final class KnownExecutions implements BatchListener {
                         .map(Notification::error)
                         .mapToLong(String::length)
                         .sum();
-        return ROW + 2 * (texts + e.job().value().length());
+        long values = weight(e.result())
+                + weight(e.input().params())
+                + e.input().upstream().values().stream()
+                        .mapToLong(KnownExecutions::weight)
+                        .sum();
+        return ROW + values + 2 * (texts + e.job().value().length());
+    }
+
+    private static long weight(Map<String, String> values) {
+        return values.entrySet().stream()
+                .mapToLong(each ->
+                        ENTRY + 2L * (each.getKey().length() + each.getValue().length()))
+                .sum();
     }
 
     @Override

@@ -20,7 +20,10 @@ import io.dkron.core.store.Store;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class KnownExecutionsTest {
@@ -100,6 +103,24 @@ class KnownExecutionsTest {
 
     private static List<Long> numbers(List<Execution> executions) {
         return executions.stream().map(e -> e.id().number()).toList();
+    }
+
+    @Test
+    void resultsCountForTheRoomOfTheCache() {
+        Batch batch = new Batch();
+        SortedMap<String, String> result = new TreeMap<>(Map.of("rows", "x".repeat(30_000)));
+        for (int i = 0; i < 20; i++) {
+            layout.executions(store)
+                    .put(
+                            batch,
+                            execution(A, FIRST + i, ExecutionState.SUCCESS, "")
+                                    .with()
+                                    .result(result)
+                                    .build());
+        }
+        apply(batch);
+        assertThat(known.list(A, Long.MIN_VALUE)).hasSize(20);
+        assertThat(known.known(A, Long.MIN_VALUE)).isEmpty();
     }
 
     @Test
