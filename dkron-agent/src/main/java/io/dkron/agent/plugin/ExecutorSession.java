@@ -105,6 +105,7 @@ final class ExecutorSession implements PluginSupervisor.Session {
         ExecuteRequest request = ExecuteRequest.newBuilder()
                 .setJobName(order.job().value())
                 .putAllConfig(order.config())
+                .putAllVariables(order.variables().environment())
                 .setStatusServer(id)
                 .build();
         call.run(() -> call(generation, request, run, output));

@@ -26,6 +26,16 @@ class InheritedEnvironmentTest {
     }
 
     @Test
+    void aNodeThatAJobStartedDoesNotPassOnTheVariablesOfThatRun() {
+        Map<String, String> environment = new HashMap<>(
+                Map.of("DKRON_PARAM_LIMIT", "5", "DKRON_FROM_A_ROWS", "1", "DKRON_RESULT", "/r", "DKRON_ADDR", "a"));
+        new InheritedEnvironment(Optional.empty(), "").apply(environment);
+        assertThat(environment.keySet())
+                .filteredOn(name -> name.startsWith("DKRON_"))
+                .containsExactly("DKRON_ADDR");
+    }
+
+    @Test
     void jobsGetTheLocaleThatTheNodeWasStartedWith() {
         Map<String, String> environment = new HashMap<>(Map.of("LC_ALL", "C.UTF-8", "LANG", "de_DE"));
         new InheritedEnvironment(Optional.of("POSIX"), "").apply(environment);
