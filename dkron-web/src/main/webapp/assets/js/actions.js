@@ -36,15 +36,21 @@ export async function doing(button, key, name, work) {
 
 /**
  * Starts a job after a confirmation. Resolves to the new run group, or to null if it was not started. An idempotency
- * key prevents a second run if the request is repeated.
+ * key prevents a second run if the request is repeated. The dialog has a form if the job has parameters, or if
+ * initial is given: {params, at} with which the form starts.
  */
-export async function runJob(job, button) {
+export async function runJob(job, button, initial) {
     const { name } = job;
-    if (!(await confirmRun([job]))) {
-        return null;
-    }
     const headers = { Prefer: 'respond-async', 'Idempotency-Key': crypto.randomUUID?.() ?? String(performance.now() + Math.random()) };
-    const done = await doing(button, 'run.failed', name, () => request(jobApi(name, 'run'), { method: 'POST', headers }));
+    let done = null;
+    const start = async (input) => {
+        done = await request(jobApi(name, 'run'), { method: 'POST', headers, body: input && JSON.stringify(input) });
+    };
+    if (job.params || initial) {
+        await confirmRun([job], 0, (await import('./run-form.js')).runForm(job.params ?? {}, initial ?? {}, start));
+    } else if (await confirmRun([job])) {
+        await doing(button, 'run.failed', name, start);
+    }
     if (done) {
         note('done', about('run.done', name));
     }

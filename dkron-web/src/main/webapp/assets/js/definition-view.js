@@ -44,6 +44,7 @@ export function definitionView(whole, schedule, secretKeys) {
             job.displayname ? ['name', bdi(job.name, { class: 'mono' })] : null,
             ['executor', job.executor ? bdi(job.executor, { class: 'mono' }) : muted('definition.noExecutor')],
             ...Object.entries(job.executor_config ?? {}).map(([key, value]) => setting(key, value)),
+            job.params ? ['params', Object.entries(job.params).map(parameter)] : null,
             ...Object.entries(job.processors ?? {}).map(([name, config]) => [null, [say('fact.processor'), ' ', bdi(name, { class: 'mono' })], pairs(config).length ? pairs(config) : muted('definition.defaults')]),
             job.keep_logs ? ['keepLogs', pairs(job.keep_logs)] : null,
         ]),
@@ -90,6 +91,11 @@ function setting(key, value) {
     const text = String(value);
     const node = key === 'command' || text.includes('\n') || text.length > 80 ? code(text) : bdi(text, { class: 'mono' });
     return [null, key === 'command' ? say('fact.command') : bdi(key, { class: 'mono' }), node];
+}
+
+function parameter([name, { description, values, ...keys }]) {
+    return el('div', {}, bdi(name, { class: 'mono strong' }), ' ', pairs(values ? { ...keys, values: values.join(', ') } : keys),
+        description ? el('span', { class: 'muted below' }, bdi(description)) : null);
 }
 
 function muted(key) {

@@ -54,16 +54,36 @@ export function confirmDelete(name, after = []) {
     });
 }
 
-/** Asks for confirmation; ask: {title, effect, go: words of the button, look: its class}. Resolves to whether the user agrees. */
-export function confirmAction({ title, effect, go, look = 'danger' }) {
+/**
+ * Asks for confirmation. Resolves to whether the user agrees.
+ * @param {{title: unknown, effect: unknown, go: string, look?: string, send?: () => Promise<boolean>}} ask go and look are
+ *     the words and the class of the button. With send(), the dialog stays open until that resolves to true
+ */
+export function confirmAction({ title, effect, go, look = 'danger', send }) {
     return new Promise((resolve) => {
         let answer = false;
-        const form = el('form', { method: 'dialog', on: { submit: () => { answer = true; } } },
+        let sending = Promise.resolve();
+        const button = el('button', { type: 'submit', class: `button ${look}` }, go);
+        const submit = (event) => {
+            if (!send) {
+                answer = true;
+                return;
+            }
+            event.preventDefault();
+            if (!button.hasAttribute('aria-busy')) {
+                button.setAttribute('aria-busy', 'true');
+                sending = send().then((sent) => {
+                    answer = sent;
+                    return sent && dialog.close();
+                }).finally(() => button.removeAttribute('aria-busy'));
+            }
+        };
+        const form = el('form', { method: 'dialog', on: { submit } },
             el('div', {}, effect),
             el('div', { class: 'dialog-actions' },
                 el('button', { type: 'button', class: 'button', prop: { autofocus: true }, on: { click: () => dialog.close() } }, say('action.back')),
-                el('button', { type: 'submit', class: `button ${look}` }, go)));
+                button));
         const dialog = openDialog(title, form);
-        dialog.addEventListener('close', () => resolve(answer));
+        dialog.addEventListener('close', () => resolve(sending.then(() => answer))); // closing does not take a request back
     });
 }

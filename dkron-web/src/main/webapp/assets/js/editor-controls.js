@@ -6,6 +6,7 @@ import { bdi, el, setChildren } from './dom.js';
 import { ConfigForm, ProcessorsForm, executorField } from './editor-config.js';
 import { areaField, choiceField, jsonField, rowsField, switchField, textField, timeField } from './editor-fields.js';
 import { controlKind, settingsSummary, summaryOf, withLabels } from './editor-layout.js';
+import { parameters } from './editor-parameters.js';
 import { calendarPicker, jobPicker } from './editor-pickers.js';
 import { schedulePreview, targetsPreview } from './editor-previews.js';
 import { say, sayCount } from './words.js';
@@ -53,6 +54,7 @@ export const CONTROLS = {
     map: (request) => ({ field: mapRows(request, [{ label: say('editor.column.key') }, { label: say('editor.column.value') }], (value) => [String(value)], ([value]) => value) }),
     list: (request) => ({ field: listRows(request, [{ label: say('editor.column.value') }], (item) => [String(item)], ([item]) => item) }),
     records,
+    parameters,
     object,
     timezone,
     schedule,

@@ -23,8 +23,9 @@ let asking = false;
  * Resolves to whether the user agrees.
  * @param {Job[]} jobs at least one
  * @param {number} [disabled] how many further jobs were selected that cannot start
+ * @param {{node: Node, send: () => Promise<boolean>}} [form] shown first; the dialog stays open until it was sent
  */
-export async function confirmRun(jobs, disabled = 0) {
+export async function confirmRun(jobs, disabled = 0, form) {
     if (asking) {
         return false; // the second click of a double click
     }
@@ -40,10 +41,12 @@ export async function confirmRun(jobs, disabled = 0) {
             title: single ? [before, bdi(jobs[0].displayname || jobs[0].name), after] : sayCount('confirm.run.many', jobs.length),
             effect: el('div', { class: 'run-confirmation' },
                 single && !jobs[0].displayname ? null : list(jobs, (job) => bdi(job.name, { class: 'mono' }), 'names'),
+                form?.node,
                 disabled > 0 ? el('p', {}, sayCount('confirm.run.disabled', disabled)) : null,
                 activeRuns(active, single),
                 forbidding.length > 0 ? forbidWarning(forbidding, single) : null,
                 followed ? el('p', { class: 'muted' }, say('confirm.run.dependents')) : null),
+            send: form?.send,
             go: say(busy.size > 0 || forbidding.length > 0 ? 'confirm.run.anyway' : 'action.run'),
             look: forbidding.length > 0 ? 'danger' : 'primary',
         });

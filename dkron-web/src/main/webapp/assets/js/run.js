@@ -22,6 +22,7 @@ import { instant, span } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 const EXECUTIONS = 1000; // enough to find the run group of an old execution
+const LONG_VALUE = 200; // longer ones scroll
 const MOST_REASONS = 12;
 const NEWEST = 100; // a group on many nodes
 const NEW_RUN_TRIES = 20; // followers learn of a new run a moment later
@@ -80,8 +81,19 @@ class Run extends Page {
     #take(data) {
         putExecution(this.executions, data);
         if (data.id === this.execution.id) {
+            const ends = unfinished(this.execution.state) && !unfinished(data.state);
             this.execution = { ...this.execution, ...data };
+            if (ends) {
+                this.#readResult();
+            }
         }
+        this.#draw();
+    }
+
+    /** Events leave the result out. */
+    async #readResult() {
+        const ended = await get(`${jobApi(this.job, 'executions', this.execution.id)}?output_size_limit=0`).catch(noneYet);
+        this.execution = { ...this.execution, result: ended.result };
         this.#draw();
     }
 
@@ -105,6 +117,8 @@ class Run extends Page {
             el('div', { class: 'job-head' }, this.chip, el('div', { class: 'actions' }, this.cancelButton, this.runButton)));
         this.facts = el('dl', { class: 'run-facts' });
         this.group = el('section', { class: 'panel attempts', 'aria-labelledby': 'h-attempts' });
+        this.params = el('section', { class: 'panel facts run-values', 'aria-labelledby': 'h-params' });
+        this.result = el('section', { class: 'panel facts run-values', 'aria-labelledby': 'h-result' });
         this.processors = el('section', { class: 'panel troubles', 'aria-labelledby': 'h-processors' });
         this.told = el('section', { class: 'panel told', 'aria-labelledby': 'h-told' });
         const output = jobApi(this.job, 'executions', this.execution.id, 'output');
@@ -113,13 +127,13 @@ class Run extends Page {
             onEnd: (ended) => ended && this.#take({ job_name: this.job, ...ended, output: undefined }),
         });
         this.#log.node.classList.add('tall');
-        this.body.append(this.reason, this.facts, el('div', { class: 'run-panels' }, this.group, this.told, this.processors),
+        this.body.append(this.reason, this.facts, el('div', { class: 'run-panels' }, this.params, this.result, this.group, this.told, this.processors),
             el('section', { class: 'panel output', 'aria-label': say('job.output') }, this.#log.node));
     }
 
     /** Runs the job again and opens the new execution, on the same node if possible. */
     async #runAgain(button) {
-        const group = await runJob(this.definition, button);
+        const group = await runJob(this.definition, button, { params: this.execution.params, at: instantOf(this.execution) });
         for (let tries = 0; group !== null && tries < NEW_RUN_TRIES; tries++) {
             const newest = await get(`${jobApi(this.job, 'executions')}?_end=${NEWEST}&output_size_limit=0`).catch(noneYet);
             const members = newest.filter((execution) => String(execution.group) === group);
@@ -151,6 +165,8 @@ class Run extends Page {
         this.group.hidden = members.length < 2;
         setChildren(this.group, JSON.stringify([members.map((member) => [member.id, member.state, member.finished_at]), [...this.#reasons]]),
             () => this.#attempts(members));
+        drawValues(this.params, 'params', execution.params);
+        drawValues(this.result, 'result', execution.result);
         const troubles = execution.processor_errors ?? [];
         this.processors.hidden = troubles.length === 0;
         setChildren(this.processors, JSON.stringify(troubles), () => [head('h-processors', say('run.processors')),
@@ -206,6 +222,24 @@ function noneYet(failure) {
     return [];
 }
 
+/** The instant that its run works for. The number of a group is a time in nanoseconds. */
+function instantOf(execution) {
+    return execution.at ?? execution.scheduled_at ?? new Date(Number(String(execution.group).slice(0, -9)) * 1000).toISOString();
+}
+
+function valueNode(value) {
+    return value.includes('\n') || value.length > LONG_VALUE
+        ? el('pre', { tabindex: '0' }, value.split('\n').map((line, i) => [i > 0 ? '\n' : null, bdi(line)]))
+        : bdi(value, { class: 'mono' });
+}
+
+function drawValues(panel, name, values = {}) {
+    const entries = Object.entries(values);
+    panel.hidden = entries.length === 0;
+    setChildren(panel, JSON.stringify(entries), () => [head(`h-${name}`, say(`run.${name}`)),
+        el('dl', {}, entries.map(([key, value]) => fact(bdi(key, { class: 'mono' }), valueNode(value))))]);
+}
+
 function head(id, words, count) {
     return el('div', { class: 'panel-head' }, el('h2', { id }, words), count ? el('span', { class: 'muted count' }, count) : null);
 }
@@ -236,6 +270,7 @@ function factsOf(execution) {
         fact(say('run.trigger'), trigger),
         execution.started_by ? fact(say('run.startedBy'), bdi(execution.started_by)) : null,
         execution.cancelled_by ? fact(say('run.cancelledBy'), bdi(execution.cancelled_by)) : null,
+        execution.at && instant(execution.at) !== due ? fact(say('run.at'), timeNode(instant(execution.at))) : null,
         due === null ? null : fact(say('run.due'), timeNode(due)),
         fact(say(execution.state === 'waiting' ? 'run.recorded' : 'run.started'), timeNode(started),
             due === null ? null : el('span', { class: 'muted', title: say('run.delay') }, ` +${span(started - due)}`)),
