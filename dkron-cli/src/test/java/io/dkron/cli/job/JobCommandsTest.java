@@ -126,6 +126,21 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
+    void runSendsValuesOnlyToAServerThatReadsThem() {
+        String[] run = {"job", "run", "backup", "--no-wait", "-p", "note=a=b c", "--at", "2026-01-02T03:04:05Z"};
+        server.answerNext(200, "application/json", "[{\"name\":\"node-limits\"}]");
+        assertThat(dkron(run).ends(1).err()).contains("the server does not support the parameters");
+        assertThat(server.asked()).containsExactly("GET /v1/features");
+        server.answerNext(200, "application/json", "[{\"name\":\"parameters\"}]");
+        assertThat(dkron(run).ends(0).out()).contains("backup started");
+        assertThat(dkron("job", "run", "backup", "-p", "note").ends(2).err()).contains("must be NAME=VALUE");
+        assertThat(dkron("job", "run", "backup", "-p", "a=1", "-p", "a=2")
+                        .ends(2)
+                        .err())
+                .contains("given twice");
+    }
+
+    @Test
     void runNeedNotWaitAndDoesNotWaitForEver() {
         assertThat(dkron("job", "run", "backup", "--no-wait").ends(0).out()).contains("backup started, group 7");
         server.recent("backup", "{\"group\":\"7\",\"status\":\"running\"}")
