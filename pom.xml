@@ -30,6 +30,11 @@
         <module>dkron-cli</module>
         <module>dkron-brokers</module>
         <module>liberty</module>
+        <module>dkron-client</module>
+        <module>dkron-worker</module>
+        <module>dkron-worker-test</module>
+        <module>dkron-spring-boot-starter</module>
+        <module>dkron-cdi</module>
         <module>dkron-tests</module>
     </modules>
 
@@ -77,7 +82,9 @@
         <version.lettuce>7.7.0.RELEASE</version.lettuce>
         <version.lib-recur>0.17.1</version.lib-recur>
         <version.microprofile>6.1</version.microprofile>
+        <version.microprofile-config>3.1</version.microprofile-config>
         <version.microprofile-health>4.0.1</version.microprofile-health>
+        <version.nanojson>1.10</version.nanojson>
         <version.nats>2.26.2</version.nats>
         <version.nimbus-jose-jwt>10.10</version.nimbus-jose-jwt>
         <version.openliberty>26.0.0.5</version.openliberty>
@@ -90,6 +97,8 @@
         <version.re2j>1.8</version.re2j>
         <version.slf4j>2.0.20</version.slf4j>
         <version.snakeyaml-engine>3.2</version.snakeyaml-engine>
+        <version.spring-boot3>3.5.16</version.spring-boot3>
+        <version.spring-boot4>4.2.0</version.spring-boot4>
         <version.tomlj>2.2.0</version.tomlj>
         <version.uplot>1.6.30</version.uplot>
         <version.vinnie>2.0.2</version.vinnie>
@@ -129,6 +138,7 @@
         <version.plugin.rar>3.1.0</version.plugin.rar>
         <version.plugin.resources>3.3.1</version.plugin.resources>
         <version.plugin.rpm>1.13.0</version.plugin.rpm>
+        <version.plugin.shade>3.6.2</version.plugin.shade>
         <version.plugin.spotless>3.11.0</version.plugin.spotless>
         <version.plugin.surefire>3.6.1</version.plugin.surefire>
         <version.plugin.war>3.4.0</version.plugin.war>
@@ -582,6 +592,10 @@
                     </configuration>
                 </plugin>
                 <plugin>
+                    <artifactId>maven-shade-plugin</artifactId>
+                    <version>${version.plugin.shade}</version>
+                </plugin>
+                <plugin>
                     <artifactId>maven-war-plugin</artifactId>
                     <version>${version.plugin.war}</version>
                 </plugin>
@@ -662,7 +676,7 @@
                             <includeProvidedScope>false</includeProvidedScope>
                             <includeLicenseText>true</includeLicenseText>
                             <skipAttach>true</skipAttach>
-                            <excludeArtifactId>dkron-tests</excludeArtifactId>
+                            <excludeArtifactId>dkron-tests,dkron-client,dkron-worker,dkron-worker-test,dkron-spring-boot-starter,dkron-cdi</excludeArtifactId>
                         </configuration>
                     </execution>
                 </executions>

@@ -49,6 +49,34 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <!-- The libraries: tests use them, and build applications with their jars. -->
+            <groupId>io.dkron</groupId>
+            <artifactId>dkron-worker</artifactId>
+            <version>${project.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.dkron</groupId>
+            <artifactId>dkron-worker-test</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.dkron</groupId>
+            <artifactId>dkron-spring-boot-starter</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.dkron</groupId>
+            <artifactId>dkron-cdi</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>com.icegreen</groupId>
             <artifactId>greenmail-junit5</artifactId>
         </dependency>

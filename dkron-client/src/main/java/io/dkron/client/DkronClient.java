@@ -1,0 +1,268 @@
+package io.dkron.client;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import javax.net.ssl.SSLContext;
+
+/**
+ * A client of the REST API. Thread-safe; create one and share it.
+ *
+ * <p>If a server does not respond or has no leader, the request goes to the next one. A change is repeated under one {@code
+ * Idempotency-Key}, so it is made once. Every method throws {@link DkronException} if the request is refused, if no server
+ * responds in time, or if the thread is interrupted.
+ */
+public final class DkronClient {
+    private static final String JOB = "/v1/jobs/{job}";
+    private static final String EXECUTION = JOB + "/executions/{id}";
+
+    private final Transport transport;
+
+    private DkronClient(Transport transport) {
+        this.transport = transport;
+    }
+
+    /**
+     * @param servers URLs such as {@code https://dkron-1:8080}; each text may list several, with commas
+     * @throws IllegalArgumentException if there is none, or one is not an HTTP URL
+     */
+    public static Builder builder(String... servers) {
+        return new Builder(servers);
+    }
+
+    /** All jobs that the caller may read. */
+    public List<Job> jobs() {
+        return jobs(Map.of());
+    }
+
+    /** @param filter parameters of {@code GET /v1/jobs}, such as {@code status} or {@code metadata[team]} */
+    public List<Job> jobs(Map<String, String> filter) {
+        return send(filtered(ApiRequest.of("GET", "/v1/jobs"), filter)).objects().stream()
+                .map(fields -> new Job(fields, Optional.empty()))
+                .toList();
+    }
+
+    public Optional<Job> job(String name) {
+        return find(ApiRequest.of("GET", JOB, name)).map(DkronClient::jobIn);
+    }
+
+    /** Stores a job, unless one has its name: then the error's type is {@code version-mismatch}. */
+    public Job create(Job job) {
+        return jobIn(send(put(job).withHeader("If-None-Match", "*")));
+    }
+
+    /**
+     * Creates or replaces a job. One that has an {@linkplain Job#etag ETag} is stored only if nobody changed it since it was
+     * read; otherwise the error's type is {@code version-mismatch}.
+     */
+    public Job save(Job job) {
+        return jobIn(send(ifUnchanged(put(job), job)));
+    }
+
+    /** Changes single fields of a job, as a JSON merge patch: {@code null} restores a default. */
+    public Job patch(String name, Map<String, ?> changes) {
+        return jobIn(send(ApiRequest.of("PATCH", JOB, name).withBody(JsonMap.of(changes))));
+    }
+
+    /** Deletes a job and its executions, on the same condition as {@link #save}. Returns whether it existed. */
+    public boolean delete(Job job) {
+        return find(ifUnchanged(ApiRequest.of("DELETE", JOB, job.name()), job)).isPresent();
+    }
+
+    /** Like {@link #run(String, Map)}, without parameters. */
+    public OptionalLong run(String job) {
+        return run(job, Map.of());
+    }
+
+    /**
+     * Runs a job now, and does not wait for its end.
+     *
+     * @return the {@linkplain Execution#group group} of its executions; empty if the run is queued and has none yet
+     */
+    public OptionalLong run(String job, Map<String, ?> params) {
+        ApiRequest request = ApiRequest.of("POST", JOB + "/run", job).withHeader("Prefer", "respond-async");
+        return send(params.isEmpty() ? request : request.withBody(JsonMap.of(Map.of("params", params))))
+                .header("Dkron-Execution-Group")
+                .stream()
+                .mapToLong(Long::parseLong)
+                .findFirst();
+    }
+
+    /** The retained executions of a job, newest first. */
+    public List<Execution> executions(String job) {
+        return send(ApiRequest.of("GET", JOB + "/executions", job)).objects().stream()
+                .map(Execution::new)
+                .toList();
+    }
+
+    public Optional<Execution> execution(String job, String id) {
+        return find(ApiRequest.of("GET", EXECUTION, job, id)).map(response -> new Execution(response.object()));
+    }
+
+    /** Asks an execution to end. If it has ended, the error's type is {@code not-running}. */
+    public void cancel(Execution execution) {
+        send(ApiRequest.of("POST", EXECUTION + "/cancel", execution.job(), execution.id()));
+    }
+
+    /**
+     * Copies the output of an execution while it is written, and returns the execution when it has ended.
+     *
+     * @throws IOException if {@code to} throws it
+     */
+    public Execution follow(Execution execution, OutputStream to) throws IOException {
+        ApiRequest request = ApiRequest.of("GET", EXECUTION + "/output", execution.job(), execution.id());
+        try (EventStream stream = new EventStream(transport, request)) {
+            while (true) {
+                Optional<Event> event = stream.next(Duration.ofMinutes(1));
+                String type = event.map(Event::type).orElse("");
+                if (type.equals("end")) {
+                    return new Execution(event.get().data());
+                } else if (type.equals("output")) {
+                    to.write(bytesIn(event.get().data()));
+                    to.flush();
+                }
+            }
+        }
+    }
+
+    /** @param filter parameters of {@code GET /v1/events}: {@code job} and {@code types} */
+    public EventStream events(Map<String, String> filter) {
+        return new EventStream(transport, filtered(ApiRequest.of("GET", "/v1/events"), filter));
+    }
+
+    /** Sends a request to any route, such as those of calendars and pools. */
+    public ApiResponse send(ApiRequest request) {
+        return transport.send(request);
+    }
+
+    private Optional<ApiResponse> find(ApiRequest request) {
+        try {
+            return Optional.of(send(request));
+        } catch (DkronException e) {
+            if (e.type().equals("job-not-found") || e.type().equals("execution-not-found")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    private static ApiRequest put(Job job) {
+        return ApiRequest.of("PUT", JOB, job.name()).withBody(job.fields());
+    }
+
+    private static ApiRequest ifUnchanged(ApiRequest request, Job job) {
+        return job.etag().map(etag -> request.withHeader("If-Match", etag)).orElse(request);
+    }
+
+    private static ApiRequest filtered(ApiRequest request, Map<String, String> filter) {
+        ApiRequest filtered = request;
+        for (Map.Entry<String, String> entry : filter.entrySet()) {
+            filtered = filtered.withQuery(entry.getKey(), entry.getValue());
+        }
+        return filtered;
+    }
+
+    private static Job jobIn(ApiResponse response) {
+        return new Job(response.object(), response.header("ETag"));
+    }
+
+    private static byte[] bytesIn(JsonMap output) {
+        return output.string("base64")
+                .map(Base64.getDecoder()::decode)
+                .orElseGet(() -> output.string("text").orElse("").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The settings of a client. Not thread-safe. */
+    public static final class Builder {
+        private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+        private final List<URI> servers;
+        private Optional<String> token = Optional.empty();
+        private Optional<SSLContext> tls = Optional.empty();
+        private Duration timeout = Duration.ofSeconds(30);
+        private Duration retryFor = Duration.ofSeconds(30);
+
+        private Builder(String... addresses) {
+            servers = Arrays.stream(addresses)
+                    .flatMap(text -> Arrays.stream(text.split(",")))
+                    .filter(text -> !text.isBlank())
+                    .map(Builder::server)
+                    .distinct()
+                    .toList();
+            if (servers.isEmpty()) {
+                throw new IllegalArgumentException("name at least one server, such as http://localhost:8080");
+            }
+        }
+
+        private static URI server(String address) {
+            if (address.contains("@")) {
+                throw new IllegalArgumentException("the URL of a server must not contain credentials; use a token");
+            }
+            String problem = "a server must be a URL such as http://localhost:8080, not " + address;
+            try {
+                URI uri = new URI(address.strip().replaceAll("/+$", ""));
+                boolean http = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
+                if (!http
+                        || uri.getHost() == null
+                        || uri.getPort() > 0xffff
+                        || uri.getQuery() != null
+                        || uri.getFragment() != null) {
+                    throw new IllegalArgumentException(problem);
+                }
+                return uri;
+            } catch (URISyntaxException e) {
+                throw new IllegalArgumentException(problem, e);
+            }
+        }
+
+        /** The bearer token; empty text for none. White space around it, as at the end of a file, is ignored. */
+        public Builder token(String value) {
+            String stripped = value.strip();
+            if (!stripped.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
+                throw new IllegalArgumentException("the token contains white space or a character that is not ASCII");
+            }
+            token = Optional.of(stripped).filter(text -> !text.isEmpty());
+            return this;
+        }
+
+        /** Trusted authorities and the client certificate. By default those of the JVM. */
+        public Builder sslContext(SSLContext context) {
+            tls = Optional.of(context);
+            return this;
+        }
+
+        /** The time that one server has for a response: 30 s by default. */
+        public Builder timeout(Duration limit) {
+            if (limit.toMillis() < 1) {
+                throw new IllegalArgumentException("the timeout must be positive, not " + limit);
+            }
+            timeout = limit;
+            return this;
+        }
+
+        /** For how long a request is repeated: 30 s by default. Each server is tried once in any case. */
+        public Builder retryFor(Duration limit) {
+            retryFor = Objects.requireNonNull(limit);
+            return this;
+        }
+
+        /** Creates the client, without connecting. */
+        public DkronClient build() {
+            HttpClient.Builder http =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
+            tls.ifPresent(http::sslContext);
+            return new DkronClient(new Transport(http.build(), servers, token, timeout, retryFor));
+        }
+    }
+}

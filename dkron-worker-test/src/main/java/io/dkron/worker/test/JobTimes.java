@@ -1,0 +1,47 @@
+package io.dkron.worker.test;
+
+import io.dkron.client.JsonMap;
+import io.dkron.core.problem.Validated;
+import io.dkron.core.schedule.JobZone;
+import io.dkron.core.schedule.Schedule;
+import io.dkron.core.schedule.ScheduleParser;
+import io.dkron.core.schedule.ScheduleParser.FiveFields;
+import io.dkron.core.schedule.WrittenSchedule;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
+
+/** When a job is due, by the server's own rules: the build copies them into this jar, under another package. */
+final class JobTimes {
+    private final Schedule schedule;
+    private final ZoneId zone;
+    private final Instant anchor;
+    private final Instant first;
+    private final Instant last;
+
+    JobTimes(String job, JsonMap fields, Clock clock) {
+        String text = fields.string("schedule").filter(s -> !s.isBlank()).orElse("@manually");
+        String plain = WrittenSchedule.plain(text, job, FiveFields.REFUSED);
+        schedule = valid(job, ScheduleParser.parse(plain, job, FiveFields.REFUSED));
+        JobZone named =
+                valid(job, JobZone.parse(JobZone.plain(fields.string("timezone").orElse(""))));
+        zone = schedule.zone(named, clock.getZone());
+        anchor = clock.instant();
+        first = fields.instant("starts_at").orElse(anchor);
+        last = fields.instant("expires_at").orElse(Instant.MAX);
+    }
+
+    private static <T> T valid(String job, Validated<T> parsed) {
+        if (!parsed.problems().isEmpty()) {
+            throw new IllegalArgumentException(
+                    "job " + job + ": " + parsed.problems().get(0).message());
+        }
+        return parsed.orThrow();
+    }
+
+    Optional<Instant> next(Instant after) {
+        return schedule.next(after.isBefore(first) ? first.minusNanos(1) : after, zone, anchor)
+                .filter(due -> !due.isAfter(last));
+    }
+}

@@ -1,0 +1,106 @@
+package io.dkron.worker.test;
+
+import io.dkron.worker.JobRun;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** Keeps what a method reports, within the limits of a real worker. Thread-safe. */
+final class RecordingRun implements JobRun {
+    private static final int MAX_RESULT_BYTES = 32 * 1024;
+
+    /** What all attempts of a run share. */
+    record Input(
+            String job,
+            String id,
+            Instant scheduledAt,
+            Map<String, String> params,
+            Map<String, Map<String, String>> parentResults) {}
+
+    private final Input input;
+    private final int attempt;
+    private final StringWriter printed = new StringWriter();
+    private volatile Map<String, String> result = Map.of();
+    private volatile double fraction;
+
+    RecordingRun(Input input, int attempt) {
+        this.input = input;
+        this.attempt = attempt;
+    }
+
+    @Override
+    public String job() {
+        return input.job();
+    }
+
+    @Override
+    public String id() {
+        return input.id();
+    }
+
+    @Override
+    public int attempt() {
+        return attempt;
+    }
+
+    @Override
+    public Instant scheduledAt() {
+        return input.scheduledAt();
+    }
+
+    @Override
+    public Map<String, String> params() {
+        return input.params();
+    }
+
+    @Override
+    public Map<String, String> parentResult(String parent) {
+        return input.parentResults().getOrDefault(parent, Map.of());
+    }
+
+    @Override
+    public PrintWriter output() {
+        return new PrintWriter(printed);
+    }
+
+    @Override
+    public void progress(double done, String message) {
+        Objects.requireNonNull(message, "message");
+        fraction = done > 0 ? Math.min(1, done) : 0;
+    }
+
+    @Override
+    public synchronized void result(String key, String value) {
+        Map<String, String> next = new HashMap<>(result);
+        next.put(key, value);
+        int bytes = next.entrySet().stream()
+                .mapToInt(entry -> (entry + "\n").getBytes(StandardCharsets.UTF_8).length)
+                .sum();
+        if (!key.matches("[A-Za-z_][A-Za-z0-9_]*") || bytes > MAX_RESULT_BYTES) {
+            throw new IllegalArgumentException("a result has at most 32 KiB, and keys of letters, digits and _ with no"
+                    + " digit first; \"" + key + "\" does not fit");
+        }
+        result = Map.copyOf(next);
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return false;
+    }
+
+    String printed() {
+        return printed.toString();
+    }
+
+    Map<String, String> result() {
+        return result;
+    }
+
+    double fraction() {
+        return fraction;
+    }
+}

@@ -1,0 +1,95 @@
+package io.dkron.worker.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.dkron.worker.JobDeclaration;
+import io.dkron.worker.JobRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class TestWorkerTest {
+    private final TestClock clock = TestClock.at(Instant.parse("2027-03-27T00:00:00Z"));
+    private final JobRegistry jobs = new JobRegistry();
+
+    private TestWorker worker() {
+        return new TestWorker("billing", jobs, clock);
+    }
+
+    @Test
+    void jobsRunInOrderWhileTheClockShowsTheirInstant() {
+        jobs.add("daily", "@every 24h", run -> run.output().print(clock.instant()));
+        jobs.add(
+                JobDeclaration.named("night").withSchedule("0 30 2 * * *").withTimezone(ZoneId.of("Europe/Berlin")),
+                run -> run.output().print(clock.instant()));
+        jobs.add(JobDeclaration.named("off").withSchedule("@hourly").with("disabled", true), run -> {});
+
+        assertThat(worker().advance(Duration.ofDays(2)))
+                .map(attempt -> attempt.name() + " " + attempt.output())
+                .containsExactly(
+                        "night 2027-03-27T01:30:00Z",
+                        "daily 2027-03-28T00:00:00Z",
+                        "night 2027-03-28T01:00:00Z", // 02:30 does not exist on that day
+                        "daily 2027-03-29T00:00:00Z");
+    }
+
+    @Test
+    void startAndEndBoundASchedule() {
+        jobs.add(
+                JobDeclaration.named("season")
+                        .withSchedule("@Daily")
+                        .with("starts_at", "2027-04-01T00:00:00Z")
+                        .with("expires_at", "2027-04-02T00:00:00Z"),
+                run -> {});
+
+        assertThat(worker().advance(Duration.ofDays(30)))
+                .map(attempt -> attempt.scheduledAt().toString())
+                .containsExactly("2027-04-01T00:00:00Z", "2027-04-02T00:00:00Z");
+    }
+
+    @Test
+    void aFollowerGetsTheResultsOnceAllParentsHaveSucceeded() {
+        jobs.add(JobDeclaration.named("a").withRetries(2), run -> run.result("n", "" + 10 / (run.attempt() - 1)));
+        jobs.add(JobDeclaration.named("b"), run -> run.result("n", "2"));
+        jobs.add(
+                JobDeclaration.named("c").withParents("a", "b"),
+                run -> run.output().print(run.parentResult("a") + " " + run.parentResult("b")));
+        TestWorker worker = worker();
+
+        List<Attempt> first = worker.run("a");
+        assertThat(first).map(Attempt::isSuccess).containsExactly(false, true);
+        assertThat(first.get(0).failure()).containsInstanceOf(ArithmeticException.class);
+        assertThat(worker.run("b")).map(Attempt::output).containsExactly("", "{n=10} {n=2}");
+        assertThat(worker.run("b")).map(Attempt::name).containsExactly("b");
+    }
+
+    @Test
+    void parametersHaveTheirDefaults() {
+        jobs.add(
+                JobDeclaration.named("a").with("params", Map.of("limit", Map.of("type", "integer", "default", 100))),
+                run -> run.result("limit", run.params().get("limit")));
+
+        assertThat(worker().run("a").get(0).result()).containsEntry("limit", "100");
+        assertThat(worker().run("a", Map.of("limit", "5")).get(0).result()).containsEntry("limit", "5");
+        assertThatIllegalArgumentException().isThrownBy(() -> worker().run("a", Map.of("limt", "5")));
+    }
+
+    @Test
+    void aScheduleThatAServerRefusesFailsTheTest() {
+        jobs.add("a", "0 0 25 * * *", run -> {});
+
+        assertThatIllegalArgumentException().isThrownBy(this::worker).withMessageContainingAll("billing-a", "hour");
+    }
+
+    @Test
+    void aCycleFailsTheTest() {
+        jobs.add(JobDeclaration.named("a").withParents("b"), run -> {});
+        jobs.add(JobDeclaration.named("b").withParents("a"), run -> {});
+
+        assertThatIllegalArgumentException().isThrownBy(this::worker).withMessageContaining("cycle");
+    }
+}

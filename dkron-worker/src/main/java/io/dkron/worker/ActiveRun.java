@@ -1,0 +1,229 @@
+package io.dkron.worker;
+
+import io.dkron.client.JsonMap;
+import java.io.PrintWriter;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/** A granted run: calls its method at most once, and collects what is to be reported. Thread-safe. */
+final class ActiveRun implements JobRun {
+    private static final System.Logger LOG = System.getLogger(DkronWorker.class.getName());
+    private static final Pattern RESULT_KEY = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
+    private static final int MAX_RESULT_BYTES = 32 * 1024;
+    private static final int MAX_MESSAGE = 200;
+    private static final int MAX_ERROR = 1_000;
+
+    /** How a run ended, in the terms of a report. */
+    record Verdict(String state, String reason, String error) {
+        static final Verdict SUCCESS = new Verdict("success", "", "");
+        static final Verdict CANCELLED = new Verdict("cancelled", "", "");
+        static final Verdict TIMEOUT = new Verdict("failed", "timeout", "the method exceeded its timeout");
+        static final Verdict SHUTDOWN = new Verdict("failed", "node-stopped", "the worker shut down");
+
+        static Verdict failed(String error) {
+            return new Verdict("failed", "error", error);
+        }
+    }
+
+    private final String app;
+    private final JsonMap grant;
+    private final long grantedNanos = System.nanoTime();
+    private final OutputTail tail = new OutputTail();
+    private final Map<String, String> result = new LinkedHashMap<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private int resultBytes;
+    private Thread thread;
+    private Verdict stop;
+    private Verdict verdict;
+    private long durationMs;
+    private long reportedBytes;
+    private Map<String, Object> unreportedProgress = Map.of();
+
+    ActiveRun(String app, JsonMap grant) {
+        this.app = app;
+        this.grant = grant;
+    }
+
+    /** The id in the protocol. */
+    String key() {
+        return grant.string("id").orElse("");
+    }
+
+    String method() {
+        return grant.string("method").orElse("");
+    }
+
+    long timeoutMs() {
+        return grant.integer("timeout_ms").orElse(0);
+    }
+
+    /** Completes when the method has returned, or can no longer start. */
+    CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    void execute(JobHandler handler) {
+        synchronized (this) {
+            if (verdict != null) {
+                return;
+            }
+            thread = Thread.currentThread();
+        }
+        Verdict outcome = Verdict.failed("the method failed"); // stays if even printing its exception fails
+        try {
+            handler.run(this);
+            outcome = Verdict.SUCCESS;
+        } catch (Throwable failure) { // an Error too must end the run, or it would block its job
+            failure.printStackTrace(output());
+            outcome = Verdict.failed(failure.toString());
+            Level level = isCancelled() ? Level.DEBUG : Level.WARNING;
+            LOG.log(level, "run failed job=" + job() + " attempt=" + attempt(), failure);
+        } finally {
+            synchronized (this) {
+                thread = null;
+                Thread.interrupted(); // an interrupt for this run must not reach the thread's next task
+                end(stop == null ? outcome : stop);
+            }
+            ended.complete(null);
+        }
+    }
+
+    /** Interrupts the method, or ends a run that has not begun. The first reason counts. */
+    void stop(Verdict reason) {
+        synchronized (this) {
+            if (verdict != null) {
+                return;
+            }
+            stop = stop == null ? reason : stop;
+            if (thread != null) {
+                thread.interrupt();
+                return;
+            }
+            end(reason);
+        }
+        ended.complete(null);
+    }
+
+    private void end(Verdict outcome) {
+        verdict = outcome;
+        durationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - grantedNanos);
+    }
+
+    /** A report and roughly its size. */
+    record Report(Map<String, Object> fields, int bytes) {}
+
+    /** The end with all output, or else what is new since the last call; empty if nothing is. */
+    synchronized Optional<Report> report(int outputLimit) {
+        if (verdict == null && unreportedProgress.isEmpty() && tail.size() == reportedBytes) {
+            return Optional.empty();
+        }
+        Map<String, Object> fields = new LinkedHashMap<>(unreportedProgress);
+        fields.put("id", key());
+        OutputTail.Slice slice = tail.since(verdict == null ? reportedBytes : 0, outputLimit);
+        if (slice.end() > 0) {
+            fields.put("output", slice.text());
+            fields.put("output_offset", slice.offset());
+        }
+        reportedBytes = slice.end();
+        unreportedProgress = Map.of();
+        if (verdict != null) {
+            fields.put("state", verdict.state());
+            fields.put("duration_ms", durationMs);
+            if (!verdict.reason().isEmpty()) {
+                fields.put("reason", verdict.reason());
+                fields.put("error", shortened(verdict.error(), MAX_ERROR));
+            }
+            if (!result.isEmpty()) {
+                fields.put("result", new LinkedHashMap<>(result));
+            }
+        }
+        int bytes = (int) (slice.end() - slice.offset()) + resultBytes + MAX_ERROR;
+        return Optional.of(new Report(fields, bytes));
+    }
+
+    private static String shortened(String text, int limit) {
+        return text.length() <= limit ? text : text.substring(0, limit);
+    }
+
+    @Override
+    public String job() {
+        return grant.string("job").orElse("");
+    }
+
+    @Override
+    public String id() {
+        return grant.string("run_id").orElse("");
+    }
+
+    @Override
+    public int attempt() {
+        return (int) grant.integer("attempt").orElse(1);
+    }
+
+    @Override
+    public Instant scheduledAt() {
+        return grant.instant("scheduled_at").orElseThrow();
+    }
+
+    @Override
+    public Map<String, String> params() {
+        return strings(grant.object("params"));
+    }
+
+    @Override
+    public Map<String, String> parentResult(String parent) {
+        return strings(grant.object("upstream").object(app + "-" + parent));
+    }
+
+    private static Map<String, String> strings(JsonMap object) {
+        Map<String, String> values = new LinkedHashMap<>();
+        object.asMap().forEach((key, value) -> values.put(key, String.valueOf(value)));
+        return Collections.unmodifiableMap(values);
+    }
+
+    /** A new writer each time, so that closing one loses nothing. */
+    @Override
+    public PrintWriter output() {
+        return new PrintWriter(tail);
+    }
+
+    @Override
+    public synchronized void progress(double fraction, String message) {
+        double bounded = fraction > 0 ? Math.min(1, fraction) : 0; // also for the NaN of 0.0 / 0
+        unreportedProgress = Map.of("progress", bounded, "message", shortened(message, MAX_MESSAGE));
+    }
+
+    @Override
+    public synchronized void result(String key, String value) {
+        if (!RESULT_KEY.matcher(key).matches()) {
+            throw new IllegalArgumentException(
+                    "a key of the result has letters, digits and _, and no digit first, unlike \"" + key + "\"");
+        }
+        int bytes = resultBytes
+                + lineBytes(key, Objects.requireNonNull(value, "value"))
+                - (result.containsKey(key) ? lineBytes(key, result.get(key)) : 0);
+        if (bytes > MAX_RESULT_BYTES) {
+            throw new IllegalArgumentException("with " + key + " the result would exceed 32 KiB");
+        }
+        result.put(key, value);
+        resultBytes = bytes;
+    }
+
+    private static int lineBytes(String key, String value) {
+        return (key + "=" + value + "\n").getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    @Override
+    public synchronized boolean isCancelled() {
+        return stop != null;
+    }
+}

@@ -1,0 +1,46 @@
+package io.dkron.worker;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Declares a job that runs this method, each run on one instance of the application. The method returns
+ * {@code void}, takes nothing or a {@link JobRun}, and is neither private nor static. An exception fails the attempt.
+ *
+ * <p>An element that has its default is not declared, so people can set that field of the job. With Spring and CDI, texts
+ * may contain {@code ${setting}} and {@code ${setting:default}}.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface DkronJob {
+    /** The job's name after the application's. By default that of the method: {@code send-mail} for {@code sendMail}. */
+    String name() default "";
+
+    /** Six cron fields, seconds first, or such as {@code @every 10m}. Without it and parents, the job is run by hand. */
+    String schedule() default "";
+
+    /** The IANA zone of the schedule; by default the server's. */
+    String timezone() default "";
+
+    /** Names of this application's jobs after whose success this one runs. */
+    String[] after() default {};
+
+    /** What happens to a run that is due while another has not ended. */
+    Overlap overlap() default Overlap.ALLOW;
+
+    /** Further attempts after a failure. */
+    int retries() default 0;
+
+    /** The time after which an attempt is interrupted and fails, such as {@code 90s} or {@code 1h30m}. */
+    String timeout() default "";
+
+    /** What the job does, for people. */
+    String description() default "";
+
+    /** Further fields of the job as a JSON object, such as <code>{"exclude": ["holidays"]}</code>. */
+    String fields() default "";
+}

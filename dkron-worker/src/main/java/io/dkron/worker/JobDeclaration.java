@@ -1,0 +1,134 @@
+package io.dkron.worker;
+
+import io.dkron.client.JsonMap;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * What the code says about a job; see {@link DkronJob} for the meanings. Immutable. A method throws {@link
+ * IllegalArgumentException} for a mistake that shows without a server, which checks the rest.
+ */
+public final class JobDeclaration {
+    private static final Pattern NAME = Pattern.compile("[a-z0-9_-]{1,128}");
+    private static final Pattern DURATION = Pattern.compile("0|\\+?([0-9.]+(ns|us|µs|μs|ms|s|m|h))+");
+    private static final Set<String> DURATIONS = Set.of("timeout", "retry_delay", "retry_max_delay");
+
+    private final String name;
+    private final List<String> parents;
+    private final JsonMap fields;
+
+    private JobDeclaration(String name, List<String> parents, JsonMap fields) {
+        this.name = name;
+        this.parents = parents;
+        this.fields = fields;
+    }
+
+    /** @param name the job's name after the application's: up to 128 of {@code a-z 0-9 _ -} */
+    public static JobDeclaration named(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "the name of a job must be 1 to 128 of a-z, 0-9, _ and -, not \"" + name + "\"");
+        }
+        return new JobDeclaration(name, List.of(), JsonMap.of(Map.of()));
+    }
+
+    public JobDeclaration withSchedule(String schedule) {
+        return with("schedule", schedule);
+    }
+
+    public JobDeclaration withTimezone(ZoneId zone) {
+        return with("timezone", zone.getId().equals("Z") ? "UTC" : zone.getId());
+    }
+
+    /** @param names of this application's jobs; this one runs after all have succeeded */
+    public JobDeclaration withParents(String... names) {
+        return new JobDeclaration(name, List.of(names), fields);
+    }
+
+    public JobDeclaration withOverlap(Overlap overlap) {
+        JobDeclaration cleared = with("overlap", null);
+        return switch (overlap) {
+            case ALLOW -> cleared.with("concurrency", "allow");
+            case SKIP -> cleared.with("concurrency", "forbid");
+            default -> with("concurrency", null).with("overlap", overlap.name().toLowerCase(Locale.ROOT));
+        };
+    }
+
+    public JobDeclaration withRetries(int retries) {
+        return with("retries", retries);
+    }
+
+    public JobDeclaration withTimeout(Duration timeout) {
+        return with("timeout", timeout);
+    }
+
+    /** Sets any field that can be declared, by its name in the API, to a value of {@link JsonMap#of}; {@code null} omits it. */
+    public JobDeclaration with(String field, Object value) {
+        Map<String, Object> changed = new TreeMap<>(fields.asMap());
+        changed.put(field, value);
+        changed.values().removeIf(Objects::isNull);
+        JsonMap next = JsonMap.of(changed);
+        check(field, next.asMap().get(field));
+        return new JobDeclaration(name, parents, next);
+    }
+
+    private void check(String field, Object value) {
+        String problem = "";
+        if (field.equals("name")) {
+            problem = "cannot be set as a field";
+        } else if (field.equals("retries") && value instanceof Long count && count < 0) {
+            problem = "must not be negative, not " + count;
+        } else if (value instanceof String text && !text.isBlank()) {
+            if (DURATIONS.contains(field) && !DURATION.matcher(text).matches()) {
+                problem = "must be a duration such as 90s or 1h30m, not \"" + text + "\"";
+            } else if (field.equals("schedule") && !hasFormOfSchedule(text)) {
+                problem = "must have six fields, seconds first, or begin with @, not \"" + text + "\"";
+            }
+        }
+        if (!problem.isEmpty()) {
+            throw new IllegalArgumentException("job " + name + ": " + field + " " + problem);
+        }
+    }
+
+    private static boolean hasFormOfSchedule(String text) {
+        String schedule = text.strip().replaceFirst("^(CRON_)?TZ=\\S*\\s+", "");
+        return schedule.startsWith("@") || schedule.split("\\s+").length == 6;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public List<String> parents() {
+        return parents;
+    }
+
+    /** The declared fields, without name and parents. */
+    public JsonMap fields() {
+        return fields;
+    }
+
+    /** The form in which a worker of this application registers it. */
+    JsonMap toJson(String app) {
+        JsonMap json = fields.with("name", name);
+        List<String> jobs = parents.stream().map(parent -> app + "-" + parent).toList();
+        return switch (jobs.size()) {
+            case 0 -> json;
+            case 1 -> json.with("parent_job", jobs.get(0));
+            default ->
+                json.with("needs", jobs.stream().map(job -> Map.of("job", job)).toList());
+        };
+    }
+
+    @Override
+    public String toString() {
+        return name + " " + fields + (parents.isEmpty() ? "" : " after " + parents);
+    }
+}

@@ -1,0 +1,70 @@
+package io.dkron.worker;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * The jobs of an application. Thread-safe. A worker takes those that were added before it starts. Adding an invalid job, or
+ * a name for the second time, throws {@link IllegalArgumentException}.
+ */
+public final class JobRegistry {
+    private record Entry(JobDeclaration declaration, JobHandler handler) {}
+
+    /** Sorted, since all instances of a deployment must register the same list. */
+    private final Map<String, Entry> jobs = new TreeMap<>();
+
+    public JobRegistry() {}
+
+    /** Adds a job that declares only its schedule. */
+    public JobRegistry add(String name, String schedule, JobHandler handler) {
+        return add(JobDeclaration.named(name).withSchedule(schedule), handler);
+    }
+
+    public synchronized JobRegistry add(JobDeclaration job, JobHandler handler) {
+        if (jobs.putIfAbsent(job.name(), new Entry(job, Objects.requireNonNull(handler, "handler"))) != null) {
+            throw new IllegalArgumentException("two jobs are named " + job.name() + "; give one another name");
+        }
+        return this;
+    }
+
+    /** Adds the methods of this object that have {@link DkronJob}; there must be one. */
+    public JobRegistry addAnnotated(Object target) {
+        List<JobMethod> methods = JobMethod.in(target.getClass());
+        if (methods.isEmpty()) {
+            throw new IllegalArgumentException(target.getClass().getName() + " has no method with @DkronJob");
+        }
+        methods.forEach(method -> add(method.declaration(UnaryOperator.identity()), run -> method.invoke(target, run)));
+        return this;
+    }
+
+    /**
+     * All declarations, by name.
+     *
+     * @throws IllegalArgumentException if one has a parent that was not added
+     */
+    public synchronized List<JobDeclaration> declarations() {
+        List<JobDeclaration> all =
+                jobs.values().stream().map(Entry::declaration).toList();
+        for (JobDeclaration job : all) {
+            for (String parent : job.parents()) {
+                if (!jobs.containsKey(parent)) {
+                    throw new IllegalArgumentException(
+                            "job " + job.name() + " runs after " + parent + ", but the jobs are " + jobs.keySet());
+                }
+            }
+        }
+        return all;
+    }
+
+    /** @throws IllegalArgumentException if no job has this name */
+    public synchronized JobHandler handler(String name) {
+        Entry entry = jobs.get(name);
+        if (entry == null) {
+            throw new IllegalArgumentException("no job is named " + name + "; the jobs are " + jobs.keySet());
+        }
+        return entry.handler();
+    }
+}

@@ -1,0 +1,58 @@
+package io.dkron.worker;
+
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.Map;
+
+/**
+ * One attempt of a job. Thread-safe, and no method waits for the network. Later versions may add methods, so implement it
+ * only in tests.
+ */
+public interface JobRun {
+    /** The job's full name, such as {@code billing-invoices}. */
+    String job();
+
+    /** The same for all attempts of this run, so it can serve as an idempotency key together with {@link #job}. */
+    String id();
+
+    /** From 1. */
+    int attempt();
+
+    /** The instant that this run works for, which may be long ago. Use it in place of the clock. */
+    Instant scheduledAt();
+
+    /** The values of the job's parameters, with defaults. */
+    Map<String, String> params();
+
+    /**
+     * The result of a parent; empty if it left none.
+     *
+     * @param parent its name as in {@link DkronJob#after}
+     */
+    Map<String, String> parentResult(String parent);
+
+    /** The run's output, which people can watch live. The last 256 KiB are kept. It needs no flush and no close. */
+    PrintWriter output();
+
+    /**
+     * Shows how far the run is.
+     *
+     * @param fraction from 0 to 1; other values count as the nearest of these
+     * @param message a short line, or empty text
+     */
+    void progress(double fraction, String message);
+
+    /**
+     * Sets a value of the result, which jobs that follow this one receive.
+     *
+     * @param key letters, digits and {@code _}, not beginning with a digit
+     * @throws IllegalArgumentException for another key, or if the result would exceed 32 KiB
+     */
+    void result(String key, String value);
+
+    /**
+     * Whether the method should end: it was cancelled, has timed out, or has outlasted the worker's shutdown. Its thread is
+     * interrupted too. The attempt is then no success, even if the method returns normally.
+     */
+    boolean isCancelled();
+}

@@ -1,0 +1,123 @@
+package io.dkron.worker;
+
+import io.dkron.client.DkronException;
+import io.dkron.client.JsonMap;
+import io.dkron.worker.DkronWorker.Status;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Set;
+
+/** Keeps the worker registered and one poll open. An interrupt makes it poll anew; only {@link #stop} ends it. */
+final class OfferPoller implements Runnable {
+    private static final System.Logger LOG = System.getLogger(DkronWorker.class.getName());
+    private static final Set<Integer> REFUSALS = Set.of(400, 401, 403, 413);
+    private static final long IDLE_PAUSE_MS = 20;
+
+    private final WorkerApi api;
+    private final RunTable table;
+    private final JsonMap registration;
+    private final Set<String> methods;
+    private final Backoff backoff = new Backoff("contact with Dkron");
+    private volatile Status status = Status.DISCONNECTED;
+    private volatile String problem = "";
+    private volatile boolean stopped;
+    private boolean registered;
+
+    OfferPoller(WorkerApi api, RunTable table, JsonMap registration, Set<String> methods) {
+        this.api = api;
+        this.table = table;
+        this.registration = registration;
+        this.methods = methods;
+    }
+
+    /** The first registration. Throws only if a server refuses it; after other failures the thread repeats it. */
+    void registerAtStart() {
+        try {
+            register();
+        } catch (DkronException e) {
+            if (REFUSALS.contains(e.status())) {
+                throw e;
+            }
+            problem = e.getMessage();
+        }
+    }
+
+    @Override
+    public void run() {
+        while (!stopped) {
+            try {
+                step();
+            } catch (InterruptedException e) {
+                LOG.log(Level.DEBUG, "poll interrupted");
+            }
+        }
+    }
+
+    private void step() throws InterruptedException {
+        try {
+            if (!registered) {
+                register();
+            }
+            poll();
+            backoff.succeeded();
+        } catch (RuntimeException | OutOfMemoryError e) { // a method may fill the heap for a moment
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            if (e instanceof DkronException refusal && refusal.type().equals("not-registered")) {
+                registered = false; // normal after a change of leader
+                Thread.sleep(IDLE_PAUSE_MS);
+                return;
+            }
+            boolean refused = e instanceof DkronException refusal && REFUSALS.contains(refusal.status());
+            if (refused && status != Status.REFUSED) {
+                LOG.log(Level.ERROR, "Dkron refused this worker, so it runs no jobs: " + e.getMessage());
+            }
+            problem = String.valueOf(e.getMessage());
+            status = refused ? Status.REFUSED : Status.DISCONNECTED;
+            backoff.failed(e);
+        }
+    }
+
+    private void register() {
+        JsonMap response = api.register(registration);
+        registered = true;
+        response.strings("problems").forEach(text -> LOG.log(Level.WARNING, "declaration not applied: " + text));
+        connected();
+    }
+
+    private void poll() throws InterruptedException {
+        JsonMap response = api.poll(table.pollFields(), status == Status.CONNECTED);
+        connected();
+        List<JsonMap> offers = response.objects("offers");
+        table.offer(offers.stream()
+                .filter(offer -> methods.contains(offer.string("method").orElse("")))
+                .flatMap(offer -> offer.string("id").stream())
+                .toList());
+        response.strings("cancel").forEach(table::cancel);
+        if (offers.isEmpty()) {
+            Thread.sleep(IDLE_PAUSE_MS); // a server or proxy that holds no poll must not make this a busy loop
+        }
+    }
+
+    private void connected() {
+        if (status != Status.CONNECTED) {
+            LOG.log(Level.INFO, "connected to Dkron jobs=" + methods.size());
+        }
+        problem = "";
+        status = Status.CONNECTED;
+    }
+
+    Status status() {
+        return status;
+    }
+
+    String problem() {
+        return problem;
+    }
+
+    /** Takes effect at the next interrupt. */
+    void stop() {
+        stopped = true;
+    }
+}

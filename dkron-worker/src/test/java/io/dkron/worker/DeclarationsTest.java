@@ -1,0 +1,146 @@
+package io.dkron.worker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.dkron.client.JsonMap;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class DeclarationsTest {
+    private final JobRegistry jobs = new JobRegistry();
+
+    static class Base {
+        @DkronJob
+        void fetchRates() throws IOException {}
+    }
+
+    static class Billing extends Base {
+        @Override
+        void fetchRates() throws IOException {
+            throw new IOException("from the subclass");
+        }
+
+        @DkronJob(
+                name = "invoices",
+                schedule = "0 0 6 * * *",
+                timezone = "Europe/Berlin",
+                overlap = Overlap.SKIP,
+                retries = 2,
+                timeout = "1h30m",
+                fields = "{\"exclude\":[\"holidays\"]}")
+        void write(JobRun run) {}
+
+        @DkronJob(
+                after = {"invoices", "fetch-rates"},
+                overlap = Overlap.QUEUE_ONE)
+        void mail() {}
+    }
+
+    @Test
+    void onlyWhatTheAnnotationsSetIsDeclared() {
+        jobs.addAnnotated(new Billing());
+
+        assertThat(jobs.declarations())
+                .map(job -> job.toJson("b"))
+                .containsExactly(JsonMap.parse("{\"name\":\"fetch-rates\"}"), JsonMap.parse("""
+                        {"name":"invoices","schedule":"0 0 6 * * *","timezone":"Europe/Berlin","concurrency":"forbid",
+                         "retries":2,"timeout":"1h30m","exclude":["holidays"]}"""), JsonMap.parse("""
+                        {"name":"mail","overlap":"queue_one","needs":[{"job":"b-invoices"},{"job":"b-fetch-rates"}]}"""));
+    }
+
+    @Test
+    void anOverridingMethodIsCalledAndItsExceptionIsNotWrapped() {
+        JobHandler handler = jobs.addAnnotated(new Billing()).handler("fetch-rates");
+
+        assertThatExceptionOfType(IOException.class)
+                .isThrownBy(() -> handler.run(new ActiveRun("b", JsonMap.of(Map.of()))))
+                .withMessage("from the subclass");
+    }
+
+    static Stream<Arguments> mistakes() {
+        return Stream.of(
+                Arguments.of("has no method with @DkronJob", new Object()),
+                Arguments.of("neither private nor static", new Object() {
+                    @DkronJob
+                    private void a() {}
+                }),
+                Arguments.of("must take nothing, or a JobRun", new Object() {
+                    @DkronJob
+                    void a(String text) {}
+                }),
+                Arguments.of("must return void", new Object() {
+                    @DkronJob
+                    List<String> a() {
+                        return List.of();
+                    }
+                }),
+                Arguments.of("six fields, seconds first", new Object() {
+                    @DkronJob(schedule = "0 6 * * *")
+                    void a() {}
+                }),
+                Arguments.of("timeout must be a duration", new Object() {
+                    @DkronJob(timeout = "PT5M")
+                    void a() {}
+                }),
+                Arguments.of("the name of a job", new Object() {
+                    @DkronJob(name = "Send mail")
+                    void a() {}
+                }),
+                Arguments.of(".a: invalid JSON", new Object() {
+                    @DkronJob(fields = "{exclude}")
+                    void a() {}
+                }),
+                Arguments.of("a runs after b, but the jobs are [a]", new Object() {
+                    @DkronJob(after = "b")
+                    void a() {}
+                }),
+                Arguments.of("two jobs are named a", new Object() {
+                    @DkronJob
+                    void a() {}
+
+                    @DkronJob(name = "a")
+                    void b() {}
+                }));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mistakes")
+    void aMistakeShowsWithoutAServer(String message, Object bean) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> jobs.addAnnotated(bean).declarations())
+                .withMessageContaining(message);
+    }
+
+    @Test
+    void aResultThatTheServerWouldDropIsRefused() {
+        JobRun run = new ActiveRun("b", JsonMap.of(Map.of()));
+        run.result("a", "x".repeat(20_000));
+        run.result("a", "y".repeat(20_000));
+
+        assertThatIllegalArgumentException().isThrownBy(() -> run.result("b", "z".repeat(20_000)));
+        assertThatIllegalArgumentException().isThrownBy(() -> run.result("1st", ""));
+    }
+
+    @Test
+    void allWrongSettingsAreNamedAtOnce() {
+        Map<String, String> settings =
+                Map.of("dkron.app", "Billing", "dkron.slots", "0", "dkron.shutdown-timeout", "20");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> DkronWorker.fromSettings(key -> Optional.ofNullable(settings.get(key))))
+                .withMessageContainingAll(
+                        "dkron.app: the name",
+                        "dkron.servers: is missing",
+                        "dkron.slots: ",
+                        "dkron.shutdown-timeout: ");
+    }
+}
