@@ -20,8 +20,8 @@ export async function showNodes(job, button) {
         const verdicts = answer.data;
         const heads = ['node', 'load', 'verdict'].map((name) => el('th', { scope: 'col' }, say(`nodes.column.${name}`)));
         const rows = [...verdicts].sort((a, b) => Number(b.matches) - Number(a.matches)).map(row);
-        openDialog(say('nodes.title'), el('div', { class: 'scrolls', tabindex: '0', role: 'region', 'aria-label': say('nodes.title') },
-            el('table', {}, el('thead', {}, el('tr', {}, heads)), el('tbody', {}, rows))));
+        openDialog(say('nodes.title'), el('div', { class: 'scrolls dialog-text', tabindex: '0', role: 'region', 'aria-label': say('nodes.title') },
+            el('table', {}, el('thead', {}, el('tr', {}, heads)), el('tbody', {}, rows))), 'broad');
     }
 }
 

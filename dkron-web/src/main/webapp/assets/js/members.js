@@ -164,7 +164,7 @@ class MemberRow {
         this.chip = chip('');
         this.cells = Object.fromEntries(COLUMNS.map((name) => [name, el('td', { role: 'cell', class: `c-${name}` })]));
         this.cordon = el('span');
-        this.slots = el('span', { class: 'muted below nowrap' });
+        this.slots = el('span', { class: 'muted below' });
         this.cells.status.append(this.chip, this.slots, this.cordon);
         this.cells.clock.dataset.label = say('members.column.clock');
         this.node = el('tr', { role: 'row' }, Object.values(this.cells));
