@@ -132,6 +132,9 @@ final class JobRunCommand extends ApiCommand {
                                 ? surroundings().terminal().green(line)
                                 : surroundings().terminal().red(line));
         Fields.texts(run, "result").forEach((key, value) -> out().println("  " + Safe.text(key + "=" + value)));
+        Fields.strings(run, "processor_errors").stream()
+                .filter(warning -> warning.startsWith("result: "))
+                .forEach(warning -> out().println("  " + Safe.text(warning)));
         if (!success) {
             out().println("  see: dkron job logs " + Safe.text(name) + " " + Runs.id(run));
         }

@@ -92,6 +92,14 @@ class JobFilesTest {
     }
 
     @Test
+    void defaultsAndChoicesOfParametersStayAsWritten() {
+        assertThat(one("name: a\nparams:\n  version: {type: choice, default: 1.10, values: [1.10, 007]}\n")
+                        .get("params"))
+                .isEqualTo(Map.of(
+                        "version", Map.of("type", "choice", "default", "1.10", "values", List.of("1.10", "007"))));
+    }
+
+    @Test
     void elsewhereValuesKeepTheirKind() {
         Map<String, Object> job = one("""
                 name: a

@@ -126,6 +126,16 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
+    void runPrintsTheResultAndWhatWasLostOfIt() {
+        String result = "{\"result\":{\"rows\":\"42\"},\"processor_errors\":[\"result: line 2 was skipped\"],";
+        server.recent("backup", "{\"group\":\"7\",\"status\":\"success\"}")
+                .executions(
+                        "backup", result + run("1-a", "a", "success", 1).strip().substring(1));
+        assertThat(dkron("job", "run", "backup").ends(0).out().lines())
+                .containsExactly("a: success, 1.5s", "  rows=42", "  result: line 2 was skipped");
+    }
+
+    @Test
     void runSendsValuesOnlyToAServerThatReadsThem() {
         String[] run = {"job", "run", "backup", "--no-wait", "-p", "note=a=b c", "--at", "2026-01-02T03:04:05Z"};
         server.answerNext(200, "application/json", "[{\"name\":\"node-limits\"}]");
