@@ -5,6 +5,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.LogLimits;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.ResultValues;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
@@ -146,6 +147,7 @@ final class ValueCodec {
         }
         texts(out, report.result().values());
         text(out, report.result().warning());
+        texts(out, report.details().values());
     }
 
     static RunReport report(DataInputStream in) throws IOException {
@@ -163,6 +165,7 @@ final class ValueCodec {
                 ? Termination.parse(text(in), in.readBoolean() ? OptionalInt.of(in.readInt()) : OptionalInt.empty())
                 : Termination.NONE;
         ResultValues result = in.available() > 0 ? new ResultValues(texts(in), text(in)) : ResultValues.NONE;
+        RunDetails details = in.available() > 0 ? RunDetails.of(texts(in)) : RunDetails.NONE;
         return new RunReport(
                 id,
                 key,
@@ -174,7 +177,8 @@ final class ValueCodec {
                 new OutputTail(tail, size),
                 lost,
                 termination,
-                result);
+                result,
+                details);
     }
 
     private static ExecutionState state(String text) throws IOException {

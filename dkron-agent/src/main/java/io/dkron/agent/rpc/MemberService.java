@@ -115,6 +115,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
                                 .setSize(slice.size())
                                 .setEnded(slice.ended())
                                 .setError(slice.error())
+                                .putAllDetails(slice.details().values())
                                 .build())
                         .orElse(OutputResponse.getDefaultInstance()));
     }

@@ -10,6 +10,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.LogLimits;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.ResultValues;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
@@ -164,6 +165,7 @@ public final class Messages {
                 .setLost(report.lost())
                 .putAllResult(report.result().values())
                 .setResultWarning(report.result().warning())
+                .putAllDetails(report.details().values())
                 .setReason(report.termination().reasonText());
         report.termination().exitCode().ifPresent(message::setExitCode);
         return message.build();
@@ -187,7 +189,8 @@ public final class Messages {
                 Termination.parse(
                         message.getReason(),
                         message.hasExitCode() ? OptionalInt.of(message.getExitCode()) : OptionalInt.empty()),
-                new ResultValues(new TreeMap<>(message.getResultMap()), message.getResultWarning()));
+                new ResultValues(new TreeMap<>(message.getResultMap()), message.getResultWarning()),
+                RunDetails.of(message.getDetailsMap()));
     }
 
     public static Time of(Instant instant) {

@@ -16,6 +16,7 @@ import io.dkron.agent.run.Listing;
 import io.dkron.agent.run.OutputSlice;
 import io.dkron.agent.run.RunAnswer;
 import io.dkron.core.cluster.Fence;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.grpc.Channel;
@@ -122,7 +123,8 @@ public final class RemoteMember {
                                 response.getBytes().toByteArray(),
                                 response.getSize(),
                                 response.getEnded(),
-                                response.getError()))
+                                response.getError(),
+                                RunDetails.of(response.getDetailsMap())))
                         : Optional.empty());
     }
 

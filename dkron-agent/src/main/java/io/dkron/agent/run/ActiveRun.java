@@ -1,6 +1,7 @@
 package io.dkron.agent.run;
 
 import io.dkron.agent.journal.AcceptedRun;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.executor.Run;
 import io.dkron.core.executor.RunContext;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** An open run and what its executor is given. Safe for many threads. */
 final class ActiveRun implements RunContext {
@@ -20,6 +22,7 @@ final class ActiveRun implements RunContext {
     private final ScheduledExecutorService workers;
     private final InstantSource clock;
     private final boolean outlivesNode;
+    private final AtomicReference<RunDetails> details = new AtomicReference<>(RunDetails.NONE);
     private Optional<Run> run = Optional.empty();
     private Optional<Run.StopReason> stopWanted = Optional.empty();
 
@@ -68,6 +71,21 @@ final class ActiveRun implements RunContext {
     synchronized void stop(Run.StopReason reason) {
         stopWanted = stopWanted.or(() -> Optional.of(reason));
         run.ifPresent(r -> r.stop(reason));
+    }
+
+    /** Its result is in the journal. */
+    synchronized void recorded() {
+        run.ifPresent(Run::recorded);
+    }
+
+    RunDetails details() {
+        return details.get();
+    }
+
+    @Override
+    public void describe(String name, String value) {
+        String masked = order.secrets().masked(value);
+        details.updateAndGet(before -> before.with(name, masked));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.dkron.core.cluster.Fence;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.ResultValues;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
@@ -203,7 +204,8 @@ final class ActiveRuns {
                 tail(run), // before lost(): reading may fail too
                 run.printed().lost(),
                 result.termination(),
-                values(run)));
+                values(run),
+                run.details().with(RunDetails.PHASE, "")));
     }
 
     private static ResultValues values(ActiveRun run) {
@@ -225,6 +227,7 @@ final class ActiveRuns {
     private void written(RunReport report) {
         find(report.key()).ifPresent(run -> {
             outputs.reported(run, report);
+            run.recorded(); // first: a node that stops closes its executors once no run is left
             runs.remove(report.key());
         });
     }

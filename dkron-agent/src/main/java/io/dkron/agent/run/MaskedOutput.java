@@ -12,14 +12,14 @@ import java.util.Arrays;
  * Writes an output without the secrets of its run, also where they come in several parts: it holds back what may be the
  * beginning of one. Safe for many threads.
  */
-final class MaskedOutput implements OutputSink {
+public final class MaskedOutput implements OutputSink {
     private static final byte[] MASK = SecretValues.MASK.getBytes(StandardCharsets.US_ASCII);
 
     private final OutputSink output;
     private final SecretMatcher secrets;
     private byte[] held = new byte[0];
 
-    MaskedOutput(OutputSink output, SecretValues secrets) {
+    public MaskedOutput(OutputSink output, SecretValues secrets) {
         this.output = output;
         this.secrets = secrets.matcher();
     }
@@ -31,8 +31,13 @@ final class MaskedOutput implements OutputSink {
         masked(all, false);
     }
 
+    /** Whether bytes wait for what follows them. */
+    public synchronized boolean holdsBack() {
+        return held.length > 0;
+    }
+
     /** Writes what is held back: nothing follows. */
-    synchronized void end() {
+    public synchronized void end() {
         masked(held, true);
     }
 

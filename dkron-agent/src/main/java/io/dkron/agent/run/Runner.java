@@ -78,6 +78,7 @@ public final class Runner implements Agent {
             throw new UncheckedIOException("runs " + settings.directory() + ": " + e.getMessage(), e);
         }
         journal.open().forEach(active::adopt);
+        executors.values().forEach(Executor::recovered);
         outputs.start();
     }
 
@@ -219,7 +220,9 @@ public final class Runner implements Agent {
 
     @Override
     public Optional<OutputSlice> output(RunKey key, long from, int limit) {
-        return active.find(key).map(run -> run.printed().read(from, limit)).or(() -> outputs.read(key, from, limit));
+        return active.find(key)
+                .map(run -> run.printed().read(from, limit).with(run.details()))
+                .or(() -> outputs.read(key, from, limit));
     }
 
     /** How many runs are open. */

@@ -57,6 +57,11 @@ public final class TracedExecutor implements Executor, AutoCloseable {
         return executor.adopt(new Within(context)).map(run -> followed(context, run));
     }
 
+    @Override
+    public void recovered() {
+        executor.recovered();
+    }
+
     private Run followed(RunContext context, Run run) {
         run.result().thenAccept(result -> traces.add(Span.run(context.order(), result)));
         return run;
@@ -108,6 +113,11 @@ public final class TracedExecutor implements Executor, AutoCloseable {
         @Override
         public Duration killGrace() {
             return run.killGrace();
+        }
+
+        @Override
+        public void describe(String name, String value) {
+            run.describe(name, value);
         }
 
         @Override

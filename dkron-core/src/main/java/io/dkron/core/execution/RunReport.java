@@ -16,6 +16,7 @@ import java.util.Objects;
  * @param lost which part of the output is missing, and why, in one line; usually empty
  * @param termination {@link Termination#NONE} from older agents
  * @param result what the run hands on to its followers
+ * @param details what its executor says about the run
  */
 public record RunReport(
         ExecutionId id,
@@ -28,7 +29,8 @@ public record RunReport(
         OutputTail output,
         String lost,
         Termination termination,
-        ResultValues result) {
+        ResultValues result,
+        RunDetails details) {
     /** A report without a result. */
     public RunReport(
             ExecutionId id,
@@ -41,7 +43,19 @@ public record RunReport(
             OutputTail output,
             String lost,
             Termination termination) {
-        this(id, key, job, state, startedAt, finishedAt, error, output, lost, termination, ResultValues.NONE);
+        this(
+                id,
+                key,
+                job,
+                state,
+                startedAt,
+                finishedAt,
+                error,
+                output,
+                lost,
+                termination,
+                ResultValues.NONE,
+                RunDetails.NONE);
     }
 
     /** A report without reason and exit code. */
@@ -82,6 +96,7 @@ public record RunReport(
         Objects.requireNonNull(lost, "lost");
         Objects.requireNonNull(termination, "termination");
         Objects.requireNonNull(result, "result");
+        Objects.requireNonNull(details, "details");
         if (!state.ended() || state == ExecutionState.LOST) {
             throw new IllegalArgumentException("an agent does not report " + state);
         }
@@ -89,7 +104,8 @@ public record RunReport(
 
     /** This report with a result. */
     public RunReport with(ResultValues values) {
-        return new RunReport(id, key, job, state, startedAt, finishedAt, error, output, lost, termination, values);
+        return new RunReport(
+                id, key, job, state, startedAt, finishedAt, error, output, lost, termination, values, details);
     }
 
     /** The bytes of its output and its result, by which batches of reports are bounded. */

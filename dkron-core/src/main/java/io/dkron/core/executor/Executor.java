@@ -33,4 +33,7 @@ public interface Executor {
     default Optional<Run> adopt(RunContext context) {
         return Optional.empty();
     }
+
+    /** All runs from before this start of the node were offered to {@link #adopt}. Called once; must not block. */
+    default void recovered() {}
 }

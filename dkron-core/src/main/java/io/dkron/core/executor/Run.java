@@ -13,6 +13,9 @@ public interface Run {
      */
     void stop(StopReason reason);
 
+    /** The result is in the node's journal, so the run will never be adopted again. Must not block. */
+    default void recorded() {}
+
     /** Why a run has to end; determines its result. */
     enum StopReason {
         /** A person or the leader cancelled it. */

@@ -43,6 +43,14 @@ public interface RunContext {
         return Optional.empty();
     }
 
+    /**
+     * Says something about the run that its execution shows; see {@link io.dkron.core.execution.RunDetails}. Safe from any
+     * thread. A restarted node has forgotten it.
+     *
+     * @param value empty to take it back
+     */
+    default void describe(String name, String value) {}
+
     /** Receives the output of a run. A process can also write directly to {@link #file}. */
     interface OutputSink {
         void write(byte[] bytes, int offset, int length);

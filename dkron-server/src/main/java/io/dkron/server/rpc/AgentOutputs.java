@@ -4,6 +4,7 @@ import io.dkron.agent.run.Agent;
 import io.dkron.agent.run.OutputSlice;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.server.live.OutputChunk;
 import io.dkron.server.live.OutputExtent;
 import io.dkron.server.service.NodeOutputs;
@@ -43,6 +44,16 @@ final class AgentOutputs implements NodeOutputs {
     @Override
     public Optional<OutputExtent> extent(Execution execution) {
         return own(execution) ? agent.get().output(execution.key(), 0, 0).map(AgentOutputs::extent) : Optional.empty();
+    }
+
+    @Override
+    public RunDetails details(Execution execution) {
+        return own(execution)
+                ? agent.get()
+                        .output(execution.key(), 0, 0)
+                        .map(OutputSlice::details)
+                        .orElse(RunDetails.NONE)
+                : RunDetails.NONE;
     }
 
     static OutputExtent extent(OutputSlice slice) {

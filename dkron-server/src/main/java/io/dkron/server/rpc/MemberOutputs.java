@@ -5,6 +5,7 @@ import io.dkron.agent.rpc.RemoteMember;
 import io.dkron.agent.run.OutputSlice;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.server.live.OutputChunk;
 import io.dkron.server.live.OutputExtent;
 import io.dkron.server.service.NodeOutputs;
@@ -72,6 +73,13 @@ public final class MemberOutputs implements NodeOutputs {
         return execution.node().equals(self)
                 ? own.extent(execution)
                 : asked(execution, 0, 0).join().map(AgentOutputs::extent);
+    }
+
+    @Override
+    public RunDetails details(Execution execution) {
+        return execution.node().equals(self)
+                ? own.details(execution)
+                : asked(execution, 0, 0).join().map(OutputSlice::details).orElse(RunDetails.NONE);
     }
 
     /** {@inheritDoc} Asks for many at a time. */

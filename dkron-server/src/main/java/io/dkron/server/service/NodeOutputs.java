@@ -2,6 +2,7 @@ package io.dkron.server.service;
 
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.server.live.OutputChunk;
 import io.dkron.server.live.OutputExtent;
 import java.util.LinkedHashMap;
@@ -65,5 +66,10 @@ public interface NodeOutputs {
     /** Whether this node can be asked at present. */
     default boolean reachable(String node) {
         return true;
+    }
+
+    /** What the executor says about a running execution; none if its node does not answer. */
+    default RunDetails details(Execution execution) {
+        return RunDetails.NONE;
     }
 }

@@ -1,0 +1,54 @@
+package io.dkron.core.execution;
+
+import io.dkron.core.json.JsonOut;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What an executor says about a run for people, such as its container. Small, since it is stored with the execution: what
+ * exceeds the limits is left out.
+ */
+public record RunDetails(SortedMap<String, String> values) {
+    public static final RunDetails NONE = new RunDetails(Collections.emptySortedMap());
+
+    public static final String CONTAINER_ID = "container_id";
+    public static final String IMAGE_DIGEST = "image_digest";
+    /** What a run does or waits for before its own work begins. Never stored. */
+    public static final String PHASE = "phase";
+
+    private static final int MAX_ENTRIES = 4;
+    private static final int MAX_LENGTH = 160;
+
+    public RunDetails {
+        SortedMap<String, String> kept = new TreeMap<>();
+        values.forEach((name, value) -> {
+            if (kept.size() < MAX_ENTRIES && !value.isEmpty() && name.length() + value.length() <= MAX_LENGTH) {
+                kept.put(name, value);
+            }
+        });
+        values = kept.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(kept);
+    }
+
+    public static RunDetails of(Map<String, String> values) {
+        return values.isEmpty() ? NONE : new RunDetails(new TreeMap<>(values));
+    }
+
+    /** @param value empty to remove it */
+    public RunDetails with(String name, String value) {
+        if (values.getOrDefault(name, "").equals(value)) {
+            return this;
+        }
+        SortedMap<String, String> changed = new TreeMap<>(values);
+        changed.put(name, value);
+        return new RunDetails(changed);
+    }
+
+    /** Writes {@code details} into an open object, if there are any. */
+    public void write(JsonOut json) {
+        if (!values.isEmpty()) {
+            json.name("details").map(values);
+        }
+    }
+}
