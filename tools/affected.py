@@ -26,6 +26,8 @@ EXPENSIVE = {
     "StoreClusterIT": r"dkron-connectors/|dkron-server/.*/(cluster|lease|store)/",
     "BrokersIT": r"dkron-brokers/|dkron-agent/.*/(executor|plugin)/",
     "InstallationIT": r"dkron-cli/.*/(launch/|Main\.java)",
+    "ContainerRunIT": r"dkron-agent/.*/(container|run|journal)/|.*/(Container|Image)\w*\.java",
+    "ContainerKillIT": r"dkron-agent/.*/(container|run|journal)/",
     "StockLibertyIT": r"dkron-(ejb|connectors/adapter)/|.*/(WEB|META)-INF/",
     "ClusterFaultsIT": r"(?!dkron-web/)",
     "ClusterCutsIT": r"(?!dkron-web/)",

@@ -2,6 +2,7 @@ package io.dkron.server;
 
 import io.dkron.agent.executor.http.EnvironmentProxies;
 import io.dkron.agent.gossip.LeaderClaim;
+import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.LifeCycle;
 import io.dkron.core.cluster.Fence;
@@ -11,7 +12,9 @@ import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
+import io.dkron.core.execution.RunOrder;
 import io.dkron.core.history.ChangeRepository;
+import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.store.ExecutionRepository;
 import io.dkron.core.store.Layout;
 import io.dkron.server.leader.Dispatcher;
@@ -29,6 +32,7 @@ import io.dkron.server.leader.WholeOutputs;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ChannelTester;
 import io.dkron.server.notify.Notifier;
+import io.dkron.server.secret.SecretDirectory;
 import io.dkron.server.service.NodeOutputs;
 import io.dkron.server.service.ReadModel;
 import io.dkron.server.store.StoreGuard;
@@ -95,7 +99,7 @@ final class LeaderComponents {
         writer = new StoreWriter(guard, takeovers, trust, System::nanoTime, loop::tell, metrics::electionFailed);
         dispatcher = new Dispatcher(
                 parts.agent().calls(),
-                copy.secrets()::filled,
+                order -> withSecrets(order, copy.secrets()),
                 new LeaderAuthority(trust, election, writer::eligible, System::nanoTime),
                 parts.workers(),
                 clock,
@@ -284,5 +288,15 @@ final class LeaderComponents {
         if (writer.eligible()) {
             transfer();
         }
+    }
+
+    private RunOrder withSecrets(RunOrder order, SecretDirectory secrets) {
+        if (!order.executor().equals(ContainerConfig.EXECUTOR)) {
+            return secrets.filled(order);
+        }
+        return secrets.filledForContainer(
+                order,
+                parts.cluster().peers().named(order.key().node()).map(Peer::member),
+                model.jobs().find(order.job()).map(found -> found.job().definition()));
     }
 }

@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A member, with what nodes tell each other besides.
@@ -73,14 +75,22 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     }
 
     /**
-     * The member with the state that a leader has to know: {@code failed} also for one that was stopped, {@code none}
+     * The member with its executors, and the state that a leader has to know: {@code failed} also for one that was stopped, {@code none}
      * for one that was not heard of since this node started, {@code left} only for one that left for good.
      */
     public Member outlook() {
+        Member known = member.withExecutors(executors());
         if (attributes.containsKey(UNHEARD)) {
-            return member.in(MemberStatus.NONE);
+            return known.in(MemberStatus.NONE);
         }
-        return member.status() == MemberStatus.LEFT && expectedBack() ? member.in(MemberStatus.FAILED) : member;
+        return member.status() == MemberStatus.LEFT && expectedBack() ? known.in(MemberStatus.FAILED) : known;
+    }
+
+    /** The names of the executors that it announces. */
+    public Set<String> executors() {
+        return Stream.of(attribute(EXECUTORS).orElse("").split(","))
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toSet());
     }
 
     /** Whether it claims to be a server, if only by the tag that jobs ask for. */

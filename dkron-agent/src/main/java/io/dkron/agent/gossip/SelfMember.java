@@ -23,6 +23,7 @@ public final class SelfMember {
             "dkron_version",
             "dkron_rpc_addr",
             Member.RUN_JOBS_TAG,
+            Member.CONTAINERS_TAG,
             Member.SLOTS_TAG,
             "server",
             "version",
@@ -55,23 +56,33 @@ public final class SelfMember {
                 told.port(),
                 toldRpc,
                 server,
-                tags(settings, version, new HostPort(address, toldRpc), server, settings.bool(Setting.RUN_JOBS)),
+                tags(settings, version, new HostPort(address, toldRpc), server, startTags(settings)),
                 MemberStatus.ALIVE,
                 journalId);
     }
 
-    /** This node after a reload: the same with the tags of newer settings. {@code run-jobs} needs a restart. */
+    /** This node after a reload: the same with the tags of newer settings. */
     public static Member retagged(Member member, Settings settings, String version) {
-        return member.withTags(tags(
-                settings,
-                version,
-                new HostPort(member.address(), member.rpcPort()),
-                member.server(),
-                member.runsJobs()));
+        Map<String, String> startTags = new TreeMap<>(member.tags());
+        startTags.keySet().retainAll(Set.of(Member.RUN_JOBS_TAG, Member.CONTAINERS_TAG));
+        return member.withTags(
+                tags(settings, version, new HostPort(member.address(), member.rpcPort()), member.server(), startTags));
+    }
+
+    /** The tags of settings that need a restart. */
+    private static Map<String, String> startTags(Settings settings) {
+        Map<String, String> tags = new TreeMap<>();
+        if (!settings.bool(Setting.RUN_JOBS)) {
+            tags.put(Member.RUN_JOBS_TAG, "false");
+        }
+        if (settings.path(Setting.CONTAINER_SOCKET).isPresent()) {
+            tags.put(Member.CONTAINERS_TAG, "true");
+        }
+        return tags;
     }
 
     private static SortedMap<String, String> tags(
-            Settings settings, String version, HostPort rpc, boolean server, boolean runsJobs) {
+            Settings settings, String version, HostPort rpc, boolean server, Map<String, String> startTags) {
         SortedMap<String, String> tags = new TreeMap<>(settings.tags());
         tags.keySet().removeAll(RESERVED);
         tags.put("dkron_server", Boolean.toString(server));
@@ -82,9 +93,7 @@ public final class SelfMember {
         tags.put("dc", settings.string(Setting.DATACENTER));
         tags.put("region", settings.string(Setting.REGION));
         tags.putIfAbsent("role", "dkron");
-        if (!runsJobs) {
-            tags.put(Member.RUN_JOBS_TAG, "false");
-        }
+        tags.putAll(startTags);
         if (settings.integer(Setting.SLOTS) > 0) {
             tags.put(Member.SLOTS_TAG, Integer.toString(settings.integer(Setting.SLOTS)));
         }
@@ -137,8 +146,7 @@ public final class SelfMember {
 
     /** This server with the tags that it will have, without a lookup of its address. */
     private static Member beforeStart(Settings settings) {
-        SortedMap<String, String> tags =
-                tags(settings, "", settings.rpcAddress(), true, settings.bool(Setting.RUN_JOBS));
+        SortedMap<String, String> tags = tags(settings, "", settings.rpcAddress(), true, startTags(settings));
         return new Member("", "", "", 0, 0, true, tags, MemberStatus.NONE, "");
     }
 

@@ -110,8 +110,11 @@ public final class AgentNode {
     }
 
     private Parts build() {
-        Plugins plugins = PluginLoader.load(settings.plugins(), settings.furtherPlugins());
-        life.add("plug-ins", plugins);
+        Plugins installed = PluginLoader.load(settings.plugins(), settings.furtherPlugins());
+        life.add("plug-ins", installed);
+        Plugins plugins = settings.containers()
+                .map(containers -> containers.addedTo(installed))
+                .orElse(installed);
         Journal journal = Journal.open(settings.journal(), host.clock());
         life.add("journal", journal);
         Reporter reporter = new Reporter(journal, host.reports(), host.workers(), host.clock());

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What a node needs to run jobs.
@@ -24,6 +25,7 @@ import java.util.Objects;
  * @param rpc where to listen; port 0 takes any free one
  * @param security of the RPC port
  * @param furtherPlugins folders where the original Dkron looks for programs, and that of the brokers' clients
+ * @param containers empty if the node runs none
  */
 public record AgentSettings(
         Path journal,
@@ -32,7 +34,8 @@ public record AgentSettings(
         InetSocketAddress rpc,
         Runner.StopMode stopMode,
         RpcSecurity security,
-        List<Path> furtherPlugins) {
+        List<Path> furtherPlugins,
+        Optional<ContainerSettings> containers) {
     public AgentSettings {
         Objects.requireNonNull(journal, "journal");
         Objects.requireNonNull(runner, "runner");
@@ -45,7 +48,7 @@ public record AgentSettings(
     /** Answers everybody by RPC. */
     public AgentSettings(
             Path journal, RunnerSettings runner, Path plugins, InetSocketAddress rpc, Runner.StopMode stopMode) {
-        this(journal, runner, plugins, rpc, stopMode, RpcSecurity.NONE, List.of());
+        this(journal, runner, plugins, rpc, stopMode, RpcSecurity.NONE, List.of(), Optional.empty());
     }
 
     /** From a node's settings; without {@code data-dir} it is {@code dkron.data} here. */
@@ -75,7 +78,8 @@ public record AgentSettings(
                 new InetSocketAddress(rpc.host(), rpc.port()),
                 settings.string(Setting.STOP_JOBS).equals("wait") ? Runner.StopMode.WAIT : Runner.StopMode.LEAVE,
                 security,
-                furtherPlugins(settings));
+                furtherPlugins(settings),
+                ContainerSettings.from(settings, data));
     }
 
     private static List<Path> furtherPlugins(Settings settings) {

@@ -90,6 +90,13 @@ public final class NodeData implements AutoCloseable {
         }
     }
 
+    /** The id of a data directory that is open. */
+    static String idOf(Path directory) throws IOException {
+        Properties properties = new Properties();
+        properties.load(new StringReader(Files.readString(directory.resolve(IDENTITY))));
+        return Objects.requireNonNull(properties.getProperty("id"), "id");
+    }
+
     public Path directory() {
         return directory;
     }

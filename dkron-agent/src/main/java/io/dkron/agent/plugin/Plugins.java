@@ -23,6 +23,13 @@ public record Plugins(Map<String, Executor> executors, Map<String, Processor> pr
         loaders = List.copyOf(loaders);
     }
 
+    /** These and one more executor. */
+    public Plugins with(Executor executor) {
+        Map<String, Executor> all = new TreeMap<>(executors);
+        all.put(executor.name(), executor);
+        return new Plugins(all, processors, loaders);
+    }
+
     /** A sentence for each program that does not run at present. */
     public List<String> troubles() {
         return loaders.stream()

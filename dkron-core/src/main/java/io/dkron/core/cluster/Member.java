@@ -2,6 +2,7 @@ package io.dkron.core.cluster;
 
 import java.util.Collections;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
  * @param server whether it can lead
  * @param tags used by jobs to select nodes: those of the user, and those that Dkron 1.x and 4.x set
  * @param journalId id of the agent's journal, new after each start (protocol P11)
+ * @param executors names of those that it announces; empty if they are not known
  */
 public record Member(
         String id,
@@ -27,7 +29,8 @@ public record Member(
         boolean server,
         SortedMap<String, String> tags,
         MemberStatus status,
-        String journalId) {
+        String journalId,
+        Set<String> executors) {
     /** Has the value {@code false} on a node with {@code run-jobs: false}; other nodes lack it. */
     public static final String RUN_JOBS_TAG = "dkron_run_jobs";
 
@@ -36,7 +39,25 @@ public record Member(
 
     private static final Pattern SLOTS = Pattern.compile("\\d{1,9}");
 
+    /** Has the value {@code true} on a node with {@code container-socket}; other nodes lack it. */
+    public static final String CONTAINERS_TAG = "dkron_containers";
+
+    /** A member whose executors are not known. */
+    public Member(
+            String id,
+            String name,
+            String address,
+            int port,
+            int rpcPort,
+            boolean server,
+            SortedMap<String, String> tags,
+            MemberStatus status,
+            String journalId) {
+        this(id, name, address, port, rpcPort, server, tags, status, journalId, Set.of());
+    }
+
     public Member {
+        executors = Set.copyOf(executors);
         Objects.requireNonNull(id, "id");
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(address, "address");
@@ -56,6 +77,16 @@ public record Member(
         return slots != null && SLOTS.matcher(slots).matches() ? Integer.parseInt(slots) : 0;
     }
 
+    /** Whether it has {@code container-socket}. */
+    public boolean runsContainers() {
+        return "true".equals(tags.get(CONTAINERS_TAG));
+    }
+
+    /** Whether it is known not to have this executor. */
+    public boolean lacksExecutor(String executor) {
+        return !executors.isEmpty() && !executors.contains(executor);
+    }
+
     /** Whether it accepts new runs. */
     public boolean alive() {
         return status == MemberStatus.ALIVE;
@@ -73,11 +104,16 @@ public record Member(
 
     /** This member with another status. */
     public Member in(MemberStatus other) {
-        return new Member(id, name, address, port, rpcPort, server, tags, other, journalId);
+        return new Member(id, name, address, port, rpcPort, server, tags, other, journalId, executors);
     }
 
     /** This member with other tags. */
     public Member withTags(SortedMap<String, String> other) {
-        return new Member(id, name, address, port, rpcPort, server, other, status, journalId);
+        return new Member(id, name, address, port, rpcPort, server, other, status, journalId, executors);
+    }
+
+    /** This member with the executors that it announces. */
+    public Member withExecutors(Set<String> names) {
+        return new Member(id, name, address, port, rpcPort, server, tags, status, journalId, names);
     }
 }

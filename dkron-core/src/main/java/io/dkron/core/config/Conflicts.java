@@ -50,6 +50,7 @@ final class Conflicts {
         agentKey();
         tls();
         notifications();
+        containerMounts();
     }
 
     private void backend() {
@@ -112,6 +113,14 @@ final class Conflicts {
         } else if (settings.httpUser().isEmpty() && (file || password)) {
             problems.add(origin(file ? Setting.HTTP_PASSWORD_FILE : Setting.PASSWORD), "needs http-user beside it");
         }
+    }
+
+    private void containerMounts() {
+        settings.list(Setting.CONTAINER_MOUNTS).stream()
+                .filter(folder -> !folder.matches("/[^:\\p{Cntrl}]*"))
+                .forEach(folder -> problems.add(
+                        origin(Setting.CONTAINER_MOUNTS),
+                        "must list absolute paths of this host, without a colon, not \"" + folder + "\""));
     }
 
     private void pathPrefix() {

@@ -130,6 +130,17 @@ public enum Setting {
             "how much lower the CPU priority of shell jobs is than the node's, as for nice; 0 for the same",
             0,
             19),
+    CONTAINER_SOCKET(
+            "container-socket",
+            SettingType.PATH,
+            "",
+            "Unix socket of Docker or Podman; switches on the executor docker"),
+    CONTAINER_MOUNTS("container-mounts", SettingType.LIST, "", "folders within which containers of jobs may mount"),
+    CONTAINER_NETWORKS(
+            "container-networks",
+            SettingType.LIST,
+            "bridge,none",
+            "networks that containers of jobs may join; the first is the default"),
     MISFIRE_GRACE("misfire-grace", SettingType.DURATION, "60s", "how late a firing may still start"),
     AGENT_LOST_AFTER(
             "agent-lost-after",

@@ -20,18 +20,22 @@ final class CollectionTypes {
         return new TextMap(format);
     }
 
-    /** As {@link #textMap}, but the shell executor's variables may be objects; see {@link ShellEnv}. */
+    /** As {@link #textMap}, but the variables of shell and docker jobs may be objects; see {@link ShellEnv}. */
     static FieldType<SortedMap<String, String>> executorConfig() {
         return new TextMap("executor-config") {
             @Override
             SortedMap<String, String> read(Input in, String name, SortedMap<String, String> fallback) {
                 JsonFields fields = in.fields();
-                if (!fields.raw("executor").orElse("").equals("shell")) {
+                Object executor = fields.raw("executor").orElse("");
+                boolean shell = executor.equals("shell");
+                if (!shell && !executor.equals(ContainerConfig.EXECUTOR)) {
                     return fields.texts(name);
                 }
+                // A text for docker stays as it is, since it may be meant for a plug-in.
                 return fields.texts(
                         name,
-                        (key, value) -> key.equals("env") || key.equals(SecretUse.VARIABLES)
+                        (key, value) -> (key.equals("env") || key.equals(SecretUse.VARIABLES))
+                                        && (shell || value instanceof Map)
                                 ? ShellEnv.stored(value, why -> fields.wrong(name + "." + key, why))
                                 : value);
             }

@@ -19,7 +19,7 @@ final class CredentialWarnings {
 
     static void of(JobDefinition job, List<String> warnings) {
         Map<String, String> config = job.executorConfig();
-        if (job.executor().equals("shell")) {
+        if (SecretUse.hasVariables(job.executor())) {
             ShellEnv.parse(config.getOrDefault("env", "")).stream()
                     .filter(variable -> isCredential(variable.getKey(), variable.getValue()))
                     .forEach(variable -> warnings.add(

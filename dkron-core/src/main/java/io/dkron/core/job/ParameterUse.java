@@ -23,7 +23,8 @@ public final class ParameterUse {
     static final Pattern REFERENCE = Pattern.compile("\\$\\{param:([^{}]*)}");
 
     /** By executor, the keys that are split into words. */
-    private static final Map<String, List<String>> COMMANDS = Map.of("shell", List.of("command"));
+    private static final Map<String, List<String>> COMMANDS =
+            Map.of("shell", List.of("command"), ContainerConfig.EXECUTOR, List.of("command"));
 
     private ParameterUse() {}
 
@@ -94,7 +95,11 @@ public final class ParameterUse {
         if (!words.isEmpty() && words.get(0).contains(BEGIN)) {
             complain.accept("must not contain a parameter in its first word, which names the program");
         }
-        ShellArguments.code(words).stream()
+        List<String> line = new ArrayList<>(words);
+        if (job.executor().equals(ContainerConfig.EXECUTOR)) {
+            line.addAll(0, split(job, "entrypoint"));
+        }
+        ShellArguments.code(line).stream()
                 .flatMap(word -> firstName(word).stream())
                 .findFirst()
                 .ifPresent(name -> complain.accept("must not contain " + BEGIN + name

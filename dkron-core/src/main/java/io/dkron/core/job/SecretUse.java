@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * How configurations of executors refer to secrets: shell jobs by {@code env_secrets}, {@code VARIABLE=NAME,…}; http and grpc
+ * How configurations of executors refer to secrets: shell and docker jobs by {@code env_secrets}, {@code VARIABLE=NAME,…}; http and grpc
  * jobs by {@code ${secret:NAME}} in {@code url}, {@code headers} and {@code body}; jobs for brokers likewise.
  * Stateless.
  */
@@ -64,7 +64,14 @@ public final class SecretUse {
                     : Collections.emptySortedMap();
         }
         SortedMap<String, Set<String>> found = new TreeMap<>();
-        if (isCall(executor)) {
+        if (executor.equals(ContainerConfig.EXECUTOR)) {
+            found.putAll(byKey("shell", config));
+            String login =
+                    config.getOrDefault(ContainerConfig.REGISTRY_SECRET, "").strip();
+            if (!login.isEmpty()) {
+                found.put(ContainerConfig.REGISTRY_SECRET, Set.of(login));
+            }
+        } else if (isCall(executor)) {
             for (String key : TEXTS.get(executor)) {
                 String text = config.getOrDefault(key, "");
                 if (text.contains(BEGIN)) {
@@ -86,6 +93,11 @@ public final class SecretUse {
         return TEXTS.getOrDefault(executor, List.of());
     }
 
+    /** Whether the executor has the keys {@code env} and {@code env_secrets}. */
+    static boolean hasVariables(String executor) {
+        return executor.equals("shell") || executor.equals(ContainerConfig.EXECUTOR);
+    }
+
     private static boolean isCall(String executor) {
         return TEXTS.containsKey(executor);
     }
@@ -98,36 +110,48 @@ public final class SecretUse {
                 : found.values().stream().flatMap(Set::stream).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Why a run with this configuration cannot have its secrets; empty if they are there, or if it needs none. */
+    /**
+     * Why a run with this configuration cannot have its secrets; empty if they are there, or if it needs none. A plug-in named
+     * {@code docker} needs none, so the built-in executor of that name asks {@link #missingForContainer}.
+     */
     public static Optional<String> missing(String executor, Map<String, String> config, SecretValues values) {
-        return values.missing(names(executor, config));
+        return executor.equals(ContainerConfig.EXECUTOR) ? Optional.empty() : values.missing(names(executor, config));
     }
 
-    /** Checks the form of references. */
+    /** As {@link #missing}, for the built-in executor {@code docker}. */
+    public static Optional<String> missingForContainer(Map<String, String> config, SecretValues values) {
+        return values.missing(names(ContainerConfig.EXECUTOR, config));
+    }
+
+    /** Checks the form of references. Those of a container are left to {@link ContainerConfig}. */
     public static void check(String executor, Map<String, String> config, Problems problems) {
+        if (!executor.equals(ContainerConfig.EXECUTOR)) {
+            check(executor, config, "executor_config.", problems);
+        }
+    }
+
+    /** @param path precedes the keys in the fields of problems */
+    static void check(String executor, Map<String, String> config, String path, Problems problems) {
         byKey(executor, config)
                 .forEach((key, names) -> names.stream()
                         .filter(name -> !isName(name))
-                        .forEach(name -> problems.add(
-                                "executor_config." + key, "\"" + name + "\" cannot be the name of a secret")));
-        if (executor.equals("shell") && config.containsKey(VARIABLES)) {
+                        .forEach(name -> problems.add(path + key, "\"" + name + "\" cannot be the name of a secret")));
+        if (hasVariables(executor) && config.containsKey(VARIABLES)) {
             Set<String> plain = ShellEnv.parse(config.getOrDefault("env", "")).stream()
                     .map(Map.Entry::getKey)
                     .collect(Collectors.toSet());
             Map<String, String> variables = variables(config);
             problems.unless(
                     !variables.isEmpty() || config.get(VARIABLES).isBlank(),
-                    "executor_config." + VARIABLES,
+                    path + VARIABLES,
                     "must be VARIABLE=NAME, or an object with names of secrets by variable");
             variables.keySet().forEach(variable -> {
                 problems.unless(
                         VARIABLE.matcher(variable).matches(),
-                        "executor_config." + VARIABLES,
+                        path + VARIABLES,
                         "\"" + variable + "\" cannot be the name of a variable: use letters, digits and underscores");
                 problems.unless(
-                        !plain.contains(variable),
-                        "executor_config." + VARIABLES,
-                        variable + " is in env too; leave it out there");
+                        !plain.contains(variable), path + VARIABLES, variable + " is in env too; leave it out there");
             });
         }
     }

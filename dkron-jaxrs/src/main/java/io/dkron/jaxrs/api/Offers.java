@@ -1,6 +1,7 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.executor.ConfigKey;
+import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobWarning;
@@ -31,18 +32,30 @@ record Offers(List<Installed> executors, List<Installed> processors) {
         return names(executors).contains(name);
     }
 
-    /** Warnings about processors that are not installed, and about an executor whose name looks like a typo. */
+    /** Warnings about processors that are not installed, an executor whose name looks like a typo, and a container. */
     List<String> doubts(JobDefinition job) {
         List<String> doubts = new ArrayList<>();
         String hint = hasExecutor(job.executor()) ? "" : JobWarning.hint(job.executor(), names(executors));
         if (!hint.isEmpty()) {
             doubts.add("executor " + job.executor() + hint);
         }
+        if (job.executor().equals(ContainerConfig.EXECUTOR) && hasBuiltInContainers()) {
+            List<String> known =
+                    ContainerConfig.keys().stream().map(ConfigKey::name).toList();
+            ContainerConfig.parse(job.executorConfig()).problems().stream()
+                    .filter(problem -> known.contains(problem.field())) // see unknownKeys for the others
+                    .forEach(problem ->
+                            doubts.add(problem.field() + " " + problem.message() + "; runs of this job fail"));
+        }
         job.processors().keySet().stream()
                 .filter(name -> !names(processors).contains(name))
                 .forEach(name -> doubts.add(
                         "no processor " + name + " is installed" + JobWarning.hint(name, names(processors))));
         return doubts;
+    }
+
+    private boolean hasBuiltInContainers() {
+        return executors.stream().anyMatch(each -> each.keys().equals(ContainerConfig.keys()));
     }
 
     private static List<String> names(List<Installed> all) {

@@ -6,6 +6,7 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
+import io.dkron.core.job.ContainerConfig;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.leader.OwnAgent;
 import io.dkron.server.leader.StoreWriter;
@@ -15,6 +16,7 @@ import io.dkron.server.service.Installed;
 import io.dkron.server.service.ReadModel;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The cluster as this server sees it by gossip, the election and its copy of the store. */
 public final class Membership implements ClusterService.View {
@@ -90,7 +91,12 @@ public final class Membership implements ClusterService.View {
 
     @Override
     public List<Installed> executors() {
-        Map<String, List<ConfigKey>> own = agent.executors();
+        Map<String, List<ConfigKey>> own = new HashMap<>(agent.executors());
+        if (cluster.peers().all().stream()
+                .map(Peer::member)
+                .anyMatch(member -> member.alive() && member.runsContainers())) {
+            own.putIfAbsent(ContainerConfig.EXECUTOR, ContainerConfig.keys()); // often only agents have it
+        }
         return offers().entrySet().stream()
                 .map(each -> new Installed(
                         each.getKey(), own.getOrDefault(each.getKey(), List.of()), List.copyOf(each.getValue())))
@@ -111,8 +117,7 @@ public final class Membership implements ClusterService.View {
         SortedMap<String, SortedSet<String>> offers = new TreeMap<>();
         for (Peer peer : cluster.peers().all()) {
             if (peer.member().alive()) {
-                Stream.of(peer.attribute(Peer.EXECUTORS).orElse("").split(","))
-                        .filter(name -> !name.isEmpty())
+                peer.executors()
                         .forEach(name -> offers.computeIfAbsent(name, any -> new TreeSet<>())
                                 .add(peer.member().name()));
             }

@@ -1,8 +1,10 @@
 package io.dkron.server.secret;
 
+import io.dkron.core.cluster.Member;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.SecretUse;
 import io.dkron.core.job.SecretValues;
 import io.dkron.core.kind.RecordCache;
@@ -48,6 +50,26 @@ public final class SecretDirectory {
     /** All of them, by name. */
     List<Secret> all() {
         return List.copyOf(records.all(StoredKinds.SECRETS).values());
+    }
+
+    /**
+     * As {@link #filled}, for a job of the executor {@code docker}. A plug-in of that name gets the order as it is. An older
+     * version may have saved the job without looking at its secrets, so their scopes are checked here.
+     *
+     * @param node that gets the order
+     * @param job empty if it was deleted
+     */
+    public RunOrder filledForContainer(RunOrder order, Optional<Member> node, Optional<JobDefinition> job) {
+        if (node.filter(Member::runsContainers).isEmpty()) {
+            return order;
+        }
+        return SecretUse.names(order.executor(), order.config()).stream()
+                .flatMap(name -> find(name).stream())
+                .filter(secret -> job.filter(secret::serves).isEmpty())
+                .findFirst()
+                .map(secret -> order.with(
+                        new SecretValues(Map.of(), "the secret " + secret.name() + " is for other jobs than this one")))
+                .orElseGet(() -> filled(order));
     }
 
     /** The order with the secrets that its run needs; where one is missing, the run fails and says why. */

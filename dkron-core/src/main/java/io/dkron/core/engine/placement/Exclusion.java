@@ -12,6 +12,8 @@ public enum Exclusion {
     TOO_SMALL,
     /** It cannot run such an order. */
     UNSUPPORTED,
+    /** It does not run containers. */
+    NO_EXECUTOR,
     /** It is not in the leader's region. */
     REGION,
     /** It has left the cluster. */

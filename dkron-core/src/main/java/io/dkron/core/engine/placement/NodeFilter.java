@@ -2,6 +2,7 @@ package io.dkron.core.engine.placement;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.TargetSelector;
+import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import java.util.ArrayList;
@@ -32,6 +33,10 @@ public final class NodeFilter {
         if (!TargetSelector.accepts(member, job.tags())) {
             return Optional.of(member.runsJobs() ? Exclusion.TAGS : Exclusion.RUNS_NO_JOBS);
         }
+        // Only some nodes run containers. Any other executor that is missing is a fault, which the failed run reports.
+        if (job.executor().equals(ContainerConfig.EXECUTOR) && member.lacksExecutor(job.executor())) {
+            return Optional.of(Exclusion.NO_EXECUTOR);
+        }
         int slots = member.slots();
         if (slots > 0 && slots < job.get(JobFields.WEIGHT)) {
             return Optional.of(Exclusion.TOO_SMALL);
@@ -55,6 +60,7 @@ public final class NodeFilter {
             case TOO_SMALL ->
                 "has slots: " + member.slots() + ", less than the job's weight of " + job.get(JobFields.WEIGHT);
             case UNSUPPORTED -> "cannot run this job";
+            case NO_EXECUTOR -> "has no executor " + job.executor() + ": it needs container-socket";
             case REGION -> "is in region " + member.tags().get("region") + ", but the leader is in " + region;
             case LEFT -> "has left the cluster";
             case AWAY -> member.present() ? "is shutting down" : "is out of reach";

@@ -1,0 +1,185 @@
+package io.dkron.agent.container;
+
+import io.dkron.core.execution.RunDetails;
+import io.dkron.core.execution.RunOrder;
+import io.dkron.core.executor.RunContext;
+import io.dkron.core.job.ContainerConfig;
+import io.dkron.core.job.ContainerConfig.PullPolicy;
+import io.dkron.core.job.ContainerConfig.Volume;
+import io.dkron.core.job.SecretUse;
+import io.dkron.core.time.GoDuration;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * The steps of a run until its container starts: pull, create, start. A step may return without progress; its caller looks
+ * at the engine again before the next one. For the run's thread.
+ */
+final class ContainerStarter {
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
+    private final ContainerHost host;
+    private final RunContext context;
+    private final ContainerConfig config;
+    private final EngineApi engine;
+    private final RunControl control;
+    private final String name;
+    private boolean hasImage;
+    private String obstacle = "";
+
+    ContainerStarter(
+            ContainerHost host, RunContext context, ContainerConfig config, EngineApi engine, RunControl control) {
+        this.host = host;
+        this.context = context;
+        this.config = config;
+        this.engine = engine;
+        this.control = control;
+        this.name = ContainerLabels.name(host.node(), context.order());
+    }
+
+    /** Notes what keeps the container from starting, for the error at {@code start_timeout}. */
+    void heldUpBy(String why) {
+        obstacle = why;
+    }
+
+    void checkStartTimeout() throws RunFailure {
+        if (timeLeft().isNegative()) {
+            throw RunFailure.notStarted("not started within " + GoDuration.format(config.startTimeout())
+                    + " (start_timeout)" + (obstacle.isEmpty() ? "" : ": " + obstacle));
+        }
+    }
+
+    private Duration timeLeft() {
+        return config.startTimeout().minus(control.elapsed());
+    }
+
+    /** The next step while there is no container. */
+    void create() throws RunFailure, EngineException, InterruptedException {
+        RunOrder order = context.order();
+        Optional<String> missing = SecretUse.missingForContainer(order.config(), order.secrets());
+        if (missing.isPresent()) {
+            throw RunFailure.notStarted(missing.get());
+        }
+        String network = network();
+        List<Volume> volumes = host.mounts().resolve(config.volumes());
+        if (!hasImage) {
+            hasImage = provideImage();
+        } else if (hasRival(volumes)) {
+            backOff();
+        } else {
+            try {
+                engine.create(name, new ContainerDescription(context, config).json(host.node(), volumes, network));
+            } catch (EngineException e) {
+                if (!e.isNameTaken()) {
+                    throw e;
+                }
+                heldUpBy(e.getMessage()); // an earlier request of this run is still at work
+                control.pause(RETRY_PAUSE);
+            }
+        }
+    }
+
+    private String network() throws RunFailure {
+        if (config.network().isEmpty()) {
+            return host.networks().stream().findFirst().orElse("none");
+        }
+        if (!host.networks().contains(config.network())) {
+            throw RunFailure.notStarted("the network " + EngineTransport.oneLine(config.network())
+                    + " is not among this node's container-networks " + host.networks());
+        }
+        return config.network();
+    }
+
+    /** @return false if the run must end before the image is there */
+    private boolean provideImage() throws RunFailure, EngineException, InterruptedException {
+        if (config.pull() != PullPolicy.ALWAYS
+                && engine.image(config.image().toString()).isPresent()) {
+            return true;
+        }
+        if (config.pull() == PullPolicy.NEVER) {
+            throw RunFailure.notStarted("no such image: " + config.image() + " is not on this node, and pull is never");
+        }
+        BackgroundTransfer pull =
+                new BackgroundTransfer(engine.pull(config.image(), login()), host.threads(), control::wake);
+        heldUpBy("still pulling " + config.image());
+        context.describe(RunDetails.PHASE, "pulling");
+        try {
+            while (!pull.isDone()) {
+                if (timeLeft().isNegative() || control.stopWanted().isPresent()) {
+                    return false;
+                }
+                control.pause(timeLeft());
+            }
+            pull.join();
+            heldUpBy("");
+            return true;
+        } catch (EngineException e) {
+            if (e.isUnanswered()) {
+                throw e;
+            }
+            throw RunFailure.notStarted("cannot pull " + config.image() + ": " + e.getMessage());
+        } finally {
+            pull.abort(); // the engine gives up a pull when its connection closes
+            context.describe(RunDetails.PHASE, "");
+        }
+    }
+
+    private Optional<EngineApi.Login> login() throws RunFailure {
+        if (config.registrySecret().isEmpty()) {
+            return Optional.empty();
+        }
+        String[] parts = context.order()
+                .secrets()
+                .byName()
+                .get(config.registrySecret())
+                .strip()
+                .split(":", 2);
+        if (parts.length < 2) {
+            throw RunFailure.notStarted("the secret " + config.registrySecret() + " must hold user:password");
+        }
+        return Optional.of(new EngineApi.Login(parts[0], parts[1]));
+    }
+
+    /** The next step for a container that was never asked to start. */
+    void start(Container container, RunRecord record) throws RunFailure, EngineException, InterruptedException {
+        network(); // the node may have restarted with other settings
+        List<String> writable = ContainerLabels.writableMounts(container.labels());
+        List<String> sources = ContainerLabels.mounts(container.labels());
+        if (hasRival(sources.stream()
+                .map(source -> new Volume(source, "", writable.contains(source)))
+                .toList())) {
+            engine.remove(name); // or the rival might wait for this one in turn
+            backOff();
+            return;
+        }
+        host.mounts().verify(sources); // only now: a rival may have ended a moment ago
+        record.startRequested(true);
+        try {
+            engine.start(container.id());
+        } catch (EngineException e) {
+            if (e.isUnanswered()
+                    || engine.inspect(name).filter(Container::neverStarted).isEmpty()) {
+                throw e;
+            }
+            throw RunFailure.notStarted("cannot start the container: " + e.getMessage());
+        }
+    }
+
+    private boolean hasRival(List<Volume> volumes) throws EngineException {
+        Optional<String> rival = volumes.isEmpty()
+                ? Optional.empty()
+                : MountGuard.rival(name, volumes, engine.list(ContainerLabels.NODE));
+        heldUpBy(rival.map(other -> "the container " + other
+                        + " has a volume above or below one of this job's, and the upper one is writable")
+                .orElse(""));
+        context.describe(RunDetails.PHASE, rival.isPresent() ? "waiting-for-volume" : "");
+        return rival.isPresent();
+    }
+
+    /** For a random time, so that two rivals do not meet again. */
+    private void backOff() throws InterruptedException {
+        control.pause(RETRY_PAUSE.plusMillis(ThreadLocalRandom.current().nextInt(1_000)));
+    }
+}

@@ -1,0 +1,163 @@
+package io.dkron.agent.container;
+
+import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.core.execution.ResultValues;
+import io.dkron.core.executor.Run.StopReason;
+import io.dkron.core.executor.RunContext;
+import io.dkron.core.job.SecretUse;
+import io.dkron.core.job.SecretValues;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+
+/** The steps of a run once its container has started: follow its log, signal it, collect what it left. For the run's thread. */
+final class ContainerWatcher implements AutoCloseable {
+    private static final Logger LOG = System.getLogger(ContainerWatcher.class.getName());
+    private static final Duration FIRST_POLL = Duration.ofMillis(50);
+    /** The end of the log usually tells of the container's end at once, but Podman can miss it. */
+    private static final Duration LONGEST_POLL = Duration.ofSeconds(5);
+
+    private static final Duration FOLLOW_INTERVAL = Duration.ofSeconds(1);
+
+    private final RunContext context;
+    private final EngineApi engine;
+    private final RunControl control;
+    private final Executor threads;
+    private Optional<BackgroundTransfer> follower = Optional.empty();
+    private Duration followAt = Duration.ZERO;
+    private Optional<Duration> killAt = Optional.empty();
+    private Duration poll = FIRST_POLL;
+
+    ContainerWatcher(RunContext context, EngineApi engine, RunControl control, Executor threads) {
+        this.context = context;
+        this.engine = engine;
+        this.control = control;
+        this.threads = threads;
+    }
+
+    /** One step while the container runs. It returns when there may be news. */
+    void watch(Container container, RunRecord record) throws EngineException, InterruptedException {
+        if (follower.filter(BackgroundTransfer::isDone).isPresent()) {
+            endFollower();
+            poll = FIRST_POLL;
+        }
+        if (follower.isEmpty() && control.elapsed().compareTo(followAt) >= 0) {
+            LogCopier copier = copier(container);
+            EngineApi.Transfer logs = engine.logs(container.id(), true, log -> copier.copy(log, false));
+            follower = Optional.of(new BackgroundTransfer(logs, threads, control::wake));
+            followAt = control.elapsed().plus(FOLLOW_INTERVAL);
+        }
+        Optional<StopReason> stop = record.stopped().or(control::stopWanted);
+        if (stop.isPresent()) {
+            signal(container, record, stop.get());
+        }
+        Duration untilKill = killAt.map(at -> at.minus(control.elapsed())).orElse(poll);
+        control.pause(Collections.min(List.of(poll, untilKill)));
+        poll = Collections.min(List.of(poll.multipliedBy(2), LONGEST_POLL));
+    }
+
+    /** TERM, and KILL after the grace. The engine refuses both if the container has just ended; the caller then looks again. */
+    private void signal(Container container, RunRecord record, StopReason reason) throws EngineException {
+        if (killAt.isEmpty()) {
+            try {
+                record.stopped(reason);
+            } catch (UncheckedIOException e) { // a full disk must not keep a container running
+                LOG.log(
+                        Level.WARNING,
+                        "reason of a stop not recorded execution="
+                                + context.order().id(),
+                        e);
+            }
+            engine.signal(container.id(), "SIGTERM");
+            killAt = Optional.of(control.elapsed().plus(context.killGrace()));
+            poll = FIRST_POLL;
+        } else if (control.elapsed().compareTo(killAt.get()) >= 0) {
+            engine.signal(container.id(), "SIGKILL");
+            killAt = Optional.of(control.elapsed().plus(LONGEST_POLL));
+            poll = FIRST_POLL;
+        }
+    }
+
+    /** Reads the rest of the log, which a following reader can miss, and the result file of a container that has ended. */
+    void collect(Container container, String name) throws EngineException, InterruptedException {
+        endFollower();
+        LogCopier copier = copier(container);
+        try {
+            engine.logs(container.id(), false, log -> copier.copy(log, true)).run();
+        } catch (EngineException e) {
+            lostUnlessRepeatable("the container's log", e);
+        }
+        try {
+            Optional<byte[]> result =
+                    engine.file(container.id(), ContainerDescription.resultFile(name), ResultValues.MAX_BYTES + 1);
+            if (result.isPresent()) {
+                PrivateFiles.write(context.resultFile(), masked(result.get(), secrets(container)));
+            }
+        } catch (EngineException e) {
+            lostUnlessRepeatable("the container's result file", e);
+        } catch (IOException e) {
+            context.output().lost("the container's result file could not be copied: " + e.getMessage());
+        }
+    }
+
+    private void lostUnlessRepeatable(String what, EngineException e) throws EngineException {
+        if (e.isUnanswered()) {
+            throw e;
+        }
+        context.output().lost(what + " could not be read: " + e.getMessage());
+    }
+
+    /** Masked already, since a restarted node could not do that when it reads the file. */
+    private static byte[] masked(byte[] result, SecretValues secrets) {
+        String text = new String(result, StandardCharsets.UTF_8);
+        boolean usable =
+                result.length <= ResultValues.MAX_BYTES && Arrays.equals(result, text.getBytes(StandardCharsets.UTF_8));
+        // Zeros are dropped for the same reason as the original: too large, or not text.
+        return usable ? secrets.masked(text).getBytes(StandardCharsets.UTF_8) : new byte[result.length];
+    }
+
+    private LogCopier copier(Container container) {
+        return new LogCopier(context.output(), context.directory(), secrets(container));
+    }
+
+    /** A restarted node has forgotten the run's secrets, but the container's environment has them. */
+    private SecretValues secrets(Container container) {
+        Map<String, String> values = new TreeMap<>();
+        SecretUse.variables(context.order().config())
+                .forEach((variable, secret) ->
+                        container.variable(variable).ifPresent(value -> values.put(secret, value)));
+        return new SecretValues(values, "");
+    }
+
+    private void endFollower() throws InterruptedException {
+        if (follower.isPresent()) {
+            follower.get().abort();
+            try {
+                follower.get().join();
+            } catch (EngineException e) { // the next reading goes on where this one ended
+                LOG.log(
+                        Level.DEBUG,
+                        "log of a container broke off execution="
+                                + context.order().id(),
+                        e);
+            }
+            follower = Optional.empty();
+        }
+    }
+
+    /** Returns when nothing writes to the output any more. */
+    @Override
+    public void close() throws InterruptedException {
+        endFollower();
+    }
+}

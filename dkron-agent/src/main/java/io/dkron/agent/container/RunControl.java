@@ -1,0 +1,72 @@
+package io.dkron.agent.container;
+
+import io.dkron.core.executor.Run.StopReason;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Lets the thread of a run wait, and others wake it: to stop the run, or because a transfer ended. Safe for many threads. */
+final class RunControl {
+    private final long created = System.nanoTime();
+    private Optional<Duration> timeLeft = Optional.empty();
+    private Optional<StopReason> stop = Optional.empty();
+    private boolean woken;
+    private boolean detached;
+
+    /** Time since this node took the run up, by the monotonic clock. */
+    Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - created);
+    }
+
+    /** The run times out once this much has {@link #elapsed}. */
+    synchronized void timeOutAt(Duration limit) {
+        timeLeft = Optional.of(limit);
+    }
+
+    synchronized void stop(StopReason reason) {
+        stop = stop.or(() -> Optional.of(reason));
+        wake();
+    }
+
+    /** The first reason to stop. */
+    synchronized Optional<StopReason> stopWanted() {
+        if (stop.isEmpty()
+                && timeLeft.filter(limit -> elapsed().compareTo(limit) >= 0).isPresent()) {
+            stop = Optional.of(StopReason.TIMEOUT);
+        }
+        return stop;
+    }
+
+    /** The node stops and leaves the container to its next start. */
+    synchronized void detach() {
+        detached = true;
+        wake();
+    }
+
+    synchronized boolean isDetached() {
+        return detached;
+    }
+
+    synchronized void wake() {
+        woken = true;
+        notifyAll();
+    }
+
+    /**
+     * Waits this long at most, and not beyond the run's timeout.
+     *
+     * @throws InterruptedException also if the run is detached
+     */
+    synchronized void pause(Duration longest) throws InterruptedException {
+        Duration own = elapsed().plus(longest);
+        Duration end = timeLeft.filter(limit -> stop.isEmpty() && limit.compareTo(own) < 0)
+                .orElse(own);
+        while (!woken && !detached && elapsed().compareTo(end) < 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, end.minus(elapsed()).toNanos());
+        }
+        woken = false;
+        if (detached) {
+            throw new InterruptedException("the node stops");
+        }
+    }
+}

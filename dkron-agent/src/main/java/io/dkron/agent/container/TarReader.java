@@ -1,0 +1,36 @@
+package io.dkron.agent.container;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Takes the content out of the tar archive in which the engine returns a single file. Names are never used. */
+final class TarReader {
+    private static final int BLOCK = 512;
+    private static final int SIZE_AT = 124;
+    private static final int SIZE_LENGTH = 12;
+    private static final int TYPE_AT = 156;
+    private static final byte REGULAR_FILE = '0';
+    private static final byte EXTENDED_HEADER = 'x';
+
+    private TarReader() {}
+
+    /** At most {@code limit} bytes of the first entry; empty if that is not a regular file. */
+    static Optional<byte[]> firstFile(InputStream archive, int limit) throws IOException {
+        byte[] header = archive.readNBytes(BLOCK);
+        if (header.length == BLOCK && header[TYPE_AT] == EXTENDED_HEADER) {
+            archive.skipNBytes((size(header) + BLOCK - 1) / BLOCK * BLOCK);
+            header = archive.readNBytes(BLOCK);
+        }
+        return header.length == BLOCK && header[TYPE_AT] == REGULAR_FILE
+                ? Optional.of(archive.readNBytes((int) Math.min(size(header), limit)))
+                : Optional.empty();
+    }
+
+    /** Sizes from 8 GiB are not written in octal; any of them is beyond the limit. */
+    private static long size(byte[] header) {
+        String octal = new String(header, SIZE_AT, SIZE_LENGTH, StandardCharsets.US_ASCII).trim();
+        return octal.matches("[0-7]+") ? Long.parseLong(octal, 8) : Integer.MAX_VALUE;
+    }
+}

@@ -1,0 +1,151 @@
+package io.dkron.agent.container;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dkron.agent.run.TestNode;
+import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.Termination.Reason;
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What Podman cannot be made to do, with answers as the Engine API's specification has them. */
+class StubEngineTest {
+    private static final String STARTED = "\"StartedAt\":\"2026-01-02T03:04:05.123456789Z\"";
+
+    @TempDir
+    private Path directory;
+
+    private final List<String> calls = new CopyOnWriteArrayList<>();
+
+    private ServerSocketChannel listen() throws IOException {
+        return ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                .bind(UnixDomainSocketAddress.of(directory.resolve("s")));
+    }
+
+    private RunReport run(String... config) {
+        try (TestNode node =
+                new TestNode(directory, new ContainerExecutor("n", directory.resolve("s"), List.of(), List.of()))) {
+            return node.run(TestNode.order("docker", config));
+        }
+    }
+
+    /** Runs a job whose container the engine has already, in this state. */
+    private RunReport runWithState(String state) throws IOException {
+        try (ServerSocketChannel server = listen()) {
+            new Thread(() -> serve(server, state)).start();
+            return run("image", "app", "mem_limit", "1MB");
+        }
+    }
+
+    private void serve(ServerSocketChannel server, String state) {
+        while (server.isOpen()) {
+            try (SocketChannel client = server.accept()) {
+                String call = String.valueOf(new BufferedReader(Channels.newReader(client, UTF_8)).readLine());
+                calls.add(call);
+                client.write(ByteBuffer.wrap(answer(call, state).getBytes(UTF_8)));
+            } catch (IOException e) {
+                calls.add("closed: " + e);
+            }
+        }
+    }
+
+    private static String answer(String call, String state) {
+        String ok = "HTTP/1.1 200 OK\r\nApi-Version: 1.99\r\n\r\n";
+        if (call.contains("/containers/dkron-")) {
+            return ok + "{\"Id\":\"c1\",\"Image\":\"sha256:1\",\"Config\":{\"Env\":null},\"State\":{" + state + "}}";
+        }
+        if (call.contains("/logs")) {
+            return ok + new String(LogCopierTest.frame(1, 1, "last words\n"), UTF_8);
+        }
+        return call.contains("/_ping") || call.contains("/containers/json")
+                ? ok + "[]"
+                : "HTTP/1.1 404 Not Found\r\n\r\n";
+    }
+
+    @Test
+    void runningOutOfMemoryHasItsOwnReason() throws IOException {
+        RunReport report = runWithState(STARTED + ",\"Status\":\"exited\",\"ExitCode\":137,\"OOMKilled\":true");
+
+        assertThat(report.termination().reason()).contains(Reason.MEMORY_LIMIT);
+        assertThat(report.error()).isEqualTo("docker: the container ran out of memory (mem_limit is 1048576 bytes)");
+        assertThat(TestNode.text(report)).isEqualTo("last words\n");
+        assertThat(calls).anyMatch(call -> call.startsWith("DELETE /v1.56/containers/dkron-job1-"));
+    }
+
+    @Test
+    void p35AContainerThatRanBeforeTheMachineRestartedIsNotStartedAgain() throws IOException {
+        RunReport report = runWithState(STARTED + ",\"Status\":\"created\",\"ExitCode\":0");
+
+        assertThat(report.termination().reason()).contains(Reason.OUTCOME_UNKNOWN);
+        assertThat(calls).noneMatch(call -> call.startsWith("POST"));
+    }
+
+    @Test
+    void anEngineThatIsMissingOrSilentFailsTheRun() throws IOException {
+        assertThat(run("image", "app").error()).contains(directory.resolve("s") + " does not answer", "No such file");
+        try (ServerSocketChannel unused = listen()) {
+            assertThat(run("image", "app", "start_timeout", "1s").error()).endsWith("does not answer: timed out");
+        }
+    }
+
+    @Test
+    void closingEndsACallThatWaits() throws Exception {
+        try (ServerSocketChannel server = listen()) {
+            EngineTransport transport = new EngineTransport(directory.resolve("s"));
+            FutureTask<Object> call = new FutureTask<>(
+                    () -> transport.send(new EngineCall("GET", "/_ping", Duration.ZERO), (head, body) -> head));
+            new Thread(call).start();
+            try (SocketChannel client = server.accept()) {
+                BufferedReader request = new BufferedReader(Channels.newReader(client, UTF_8));
+                assertThat(request.readLine()).isEqualTo("GET /_ping HTTP/1.1");
+                transport.close();
+
+                assertThatThrownBy(() -> call.get(1, TimeUnit.MINUTES)).hasCauseInstanceOf(EngineException.class);
+                assertThat(request.lines())
+                        .as("until the end of the connection")
+                        .contains("Connection: close");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.40,/v1.40", "1.44,/v1.44", "1.100,/v1.56", "2.0,/v1.56"})
+    void theVersionIsTheNewestThatBothKnow(String offered, String prefix) throws EngineException {
+        assertThat(EngineApi.negotiated(offered)).isEqualTo(prefix);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1.9", "1.39", "none"})
+    void anOldEngineIsRefused(String offered) {
+        assertThatThrownBy(() -> EngineApi.negotiated(offered)).hasMessageEndingWith("or newer, but offers " + offered);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"error\":\"no\\nspace\"}", "{\"errorDetail\":{\"code\":1,\"message\":\"no space\"}}"})
+    void anErrorWithinThePullsStreamFailsThePull(String last) {
+        byte[] stream = ("{\"status\":\"error\",\"progressDetail\":{}}\r\n" + last).getBytes(UTF_8);
+
+        assertThatThrownBy(() -> EngineApi.readProgress(new ByteArrayInputStream(stream)))
+                .hasMessage("no space");
+    }
+}

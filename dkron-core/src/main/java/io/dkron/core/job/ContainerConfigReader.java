@@ -1,0 +1,174 @@
+package io.dkron.core.job;
+
+import io.dkron.core.executor.ConfigKey;
+import io.dkron.core.job.ContainerConfig.PullPolicy;
+import io.dkron.core.job.ContainerConfig.Volume;
+import io.dkron.core.problem.Problems;
+import io.dkron.core.problem.Validated;
+import io.dkron.core.text.GoBool;
+import io.dkron.core.time.GoDuration;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads a {@link ContainerConfig} and finds all its problems. For one use. */
+final class ContainerConfigReader {
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+    private static final int MAX_VOLUMES = 64;
+    private static final int MAX_QUOTED = 80;
+    private static final String PATH = "/[^:\"\\p{Cntrl}]*";
+    private static final Pattern VOLUME = Pattern.compile("(" + PATH + "):(" + PATH + ")(?::(ro|rw))?");
+
+    private final Map<String, String> config;
+    private final Problems problems = new Problems();
+
+    ContainerConfigReader(Map<String, String> config) {
+        this.config = config;
+    }
+
+    Validated<ContainerConfig> read() {
+        refuseUnknownKeys();
+        Optional<ImageReference> image = ImageReference.parse(text("image"));
+        expect(image.isPresent(), "image", "the name of an image, such as alpine:3.20");
+        boolean shell = GoBool.isTrue(matching("shell", "(?i)true|false|t|f|1|0", "true or false"));
+        List<String> entrypoint = new ArrayList<>(words("entrypoint"));
+        if (shell) {
+            problems.unless(!text("command").isEmpty(), "command", "is required with shell");
+            entrypoint.addAll(List.of("/bin/sh", "-c"));
+        }
+        List<String> command =
+                shell ? List.of(ShellScript.unixLines(config.getOrDefault("command", ""))) : words("command");
+        List<Map.Entry<String, String>> env = ShellEnv.parse(config.getOrDefault("env", ""));
+        List<Volume> volumes = volumes();
+        String cwd = matching("cwd", "/\\P{Cntrl}*", "an absolute path");
+        String user = matching("user", "[\\w.$-]+(:[\\w.$-]+)?", "user or user:group");
+        OptionalLong memory = memory();
+        OptionalLong cpus = cpus();
+        PullPolicy pull = pull();
+        Duration startTimeout = startTimeout();
+        SecretUse.check(ContainerConfig.EXECUTOR, config, "", problems);
+        return problems.orValue(() -> new ContainerConfig(
+                image.orElseThrow(),
+                entrypoint,
+                command,
+                env,
+                volumes,
+                cwd,
+                user,
+                memory,
+                cpus,
+                text("network"),
+                pull,
+                text(ContainerConfig.REGISTRY_SECRET),
+                startTimeout));
+    }
+
+    /** Ignoring a key such as {@code read_only} would run the job with less protection than its author expects. */
+    private void refuseUnknownKeys() {
+        List<String> known =
+                ContainerConfig.keys().stream().map(ConfigKey::name).toList();
+        config.keySet().stream()
+                .filter(key -> !known.contains(key))
+                .limit(JobJson.MOST_FAULTS)
+                .forEach(key -> problems.add(shortened(key), "is not a key of this executor"));
+    }
+
+    private List<String> words(String key) {
+        return CommandLine.parse(config.getOrDefault(key, ""), complaint(key))
+                .map(CommandLine::words)
+                .orElse(List.of());
+    }
+
+    private List<Volume> volumes() {
+        List<Volume> volumes = new ArrayList<>();
+        Set<String> targets = new HashSet<>();
+        List<String> entries =
+                text("volumes").isEmpty() ? List.of() : List.of(text("volumes").split(",", -1));
+        if (entries.size() > MAX_VOLUMES) {
+            problems.add("volumes", "must have at most " + MAX_VOLUMES + " entries");
+            return volumes;
+        }
+        for (String entry : entries) {
+            Matcher volume = VOLUME.matcher(entry.strip());
+            if (!volume.matches()) {
+                problems.add(
+                        "volumes",
+                        "must have entries /host/path:/container/path, each with :ro or without, not \""
+                                + shortened(entry) + "\"");
+            } else if (!targets.add(volume.group(2))) {
+                problems.add("volumes", "has two entries for " + shortened(volume.group(2)));
+            } else {
+                volumes.add(new Volume(volume.group(1), volume.group(2), !"ro".equals(volume.group(3))));
+            }
+        }
+        return volumes;
+    }
+
+    private OptionalLong memory() {
+        return text("mem_limit").isEmpty()
+                ? OptionalLong.empty()
+                : ByteSize.parse(text("mem_limit"), complaint("mem_limit")).stream()
+                        .mapToLong(Long::longValue)
+                        .findFirst();
+    }
+
+    private OptionalLong cpus() {
+        String text = text("cpus");
+        if (text.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        long nanos = text.matches("\\d{1,4}(\\.\\d{1,9})?|\\.\\d{1,9}")
+                ? new BigDecimal(text).movePointRight(9).longValueExact()
+                : 0;
+        expect(nanos >= 10_000_000, "cpus", "a number from 0.01, such as 1.5");
+        return OptionalLong.of(nanos);
+    }
+
+    private PullPolicy pull() {
+        String policy = matching("pull", "missing|always|never", "missing, always or never");
+        return policy.isEmpty() ? PullPolicy.MISSING : PullPolicy.valueOf(policy.toUpperCase(Locale.ROOT));
+    }
+
+    private Duration startTimeout() {
+        if (text("start_timeout").isEmpty()) {
+            return START_TIMEOUT;
+        }
+        Optional<Duration> timeout = GoDuration.parse(text("start_timeout"))
+                .filter(time -> time.toSeconds() >= 1 && time.compareTo(Duration.ofDays(1)) <= 0);
+        expect(timeout.isPresent(), "start_timeout", "a duration from 1s to 24h");
+        return timeout.orElse(START_TIMEOUT);
+    }
+
+    /** The value; empty if there is none, or if it does not match. */
+    private String matching(String key, String pattern, String expected) {
+        boolean fits = text(key).isEmpty() || text(key).matches(pattern);
+        expect(fits, key, expected);
+        return fits ? text(key) : "";
+    }
+
+    private void expect(boolean fits, String key, String expected) {
+        problems.unless(fits, key, "must be " + expected + ", not \"" + shortened(text(key)) + "\"");
+    }
+
+    private Consumer<String> complaint(String key) {
+        return why -> problems.add(key, "is invalid: " + why);
+    }
+
+    private String text(String key) {
+        return config.getOrDefault(key, "").strip();
+    }
+
+    private static String shortened(String text) {
+        return text.length() <= MAX_QUOTED ? text : text.substring(0, MAX_QUOTED) + "…";
+    }
+}
