@@ -8,11 +8,12 @@ import { icon } from './icons.js';
 import { say } from './words.js';
 
 const TRUTH = [['', 'editor.truth.unset'], ['true', 'editor.truth.true'], ['false', 'editor.truth.false']];
-const METHODS = ['', 'GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'HEAD', 'OPTIONS'];
+const CHOICES = { method: ['', 'GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'HEAD', 'OPTIONS'], pull: ['', 'missing', 'always', 'never'] };
 
 /** Controls other than a line of text, by owner and key. */
 const SUITED = {
     shell: { command: 'area', shell: 'switch', env: 'environment' },
+    docker: { command: 'area', shell: 'switch', env: 'environment', pull: 'pull' },
     http: { method: 'method', headers: 'headers', body: 'area', tlsNoVerifyPeer: 'truth' },
     grpc: { body: 'area', headers: 'headers', tlsNoVerifyPeer: 'truth' },
     kafka: { message: 'area', tlsEnable: 'truth', tlsInsecureSkipVerify: 'truth', debug: 'truth' },
@@ -23,7 +24,7 @@ const SUITED = {
 };
 
 /** Optional keys that say what is run, and so are shown with the required ones. */
-const MAIN_KEYS = { shell: ['shell'], kafka: ['message'], nats: ['message'], rabbitmq: ['url', 'message.body'], gcppubsub: ['data'] };
+const MAIN_KEYS = { shell: ['shell'], docker: ['command', 'shell'], kafka: ['message'], nats: ['message'], rabbitmq: ['url', 'message.body'], gcppubsub: ['data'] };
 
 function controlOf(draft, path, owner, key, value) {
     const suited = SUITED[owner]?.[key.name] ?? (key.name === 'forward' ? 'switch' : 'text');
@@ -49,8 +50,8 @@ function controlOf(draft, path, owner, key, value) {
     if (suited === 'truth') {
         return choiceField(draft, path, { ...about, options: TRUTH.map(([known, words]) => [known, say(words)]) });
     }
-    if (suited === 'method') {
-        return choiceField(draft, path, { ...about, options: METHODS.map((method) => [method, method || say('editor.choose')]) });
+    if (suited in CHOICES) {
+        return choiceField(draft, path, { ...about, options: CHOICES[suited].map((choice) => [choice, choice || say('editor.choose')]) });
     }
     return textField(draft, path, { ...about, mono: true, secret: key.secret, wide: key.name === 'url' });
 }

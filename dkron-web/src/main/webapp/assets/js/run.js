@@ -22,6 +22,8 @@ import { instant, span } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 const EXECUTIONS = 1000; // enough to find the run group of an old execution
+const DETAILS_EACH = 1000;
+const PHASES = ['pulling', 'waiting-for-volume'];
 const LONG_VALUE = 200; // longer ones scroll
 const MOST_REASONS = 12;
 const NEWEST = 100; // a group on many nodes
@@ -30,6 +32,7 @@ const NEW_RUN_EACH = 150;
 
 class Run extends Page {
     #log = null;
+    #detailsTimer = 0;
     #reasons = new Map(); // by failed execution; '' while it is loading
 
     prepare() {
@@ -97,6 +100,22 @@ class Run extends Page {
         this.#draw();
     }
 
+    /** No event tells of a pull or of the container, so the page asks until there is one. */
+    #awaitContainer() {
+        const { state, details } = this.execution;
+        if (this.#detailsTimer || state !== 'running' || this.definition.executor !== 'docker' || (details?.container_id && !details.phase)) {
+            return;
+        }
+        this.#detailsTimer = setTimeout(async () => {
+            const now = await get(`${jobApi(this.job, 'executions', this.execution.id)}?output_size_limit=0`).catch(noneYet);
+            this.#detailsTimer = 0;
+            if (now.id && this.execution.state === 'running') {
+                this.execution = { ...this.execution, details: now.details };
+                this.#draw();
+            }
+        }, DETAILS_EACH);
+    }
+
     #gone(words) {
         this.querySelector('.gone-note')?.remove();
         if (!this.chip) {
@@ -155,7 +174,8 @@ class Run extends Page {
         this.cancelButton.hidden = !unfinished(execution.state);
         setRefusal(this.runButton, runRefusal(this.definition));
         setRefusal(this.cancelButton, roleRefusal('run', this.definition));
-        setChildren(this.facts, JSON.stringify([execution.state, execution.started_at, execution.finished_at, execution.cancelled_by]), () => factsOf(execution));
+        setChildren(this.facts, JSON.stringify([execution.state, execution.started_at, execution.finished_at, execution.cancelled_by, execution.details]), () => factsOf(execution));
+        this.#awaitContainer();
         const group = groups(this.executions).find((candidate) => candidate.group === String(execution.group));
         const members = group?.members ?? [];
         this.#readReasons([execution, ...members]);
@@ -257,6 +277,19 @@ function toldTable(told) {
         el('table', { 'aria-labelledby': 'h-told' }, el('thead', {}, el('tr', {}, heads)), el('tbody', {}, rows)));
 }
 
+/** A hash by its first twelve digits, as engines list it; the title has all of it. */
+function hashFact(words, hash) {
+    return hash ? fact(say(words), bdi(hash.replace(/([0-9a-f]{12})[0-9a-f]+$/, '$1'), { class: 'mono', title: hash })) : null;
+}
+
+function containerFacts({ state, details = {} }) {
+    return [
+        state === 'running' && PHASES.includes(details.phase) ? fact(say('run.phase'), say(`run.phase.${details.phase}`)) : null,
+        hashFact('run.container', details.container_id),
+        hashFact('run.imageDigest', details.image_digest),
+    ];
+}
+
 function factsOf(execution) {
     const started = instant(execution.started_at);
     const ended = instant(execution.finished_at);
@@ -276,6 +309,7 @@ function factsOf(execution) {
             due === null ? null : el('span', { class: 'muted', title: say('run.delay') }, ` +${span(started - due)}`)),
         fact(say('run.ended'), ended === null ? say('run.notYet') : timeNode(ended)),
         fact(say('run.took'), ended === null ? el('span', { 'data-since': started }) : span(ended - started)),
+        ...containerFacts(execution),
         execution.exit_code === undefined ? null : fact(say('run.exitCode'), String(execution.exit_code)),
         execution.output_size > 0 ? fact(say('run.printed'), say('run.bytes', number(execution.output_size))) : null,
     ].filter(Boolean);
