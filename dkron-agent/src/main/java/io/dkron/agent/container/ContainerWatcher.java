@@ -66,7 +66,7 @@ final class ContainerWatcher implements AutoCloseable {
         poll = Collections.min(List.of(poll.multipliedBy(2), LONGEST_POLL));
     }
 
-    /** TERM, and KILL after the grace. The engine refuses both if the container has just ended; the caller then looks again. */
+    /** TERM, and KILL after the grace. The engine refuses TERM for a paused container, and both for one that has just ended. */
     private void signal(Container container, RunRecord record, StopReason reason) throws EngineException {
         if (killAt.isEmpty()) {
             try {
@@ -78,7 +78,18 @@ final class ContainerWatcher implements AutoCloseable {
                                 + context.order().id(),
                         e);
             }
-            engine.signal(container.id(), "SIGTERM");
+            try {
+                engine.signal(container.id(), "SIGTERM");
+            } catch (EngineException e) {
+                if (e.isUnanswered()) {
+                    throw e;
+                }
+                LOG.log(
+                        Level.DEBUG,
+                        "TERM refused, KILL follows execution="
+                                + context.order().id(),
+                        e);
+            }
             killAt = Optional.of(control.elapsed().plus(context.killGrace()));
             poll = FIRST_POLL;
         } else if (control.elapsed().compareTo(killAt.get()) >= 0) {
