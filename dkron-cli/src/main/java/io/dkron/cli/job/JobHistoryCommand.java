@@ -100,7 +100,7 @@ final class JobHistoryCommand extends ApiCommand {
         String state = Fields.text(run, "state");
         String reason = Fields.text(run, "reason");
         if (state.equals("cancelled")) {
-            return reason.equals("not-started") ? "not started" : state + by(run, "cancelled_by");
+            return Runs.isLeftOut(run) ? "not started" : state + by(run, "cancelled_by");
         }
         if (!state.equals("failed") || reason.isEmpty()) {
             return state;

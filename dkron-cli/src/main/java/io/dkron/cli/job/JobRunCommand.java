@@ -122,6 +122,10 @@ final class JobRunCommand extends ApiCommand {
     }
 
     private void report(Map<String, Object> run) {
+        if (Runs.isLeftOut(run)) {
+            out().println(surroundings().terminal().red(Safe.text(Runs.node(run)) + ": not started"));
+            return;
+        }
         String attempt = Fields.number(run, "attempt");
         String line = Safe.text(Runs.node(run)) + ": " + Fields.text(run, "state")
                 + (attempt.equals("1") ? "" : " in attempt " + attempt) + ", "

@@ -72,6 +72,12 @@ final class Runs {
         return UNDER_WAY.contains(Fields.text(execution, "state"));
     }
 
+    /** Whether it did not start because too many nodes of earlier waves failed. */
+    static boolean isLeftOut(Map<String, Object> execution) {
+        return Fields.text(execution, "state").equals("cancelled")
+                && Fields.text(execution, "reason").equals("not-started");
+    }
+
     static String id(Map<String, Object> execution) {
         return Fields.text(execution, "id");
     }

@@ -49,9 +49,10 @@ public final class Retention {
         learn(entry);
         HashSet<ExecutionId> live = new HashSet<>(entry.live());
         // The newest run in waves stays whole: its oldest executions are the ones that say why it stopped.
-        long whole = entry.definition().get(JobFields.WAVE).isPresent()
-                ? entry.state().lastGroup()
-                : Long.MAX_VALUE;
+        long newest = Math.max(
+                entry.state().lastGroup(),
+                entry.groups().isEmpty() ? 0 : entry.groups().lastKey());
+        long whole = entry.definition().get(JobFields.WAVE).isPresent() ? newest : Long.MAX_VALUE;
         for (ExecutionId id : entry.kept()
                 .beyond(limit, id -> live.contains(id) || id.number() >= whole || outbox.isOpen(entry.name(), id))) {
             entry.kept().remove(id);

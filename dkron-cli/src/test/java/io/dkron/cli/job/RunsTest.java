@@ -1,0 +1,27 @@
+package io.dkron.cli.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RunsTest {
+    private static final Map<String, Object> FAILED_ON_A = Map.of("node_name", "a", "success", false);
+    private static final Map<String, Object> SUCCEEDED_ON_B = Map.of("node_name", "b", "success", true);
+
+    @Test
+    void aFailureCountsUnlessItWasRetriedOnAnyNode() {
+        Map<String, Object> moved = Map.of("node_name", "b", "first_node", "a", "success", true);
+
+        assertThat(Runs.succeeded(List.of(FAILED_ON_A, SUCCEEDED_ON_B))).isFalse();
+        assertThat(Runs.succeeded(List.of(FAILED_ON_A, moved))).isTrue();
+    }
+
+    @Test
+    void anExecutionThatAnotherNodeTookOverDoesNotCount() {
+        Map<String, Object> refused = Map.of("node_name", "a", "replacement", "b", "success", false);
+
+        assertThat(Runs.succeeded(List.of(refused, SUCCEEDED_ON_B))).isTrue();
+    }
+}
