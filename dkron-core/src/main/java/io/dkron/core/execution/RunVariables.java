@@ -1,5 +1,6 @@
 package io.dkron.core.execution;
 
+import io.dkron.core.job.JobParameter;
 import io.dkron.core.time.Rfc3339;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -36,7 +37,6 @@ public record RunVariables(
     /** Names the file for the run's result. The executor sets it, since it knows how the process sees that file. */
     public static final String RESULT = "DKRON_RESULT";
 
-    private static final String PARAM = "DKRON_PARAM_";
     private static final String FROM = "DKRON_FROM_";
     private static final List<String> NAMES = List.of(SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT);
 
@@ -91,7 +91,7 @@ public record RunVariables(
     /** All variables of a process, except for {@value #RESULT}. */
     public SortedMap<String, String> environment() {
         SortedMap<String, String> all = new TreeMap<>(run);
-        params.forEach((name, value) -> all.put(parameterVariable(name), value));
+        params.forEach((name, value) -> all.put(JobParameter.variable(name), value));
         // In the order of the names: of the keys B_C of job a and C of job a_b, the latter counts.
         upstream.forEach(
                 (job, result) -> result.forEach((key, value) -> all.put(upstreamPrefix(job) + upper(key), value)));
@@ -111,11 +111,6 @@ public record RunVariables(
         return headers;
     }
 
-    /** {@code DKRON_PARAM_DRY_RUN} for {@code dry-run}. */
-    public static String parameterVariable(String parameter) {
-        return PARAM + upper(parameter);
-    }
-
     /** What the variables with a parent's result begin with: {@code DKRON_FROM_LOAD_RATES_} for {@code load-rates}. */
     public static String upstreamPrefix(String job) {
         return FROM + upper(job) + "_";
@@ -124,7 +119,7 @@ public record RunVariables(
     /** Whether runs get a variable of this name. Such a variable is no setting, and no run inherits it from its node. */
     public static boolean isVariable(String name) {
         return NAMES.contains(name)
-                || name.startsWith(PARAM)
+                || name.startsWith(JobParameter.VARIABLE_PREFIX)
                 || name.startsWith(FROM) && name.indexOf('_', FROM.length()) > 0;
     }
 

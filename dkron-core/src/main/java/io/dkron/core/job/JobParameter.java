@@ -27,6 +27,8 @@ public record JobParameter(
         Optional<String> min,
         Optional<String> max,
         List<String> values) {
+    public static final String VARIABLE_PREFIX = "DKRON_PARAM_";
+
     /** The engine's thread matches values, and the time for that grows with the size of the pattern. */
     static final int MAX_PATTERN_ITEMS = 2_000;
 
@@ -83,6 +85,11 @@ public record JobParameter(
 
     public JobParameter {
         values = List.copyOf(values);
+    }
+
+    /** The variable that holds the value: {@code DKRON_PARAM_DRY_RUN} for {@code dry-run}. */
+    public static String variable(String name) {
+        return VARIABLE_PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
     /** The type of {@link #min} and {@link #max}. */

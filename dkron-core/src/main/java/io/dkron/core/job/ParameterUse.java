@@ -1,6 +1,5 @@
 package io.dkron.core.job;
 
-import io.dkron.core.execution.RunVariables;
 import io.dkron.core.job.JobParameter.Type;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.text.GoBool;
@@ -87,7 +86,7 @@ public final class ParameterUse {
             firstName(config(job, key))
                     .ifPresent(name -> complain.accept(
                             "must not contain " + BEGIN + name + "} with shell, which would run the value as code;"
-                                    + " write \"$" + RunVariables.parameterVariable(name) + "\""));
+                                    + " write \"$" + JobParameter.variable(name) + "\""));
             return;
         }
         List<String> words = split(job, key);
@@ -104,7 +103,7 @@ public final class ParameterUse {
                 .findFirst()
                 .ifPresent(name -> complain.accept("must not contain " + BEGIN + name
                         + "} after a shell's -c or as its script, which would run the value as code; write \"$"
-                        + RunVariables.parameterVariable(name) + "\" in the script"));
+                        + JobParameter.variable(name) + "\" in the script"));
     }
 
     private static void checkNames(JobDefinition job, String text, Consumer<String> complain) {

@@ -1,6 +1,5 @@
 package io.dkron.core.job;
 
-import io.dkron.core.execution.RunVariables;
 import io.dkron.core.job.JobParameter.Type;
 import io.dkron.core.job.ValueSchema.Choice;
 import io.dkron.core.job.ValueSchema.Key;
@@ -110,7 +109,7 @@ final class ParametersType extends FieldType<List<JobParameter>> {
         Map<String, String> byVariable = new HashMap<>();
         for (JobParameter parameter : parameters) {
             String path = field + "." + parameter.name();
-            String variable = RunVariables.parameterVariable(parameter.name());
+            String variable = JobParameter.variable(parameter.name());
             String other = byVariable.putIfAbsent(variable, parameter.name());
             problems.unless(
                             NAME.matcher(parameter.name()).matches(),

@@ -109,7 +109,7 @@ class ArrowsIT {
                 .resideInAPackage("io.dkron.core..")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.dkron.core..", "java..", "com.fasterxml.jackson.core..")
+                .resideInAnyPackage("io.dkron.core..", "java..", "com.fasterxml.jackson.core..", "com.google.re2j..")
                 .check(all);
     }
 
