@@ -47,7 +47,8 @@ export async function runJob(job, button, initial) {
         done = await request(jobApi(name, 'run'), { method: 'POST', headers, body: input && JSON.stringify(input) });
     };
     if (job.params || initial) {
-        await confirmRun([job], 0, (await import('./run-form.js')).runForm(job.params ?? {}, initial ?? {}, start));
+        const { runForm } = await import(`./run-form.js`); // backticks: not preloaded
+        await confirmRun([job], 0, runForm(job.params ?? {}, initial ?? {}, start));
     } else if (await confirmRun([job])) {
         await doing(button, 'run.failed', name, start);
     }
