@@ -24,6 +24,7 @@ final class JobGetCommand extends ApiCommand {
     private static final int FIRINGS = 3;
     private static final String DESCRIPTION = "Description";
     private static final String LINKS = "Links";
+    private static final String PARAMETERS = "Parameters";
 
     @Parameters(paramLabel = "<job>")
     private String name;
@@ -74,6 +75,7 @@ final class JobGetCommand extends ApiCommand {
         lines.put("Metadata", JobText.pairs(Fields.texts(job, "metadata"), ""));
         lines.put("Executor", Fields.text(job, "executor"));
         Fields.texts(job, "executor_config").forEach((key, value) -> lines.put("  " + key, value));
+        lines.put(PARAMETERS, parameters(job));
         policies(job, lines);
         int width = lines.keySet().stream().mapToInt(String::length).max().orElse(0) + 2;
         lines.forEach((key, value) -> {
@@ -85,7 +87,7 @@ final class JobGetCommand extends ApiCommand {
 
     /** Further lines are indented, so that a user's text cannot look like another field. */
     private static String shown(String key, String value, int indent) {
-        Stream<String> lines = key.equals(DESCRIPTION) || key.equals(LINKS) ? value.lines() : Stream.of(value);
+        Stream<String> lines = List.of(DESCRIPTION, LINKS, PARAMETERS).contains(key) ? value.lines() : Stream.of(value);
         return lines.map(Safe::text).collect(Collectors.joining(System.lineSeparator() + " ".repeat(indent)));
     }
 
@@ -95,12 +97,24 @@ final class JobGetCommand extends ApiCommand {
                 .collect(Collectors.joining("\n"));
     }
 
+    /** A line for each, such as {@code limit: integer, default 100, max 1000}. */
+    private static String parameters(Map<String, Object> job) {
+        Map<String, Object> declared = Fields.object(job, "params");
+        return declared.keySet().stream()
+                .map(name -> Fields.texts(declared, name).entrySet().stream()
+                        .map(key -> key.getKey().equals("type")
+                                ? key.getValue()
+                                : key.getKey() + " " + Safe.text(key.getValue().isEmpty() ? "\"\"" : key.getValue()))
+                        .collect(Collectors.joining(", ", name + ": ", "")))
+                .collect(Collectors.joining("\n"));
+    }
+
     /** Adds the other fields that are not at their default, under their names in the API. */
     private static void policies(Map<String, Object> job, Map<String, String> lines) {
         Map<String, Object> said = Definition.of(job).brief();
         List.of("name", "displayname", "owner", "owner_email", "schedule", "timezone", "parent_job", "disabled")
                 .forEach(said::remove);
-        List.of("tags", "metadata", "executor", "executor_config", "description", "links")
+        List.of("tags", "metadata", "executor", "executor_config", "description", "links", "params")
                 .forEach(said::remove);
         said.forEach((field, value) -> lines.put(field, String.valueOf(value)));
     }

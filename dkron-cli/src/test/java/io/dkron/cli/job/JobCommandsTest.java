@@ -85,6 +85,17 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
+    void getShowsALineForEachParameter() {
+        server.store("""
+                {"name":"top","schedule":"@daily","params":{"limit":{"type":"integer","default":100,"max":1000},
+                 "note":{"type":"string","default":""}}}""");
+        assertThat(dkron("job", "get", "top").ends(0).out().lines())
+                .containsSubsequence(
+                        "Parameters    limit: integer, default 100, max 1000",
+                        "              note: string, default \"\"");
+    }
+
+    @Test
     void getShowsTheDescriptionAndLinksAsIndentedText() {
         server.store("""
                 {"name":"pay","schedule":"@daily","description":"Pays.\\r\\nStatus \\u001b[2Jgood",
