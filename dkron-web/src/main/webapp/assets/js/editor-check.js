@@ -21,13 +21,18 @@ export function faultsOf(failure) {
  */
 export class Check {
     #job;
+    #containerNodes;
     #done;
     #timer = null;
     #asking = null;
     #unanswered = false;
 
-    /** @param job returns the present job */
-    constructor(job, done) {
+    /**
+     * @param job returns the present job
+     * @param executors those of the cluster, each with its members
+     */
+    constructor(job, executors, done) {
+        this.#containerNodes = executors.find(({ name }) => name === 'docker')?.members ?? [];
         this.#job = job;
         this.#done = done;
     }
@@ -114,7 +119,8 @@ export class Check {
     async #match(job, signal) {
         try {
             const { data } = await this.#post('/v1/members/match', mapOf(job.tags), signal);
-            return { names: data, run: chosen(job.tags, data.length) };
+            const names = job.executor === 'docker' ? data.filter((name) => this.#containerNodes.includes(name)) : data;
+            return { names, run: chosen(job.tags, names.length) };
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
                 throw failure;
