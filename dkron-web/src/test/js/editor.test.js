@@ -94,6 +94,13 @@ test('a refusal that names no field is told as such, not as a failed check', asy
     assert.deepEqual([result.refusal, result.failure], ['not your secret', null]);
 });
 
+test('only nodes that run containers count as targets of a container job', async (t) => {
+    server(t, (url) => ({ data: url.startsWith('/v1/members') ? ['n1', 'n2'] : { warnings: [] } }));
+    const executors = [{ name: 'docker', members: ['n2', 'n3'] }];
+    const result = await new Promise((resolve) => { new Check(() => ({ name: 'a', executor: 'docker' }), resolve, executors).soon(); });
+    assert.deepEqual(result.targets, { names: ['n2'], run: 1 });
+});
+
 test('a schedule that is wrong has no firings, and is asked for once', async (t) => {
     const asked = server(t, (url) => (url.startsWith('/v1/members') ? { status: 400, data: {} } : { status: 400, data: { errors: [{ field: 'schedule', message: 'no' }] } }));
     const result = await new Promise((resolve) => { new Check(() => ({ name: 'a', schedule: 'x' }), resolve).soon(); });

@@ -31,7 +31,7 @@ export class Check {
      * @param job returns the present job
      * @param executors those of the cluster, each with its members
      */
-    constructor(job, executors, done) {
+    constructor(job, done, executors = []) {
         this.#containerNodes = executors.find(({ name }) => name === 'docker')?.members ?? [];
         this.#job = job;
         this.#done = done;

@@ -103,7 +103,7 @@ class Editor extends Page {
         this.isSecret = secretKeysOf([...executors, ...processors]);
         this.draft = new Draft(start);
         this.form = new Form({ draft: this.draft, executors, processors, dependents: (this.name !== null && job.dependent_jobs) || [] }, () => this.#draw());
-        this.check = new Check(() => this.draft.job, executors, (result) => this.#checked(result));
+        this.check = new Check(() => this.draft.job, (result) => this.#checked(result), executors);
         this.#build();
         this.draft.addEventListener('change', (event) => this.#changed(event.detail));
         this.#offerKept();
