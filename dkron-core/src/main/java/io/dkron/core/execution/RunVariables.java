@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * What an executor tells a run about itself. An older leader sends none of it.
@@ -39,6 +40,7 @@ public record RunVariables(
 
     private static final String FROM = "DKRON_FROM_";
     private static final List<String> NAMES = List.of(SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT);
+    private static final Pattern MENTION = Pattern.compile("\\b(?:" + String.join("|", NAMES) + ")\\b");
 
     public RunVariables {
         run = RunInput.copyOf(run);
@@ -66,12 +68,17 @@ public record RunVariables(
                 || input.upstream().values().stream().anyMatch(result -> !result.isEmpty())
                 || input.backfill().isPresent()
                 || input.at().isPresent() && execution.key().isRequested()
-                || mentionsAny(config.getOrDefault("command", ""));
+                || readsAny(config);
         return new RunVariables(run, params, input.upstream(), required);
     }
 
-    private static boolean mentionsAny(String command) {
-        return command.contains("DKRON_") && NAMES.stream().anyMatch(command::contains);
+    /** Whether the command reads a variable that the job does not set itself. */
+    private static boolean readsAny(Map<String, String> config) {
+        String command = config.getOrDefault("command", "");
+        return command.contains("DKRON_")
+                && MENTION.matcher(command)
+                        .results()
+                        .anyMatch(found -> !config.getOrDefault("env", "").contains(found.group()));
     }
 
     /** The number of characters in its parameters and results, which can be many. */

@@ -29,6 +29,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the leader tells a run about itself, and what it keeps of the run's result. */
 class RunVariablesTest {
@@ -108,6 +110,19 @@ class RunVariablesTest {
         bench.passInSeconds(11);
         expected.putAll(Map.of("DKRON_ATTEMPT", "2", "DKRON_TRIGGER", "retry"));
         assertThat(variables().environment()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ls /data/$DKRON_SCHEDULED_DATE, '', true",
+        "ls $DKRON_RESULTS_DIR, '', false",
+        "echo $DKRON_RUN_ID, DKRON_RUN_ID=own, false"
+    })
+    void aCommandThatReadsOurVariablesIsNotForOlderAgents(String command, String env, boolean required) {
+        bench.save(Bench.manual("a")
+                .set(JobFields.EXECUTOR_CONFIG, new TreeMap<>(Map.of("command", command, "env", env))));
+        bench.run("a");
+        assertThat(variables().required()).isEqualTo(required);
     }
 
     @Test
