@@ -22,6 +22,7 @@ import io.dkron.server.service.HistoryService;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.LaggingAnswers;
 import io.dkron.server.service.PlacementService;
+import io.dkron.server.service.QueueService;
 import io.dkron.server.service.Readiness;
 import io.dkron.server.service.RecordService;
 import io.dkron.server.service.ReportingService;
@@ -168,6 +169,11 @@ public class Producers {
     @Produces
     ClientWriters writers() {
         return node.server().writers();
+    }
+
+    @Produces
+    QueueService queue() {
+        return node.server().queue();
     }
 
     @Produces

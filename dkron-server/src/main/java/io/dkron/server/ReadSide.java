@@ -25,6 +25,7 @@ import io.dkron.server.service.Heap;
 import io.dkron.server.service.JsonEvents;
 import io.dkron.server.service.KnownExecutions;
 import io.dkron.server.service.LeaderRoute;
+import io.dkron.server.service.QueueCache;
 import io.dkron.server.service.ReadModel;
 import io.dkron.server.service.ReadRoom;
 import io.dkron.server.store.StoreGuard;
@@ -53,6 +54,7 @@ import java.util.stream.Collectors;
  * @param accounts who has access
  * @param secrets of jobs
  * @param records of the kinds that are cached
+ * @param queue the queued runs
  * @param commits for backups
  * @param audits get the records of what people changed
  */
@@ -67,6 +69,7 @@ record ReadSide(
         AccessDirectory accounts,
         SecretDirectory secrets,
         RecordCache records,
+        QueueCache queue,
         CommitFeed commits,
         List<AuditFeed> audits) {
     private static final int LISTS_SHARE = 32; // of the heap
@@ -110,7 +113,9 @@ record ReadSide(
                 () -> peers.all().stream().filter(p -> p.member().server()).count() <= 1);
         List<AuditFeed> audits = AuditFeed.of(parts.settings(), layout.keys(), guard, parts.threads());
         CommitFeed commits = new CommitFeed(layout.keys(), guard);
-        BatchListener listener = lists.andThen(accounts).andThen(records).andThen(commits);
+        QueueCache queue = new QueueCache(layout.keys(), guard); // after the lists, where those whom it wakes look
+        BatchListener listener =
+                lists.andThen(accounts).andThen(records).andThen(queue).andThen(commits);
         for (AuditFeed audit : audits) {
             listener = listener.andThen(audit.listener());
         }
@@ -120,7 +125,8 @@ record ReadSide(
                         .andThen(new MaintenanceEvents(layout.keys(), live))
                         .andThen(BatchListener.of(changed)));
         return new ReadSide(
-                live, outputs, waits, applied, model, reading, lists, accounts, secrets, records, commits, audits);
+                live, outputs, waits, applied, model, reading, lists, accounts, secrets, records, queue, commits,
+                audits);
     }
 
     /** Accounts and secrets, to be changed on their way to the leader. */

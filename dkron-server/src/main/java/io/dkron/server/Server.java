@@ -48,6 +48,7 @@ import io.dkron.server.service.LeaderRoute;
 import io.dkron.server.service.NodeOutputs;
 import io.dkron.server.service.OutputFollower;
 import io.dkron.server.service.PlacementService;
+import io.dkron.server.service.QueueService;
 import io.dkron.server.service.RecordService;
 import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.SettlingRoute;
@@ -96,6 +97,7 @@ public final class Server {
     private final ServerReadiness readiness;
     private final JobService jobs;
     private final RecordService records;
+    private final QueueService queue;
     private final ReportingService reports;
     private final Restores restores;
     private final BackupComponents backups;
@@ -209,6 +211,8 @@ public final class Server {
         metrics.add(out -> placement.writeMetrics(out, clocks.engine().instant()));
         ServerGauges.register(metrics, jobs, copy.model(), readiness, cluster, leading);
         ServerGauges.registerMaintenance(metrics, records);
+        queue = new QueueService(copy.queue(), copy.model(), records, executions, parts.answers(), parts.limits());
+        metrics.add(queue::writeMetrics);
     }
 
     /**
@@ -299,6 +303,10 @@ public final class Server {
 
     public JobService jobs() {
         return jobs;
+    }
+
+    public QueueService queue() {
+        return queue;
     }
 
     public RecordService records() {

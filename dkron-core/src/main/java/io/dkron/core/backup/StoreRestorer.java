@@ -43,6 +43,7 @@ public final class StoreRestorer {
             StoredKinds.CLOSED_HOURS,
             StoredKinds.HOURLY_TOTALS,
             StoredKinds.TALLIES,
+            StoredKinds.QUEUED_RUNS,
             StoredKinds.EXECUTIONS);
 
     private final Store store;

@@ -58,6 +58,24 @@ public final class CommandTypes {
             once(Event.Pause.class, Kind.PAUSE)
                     .dependsOn(pause -> Stream.of(ChangeTarget.PAUSE))
                     .sentInOwnMessage(),
+            once(Event.CancelQueued.class, Kind.CANCEL_QUEUED)
+                    .needs(Role.RUN)
+                    .forJob(Event.CancelQueued::job)
+                    .dependsOn(cancel -> Stream.empty())
+                    .sentAs(
+                            "cancel-queued",
+                            cancel -> Map.of("job", cancel.job().value(), "id", cancel.id()),
+                            (now, request, in) -> new Event.CancelQueued(
+                                    now, request, new JobName(Json.text(in, "job")), Json.text(in, "id"))),
+            once(Event.StartQueued.class, Kind.START_QUEUED)
+                    .needs(Role.EDIT) // it overrides limits that only an editor could take off the job
+                    .forJob(Event.StartQueued::job)
+                    .dependsOn(start -> job(start.job()))
+                    .sentAs(
+                            "start-queued",
+                            start -> Map.of("job", start.job().value(), "id", start.id()),
+                            (now, request, in) -> new Event.StartQueued(
+                                    now, request, new JobName(Json.text(in, "job")), Json.text(in, "id"))),
             once(Event.Suspend.class, Kind.SUSPEND)
                     .needs(Role.RUN)
                     .dependsOn(suspend -> Stream.of(new ChangeTarget(StoredKinds.SUSPENSIONS.name(), "")))

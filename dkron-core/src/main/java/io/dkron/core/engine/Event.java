@@ -330,11 +330,18 @@ public sealed interface Event {
     /**
      * Run a job now. Answered when the group is stored by {@link Outcome.RunStarted}, else by {@link
      * Outcome.JobNotFound}, {@link Outcome.JobDisabled}, {@link Outcome.NoTarget}. {@link Effect.GroupEnded} follows.
+     * A run that has to wait is answered by {@link Outcome.RunQueued} or {@link Outcome.QueueFull}.
      *
      * @param evenDisabled dialect v1 runs a disabled job
      * @param input as the caller gave it; {@link Outcome.Invalid} if its values do not fit the job's parameters
+     * @param inTurn it waits for the job's other runs, if they may not overlap
      */
-    record Run(Instant now, Request request, JobName job, boolean evenDisabled, RunInput input) implements Command {
+    record Run(Instant now, Request request, JobName job, boolean evenDisabled, RunInput input, boolean inTurn)
+            implements Command {
+        public Run(Instant now, Request request, JobName job, boolean evenDisabled, RunInput input) {
+            this(now, request, job, evenDisabled, input, false);
+        }
+
         public Run(Instant now, Request request, JobName job, boolean evenDisabled) {
             this(now, request, job, evenDisabled, RunInput.NONE);
         }
@@ -348,7 +355,29 @@ public sealed interface Event {
             if (input.alone()) {
                 used.add(Feature.PIPELINES);
             }
+            if (inTurn) {
+                used.add(Feature.QUEUES);
+            }
             return used;
+        }
+    }
+
+    /** Drop a queued run of this job. Answered by {@link Outcome.Done} or {@link Outcome.NotQueued}. */
+    record CancelQueued(Instant now, Request request, JobName job, String id) implements Command {
+        @Override
+        public Set<Feature> features() {
+            return Set.of(Feature.QUEUES);
+        }
+    }
+
+    /**
+     * Start a queued run of this job, whatever it waits for. Answered by {@link Outcome.RunStarted}, {@link
+     * Outcome.NotQueued} or {@link Outcome.NoTarget}.
+     */
+    record StartQueued(Instant now, Request request, JobName job, String id) implements Command {
+        @Override
+        public Set<Feature> features() {
+            return Set.of(Feature.QUEUES);
         }
     }
 

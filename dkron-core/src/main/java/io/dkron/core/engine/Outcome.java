@@ -65,6 +65,20 @@ public sealed interface Outcome {
         }
     }
 
+    /** The run is stored, and waits in the queue under this id. */
+    record RunQueued(JobName job, String id) implements Outcome {
+        @Override
+        public boolean done() {
+            return true;
+        }
+    }
+
+    /** The run would have to wait, but the queue has no room for it; nothing was recorded. */
+    record QueueFull(JobName job) implements Outcome {}
+
+    /** No run with this id waits in the queue. */
+    record NotQueued(String id) implements Outcome {}
+
     /** The finished executions of the job were deleted, and its counters reset. */
     record ExecutionsDeleted(Job job) implements Outcome {
         @Override

@@ -42,7 +42,9 @@ public record RequestRecord(
         RESTORE,
         PAUSE,
         CANCEL,
-        SUSPEND
+        SUSPEND,
+        CANCEL_QUEUED,
+        START_QUEUED
     }
 
     /**

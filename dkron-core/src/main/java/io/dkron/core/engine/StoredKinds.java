@@ -19,6 +19,7 @@ import io.dkron.core.history.Change;
 import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.SecretUse;
 import io.dkron.core.kind.StoredKind;
@@ -27,6 +28,8 @@ import io.dkron.core.maintenance.Cordon;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeJson;
+import io.dkron.core.queue.Pool;
+import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.report.ClosedDays;
 import io.dkron.core.report.ClosedHours;
 import io.dkron.core.report.TallyPages;
@@ -100,6 +103,22 @@ public final class StoredKinds {
                     .ifDamaged("suspends no job")
                     .managedBy(Role.ADMIN, Limit.NONE)
                     .usingFeatures(suspension -> Set.of(Feature.SUSPENSIONS)));
+
+    public static final StoredKind<Pool> POOLS = register(StoredKind.of(
+                    "pool", "_dkron/pools/", USER_DATA, Codec.of(Pool::write, Pool::read))
+            .namedBy(Pool::name)
+            .ifDamaged("has no slots")
+            .managedBy(
+                    Role.ADMIN, new Limit(1_000, 1 << 20, "There can be 1,000 pools, of 1 MiB together. Delete some."))
+            .usingFeatures(pool -> Set.of(Feature.QUEUES))
+            .referencedBy(job -> job.get(JobFields.POOLS).keySet()));
+
+    /** Restored with a backup, so that each of its runs still gets a verdict. */
+    public static final StoredKind<QueuedRun> QUEUED_RUNS = register(
+            StoredKind.of("queued-run", "_dkron/queue/", USER_DATA, Codec.of(QueuedRun::write, QueuedRun::read))
+                    .namedBy(QueuedRun::id)
+                    .ifDamaged("this run does not start")
+                    .readAtTakeover());
 
     public static final StoredKind<ClosedDays> CLOSED_DAYS = register(StoredKind.of(
                     "closed-days",

@@ -133,6 +133,13 @@ public final class ExecutionJson {
         if (!e.result().isEmpty()) {
             json.name("result").map(e.result());
         }
+        RunTicket ticket = e.input().ticket();
+        if (!ticket.pools().isEmpty()) {
+            json.name("pools").value(ticket.pools());
+        }
+        ticket.queuedAt()
+                .ifPresent(at -> json.time("queued_at", at)
+                        .text("queue_id", PendingRun.id(e.job(), e.key().cause())));
     }
 
     private static void terminationAndCallers(JsonOut json, Execution e) {

@@ -70,7 +70,11 @@ public record PendingRun(
      * @param trigger {@link Trigger#MANUAL} or {@link Trigger#CREATE}
      */
     public static PendingRun requested(Job job, Trigger trigger, String requestId, String caller, Instant now) {
-        return new PendingRun(job.name(), job.state().uid(), trigger, "request:" + requestId, now, caller);
+        return new PendingRun(job.name(), job.state().uid(), trigger, causeOfRequest(requestId), now, caller);
+    }
+
+    public static String causeOfRequest(String requestId) {
+        return "request:" + requestId;
     }
 
     /** Whether a client asked for it, and waits for the answer. */

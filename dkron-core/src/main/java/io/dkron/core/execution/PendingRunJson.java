@@ -8,6 +8,7 @@ import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
 import java.io.ByteArrayOutputStream;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,23 +22,32 @@ public final class PendingRunJson {
     public static byte[] write(PendingRun run) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(256);
         try (JsonOut json = Json.writer(out)) {
-            json.startObject()
-                    .text("job", run.job().value())
-                    .text("uid", run.jobUid())
-                    .text("trigger", run.trigger().text())
-                    .text("cause", run.cause())
-                    .time("due_at", run.dueAt())
-                    .text("started_by", run.startedBy());
-            RunInputJson.write(json, run.input());
+            writeFields(json.startObject(), run);
             json.endObject();
         }
         return out.toByteArray();
     }
 
+    /** Writes its fields into an open object. */
+    public static void writeFields(JsonOut json, PendingRun run) {
+        json.text("job", run.job().value())
+                .text("uid", run.jobUid())
+                .text("trigger", run.trigger().text())
+                .text("cause", run.cause())
+                .time("due_at", run.dueAt())
+                .text("started_by", run.startedBy());
+        RunInputJson.write(json, run.input());
+    }
+
     /** @throws MalformedInputException if the record is damaged */
     public static PendingRun read(byte[] bytes) {
+        return read(Json.readObject(bytes));
+    }
+
+    /** @throws MalformedInputException if the record is damaged */
+    public static PendingRun read(Map<String, Object> object) {
         Problems problems = new Problems();
-        JsonFields in = new JsonFields(Json.readObject(bytes), FIELDS, "", problems);
+        JsonFields in = new JsonFields(object, FIELDS, "", problems);
         String job = in.text("job", "");
         String uid = in.text("uid", "");
         String cause = in.text("cause", "");

@@ -12,6 +12,7 @@ public enum FieldGroup {
     DEPENDENCIES("Dependencies", "The job after which this one runs."),
     TARGETS("Target nodes", "Where the job runs."),
     CONCURRENCY("Overlapping and missed runs", "What happens if a run cannot start when it is due."),
+    QUEUE("Pools and queue", "What a run waits for, and for how long."),
     RETRIES("Timeout and retries", "What happens if a run hangs or fails."),
     ALERTS("Alerts", "When a run counts as late, stuck or unusual."),
     OUTPUT("Output", "Where the output goes and how long it is kept."),

@@ -359,6 +359,53 @@ public final class JobFields {
             .needs(Feature.PARAMETERS)
             .add();
 
+    public static final JobField<Overlap> OVERLAP = field(
+                    "overlap",
+                    choice(
+                            Overlap.values(),
+                            Overlap::text,
+                            "As chosen above",
+                            "Skip the run",
+                            "Let the newest wait",
+                            "Let all wait, in order",
+                            "End the running one"),
+                    FieldGroup.CONCURRENCY,
+                    "Overlap")
+            .help("What a run does while an earlier one has not ended. It sets concurrency to forbid.")
+            .example("queue")
+            .needs(Feature.QUEUES)
+            .add();
+
+    public static final JobField<SortedMap<String, Integer>> POOLS = field(
+                    "pools", new PoolSlotsType(), FieldGroup.QUEUE, "Pools")
+            .help(
+                    "The slots that a run takes in each pool, until its last retry has ended. It waits until they are free.")
+            .example("{\"db\":1}")
+            .needs(Feature.QUEUES)
+            .add();
+
+    public static final JobField<Integer> PRIORITY = field("priority", integer(0, 100), FieldGroup.QUEUE, "Priority")
+            .help("Waiting runs with a higher number start first. Each minute of waiting adds one.")
+            .example("80")
+            .defaultValue(50)
+            .needs(Feature.QUEUES)
+            .add();
+
+    public static final JobField<Integer> QUEUE_LIMIT = field(
+                    "queue_limit", integer(0, 100_000), FieldGroup.QUEUE, "Limit of waiting runs")
+            .help("How many runs of the job may wait. Further ones are missed.")
+            .example("10")
+            .defaultValue(100)
+            .needs(Feature.QUEUES)
+            .add();
+
+    public static final JobField<String> QUEUE_TIMEOUT = field(
+                    "queue_timeout", positiveDuration(), FieldGroup.QUEUE, "Longest wait")
+            .help("A run that has waited this long is missed. Empty: no limit.")
+            .example("30m")
+            .needs(Feature.QUEUES)
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

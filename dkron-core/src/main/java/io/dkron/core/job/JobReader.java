@@ -87,6 +87,9 @@ final class JobReader {
                 meant.parent(new JobName(parent));
             }
         });
+        if (job.isSet(JobFields.OVERLAP)) { // so that clients which know only this field see that runs do not overlap
+            meant.concurrency(Concurrency.FORBID);
+        }
         return meant.build();
     }
 

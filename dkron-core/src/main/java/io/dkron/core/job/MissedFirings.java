@@ -28,7 +28,13 @@ public record MissedFirings(Reason reason, long count, Instant first, Instant la
         /** The job was suspended. */
         SUSPENDED("suspended"),
         /** Every node that matches the job was cordoned. */
-        CORDONED("cordoned");
+        CORDONED("cordoned"),
+        /** They would have had to wait, but the queue had no room. */
+        QUEUE_FULL("queue-full"),
+        /** They waited for longer than the job's {@code queue_timeout}. */
+        QUEUE_TIMEOUT("queue-timeout"),
+        /** While they waited, a user cancelled them or disabled the job. */
+        CANCELLED("cancelled");
 
         private final String text;
 
@@ -38,7 +44,7 @@ public record MissedFirings(Reason reason, long count, Instant first, Instant la
 
         /** Whether the job's users asked for that, so that it is no fault and is outside the success rate. */
         public boolean isIntended() {
-            return this == FORBID || this == SUSPENDED;
+            return this == FORBID || this == SUSPENDED || this == CANCELLED;
         }
 
         /** The form in JSON. */

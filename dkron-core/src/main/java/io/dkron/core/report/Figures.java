@@ -25,7 +25,7 @@ public final class Figures {
         Tally.Sums sums = tally.sums();
         long succeeded = sums.get(Count.SUCCEEDED);
         long failed = sums.get(Count.FAILED);
-        long skipped = sums.get(MissedFirings.Reason.FORBID);
+        long skipped = sums.get(MissedFirings.Reason.FORBID) + sums.get(MissedFirings.Reason.CANCELLED);
         long suspended = sums.get(MissedFirings.Reason.SUSPENDED);
         long missed = missed(sums);
         Map<String, Object> all = new LinkedHashMap<>(32);
@@ -49,6 +49,8 @@ public final class Figures {
         all.put("expectations_kept", share(sums.get(Count.KEPT), sums.get(Count.KEPT) + sums.get(Count.BROKEN)));
         all.put("missed_cordoned", sums.get(MissedFirings.Reason.CORDONED));
         all.put("suspended", suspended);
+        all.put("missed_queue_full", sums.get(MissedFirings.Reason.QUEUE_FULL));
+        all.put("missed_queue_timeout", sums.get(MissedFirings.Reason.QUEUE_TIMEOUT));
         return all;
     }
 

@@ -4,6 +4,7 @@ import io.dkron.core.access.Account;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Origin;
 import io.dkron.core.access.Role;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Concurrency;
@@ -65,6 +66,9 @@ public final class EngineSamples {
                 new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.empty()),
                 new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.of(false)),
                 new Event.Run(NOW, REQUEST, JOB, true),
+                new Event.Run(NOW, REQUEST, JOB, false, RunInput.NONE, true),
+                new Event.CancelQueued(NOW, REQUEST, JOB, "0123456789abcdef"),
+                new Event.StartQueued(NOW, REQUEST, JOB, "0123456789abcdef"),
                 new Event.Delete(
                         NOW, REQUEST.from(new Origin("token:é", "token", "::1", "curl/8")), JOB, Condition.NONE, false),
                 new Event.DeleteExecutions(NOW, REQUEST, JOB),

@@ -56,6 +56,7 @@ final class HistoryChecker {
 
     final List<String> violations = new ArrayList<>();
     final PendingRunChecker pendingRuns;
+    final QueueChecker queue;
     boolean failFast;
     long fired;
     long missed;
@@ -121,6 +122,7 @@ final class HistoryChecker {
         this.timetables = timetables;
         this.store = store;
         pendingRuns = new PendingRunChecker(layout.keys(), this::violation);
+        queue = new QueueChecker(layout.keys(), this::violation);
     }
 
     Map<String, Job> jobs() {
@@ -268,6 +270,7 @@ final class HistoryChecker {
             }
         }
         pendingRuns.applied(batch, jobs, put, foreign > 0);
+        queue.applied(new QueueChecker.Commit(batch, oldJobs, jobs, executions.values(), put));
         checkNotices(put, oldExecutions, prunedAtOnce);
         newAlerts.forEach((key, notice) -> checkAlert(key, notice, oldJobs));
         for (String name : changedJobs) {
@@ -536,6 +539,7 @@ final class HistoryChecker {
         boolean bound = e.trigger() == Trigger.SCHEDULE || e.trigger() == Trigger.DEPENDENT;
         if (first
                 && bound
+                && !queue.isForced(e)
                 && after != null
                 && after.definition().concurrency() == Concurrency.FORBID
                 && job.definition().concurrency() == Concurrency.FORBID) {
@@ -591,6 +595,7 @@ final class HistoryChecker {
 
     /** A leader handles an event. If it changes a job's times or disables it, the job's wait for nodes ends there. */
     void handling(Event event) {
+        queue.handling(event);
         if (event instanceof Event.Save save) {
             saving(save.definition(), save.now());
         } else if (event instanceof Event.Restore restore) {
@@ -632,6 +637,7 @@ final class HistoryChecker {
 
     private void checkVerdicts(Job old, Job now, List<Execution> put, Map<String, Execution> oldExecutions) {
         Set<Instant> fires = new HashSet<>();
+        Set<Long> fromQueue = new HashSet<>(); // by group, since instants from before a step of the clock come again
         for (Execution e : put) {
             if (e.job().equals(now.name())
                     && e.key().jobUid().equals(now.state().uid())
@@ -640,7 +646,11 @@ final class HistoryChecker {
                     && e.id().number() == e.group() // not one that took another's place
                     && !groups.contains(e.key().jobUid() + ":" + e.group()) // not a further part of a group
                     && !oldExecutions.containsKey(layout.keys().execution(e.job(), e.id()))) {
-                fires.add(e.scheduledAt().orElseThrow());
+                if (e.input().ticket().queuedAt().isEmpty()) {
+                    fires.add(e.scheduledAt().orElseThrow());
+                } else {
+                    fromQueue.add(e.group());
+                }
             }
         }
         Map<Instant, Long> all = firedByUid.computeIfAbsent(now.state().uid(), u -> new HashMap<>());
@@ -673,7 +683,7 @@ final class HistoryChecker {
                                 now.state().lastDue().orElseThrow())
                         .count();
             }
-            if (due != fires.size() + missedNow) {
+            if (due != fires.size() + fromQueue.size() + missedNow + queue.balance(now.name())) {
                 violation("P18 " + now.name() + ": " + due + " instants were due, " + fires.size() + " fired and "
                         + missedNow + " missed; next " + old.state().next() + " last due "
                         + now.state().lastDue());
@@ -745,6 +755,7 @@ final class HistoryChecker {
                         && e.id().number() == e.group()
                         && !groups.contains(e.key().jobUid() + ":" + e.group())
                         && (e.trigger() == Trigger.SCHEDULE || e.trigger() == Trigger.DEPENDENT)
+                        && !queue.isForced(e)
                         && !oldExecutions.containsKey(layout.keys().execution(e.job(), e.id())));
         if (!starts
                 || old.definition().concurrency() != Concurrency.FORBID

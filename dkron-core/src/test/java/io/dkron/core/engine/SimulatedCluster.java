@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Servers and agents in virtual time. The servers share a store as Raft would give it to them, elect one of those that
@@ -72,6 +73,7 @@ final class SimulatedCluster {
     /** So that few jobs are enough to have full batches wait. */
     private final boolean smallBatches;
 
+    UnaryOperator<Store> storeFilter = UnaryOperator.identity(); // for sabotages of other tests
     boolean jobsFail = true;
     boolean stopAtDispatch;
     Duration runsTake = Duration.ZERO; // at least
@@ -157,7 +159,7 @@ final class SimulatedCluster {
 
     /** The store, seen through by the history. */
     Store observed() {
-        Store seen = history.observing(store);
+        Store seen = storeFilter.apply(history.observing(store));
         return sabotage == Sabotage.FENCE
                         || sabotage == Sabotage.RESULT_ONCE
                         || sabotage == Sabotage.TODO

@@ -72,7 +72,8 @@ class JobFieldReferenceTest {
             case CALENDARS -> "[calendars](calendars.md)";
             case DEPENDENCIES -> "[parents and dependents](#parents-and-dependents)";
             case TARGETS -> "[where it runs](#where-it-runs)";
-            case CONCURRENCY -> "[concurrency](#concurrency), [misfires](#misfires)";
+            case CONCURRENCY -> "[concurrency](#concurrency), [overlap](queues.md#overlap), [misfires](#misfires)";
+            case QUEUE -> "[queues, pools and priorities](queues.md)";
             case RETRIES -> "[retries and timeout](#retries-and-timeout)";
             case ALERTS -> "[alerts](alerts.md)";
             case OUTPUT -> "[processors](#processors), [whole outputs](#whole-outputs)";

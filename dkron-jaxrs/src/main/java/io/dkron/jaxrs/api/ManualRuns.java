@@ -1,17 +1,23 @@
 package io.dkron.jaxrs.api;
 
+import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
+import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
-import io.dkron.server.service.ExecutionService;
+import io.dkron.jaxrs.problem.ProblemAnswers;
+import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.JobService;
+import io.dkron.server.service.QueueService;
 import io.dkron.server.service.RunAnswer;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -24,7 +30,7 @@ import java.util.concurrent.CompletionStage;
 @ApplicationScoped
 public class ManualRuns {
     @Inject
-    private ExecutionService executions;
+    private QueueService queue;
 
     @Inject
     private JobService jobs;
@@ -46,19 +52,45 @@ public class ManualRuns {
         RunInput input = RunBody.read(
                 Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY)),
                 jobs.find(name).map(found -> found.job().definition()));
+        Request request = Headers.request(call);
+        boolean evenDisabled = call.v1();
+        boolean inTurn = call.query().flag("queue");
         return Failures.answered(
                 call,
-                executions
-                        .run(Headers.request(call), name, call.v1(), input, wait.atMost())
-                        .thenApply(answer -> ran(call, name, answer, wait, spelling)));
+                queue.run(request, now -> new Event.Run(now, request, name, evenDisabled, input, inTurn), wait.atMost())
+                        .thenApply(progress -> withQueueId(progress, ran(call, name, progress, wait, spelling))));
     }
 
-    private Response ran(Call call, JobName name, RunAnswer answer, Headers.Wait wait, String spelling) {
-        int status = wait.respondAsync() && !answer.ended() ? 202 : 200;
+    private static Response withQueueId(QueueService.Progress progress, Response response) {
+        progress.queueId().ifPresent(id -> response.getHeaders().putSingle("Dkron-Queue-Id", id));
+        if (progress.first() instanceof Outcome.Repeated) {
+            response.getHeaders().putSingle("Idempotent-Replayed", "true");
+        }
+        return response;
+    }
+
+    private Response ran(Call call, JobName name, QueueService.Progress progress, Headers.Wait wait, String spelling) {
+        RunAnswer answer = progress.run();
+        if (progress.dropped()) {
+            return ProblemAnswers.of(
+                    call,
+                    ProblemType.RUN_DROPPED,
+                    "The run left the queue without starting; the missed runs of job " + name + " say why.");
+        }
+        boolean queued = progress.queueId().isPresent() && !(answer.outcome() instanceof Outcome.RunStarted);
+        int status = queued || (wait.respondAsync() && !answer.ended()) ? 202 : 200;
         Response.ResponseBuilder response;
         if (answer.outcome() instanceof Outcome.RunStarted started) {
-            response = answers.changed(call, answer.job().orElse(started.job()), status)
+            Job job = answer.job().orElse(started.job());
+            // The leader checks no permission of a repeated request, and the job may belong to another team by now.
+            boolean hidden = progress.first() instanceof Outcome.Repeated
+                    && !call.caller().may(Role.READ, job.definition());
+            response = (hidden ? Response.status(status) : answers.changed(call, job, status))
                     .header("Dkron-Execution-Group", started.group());
+        } else if (answer.outcome() instanceof Outcome.RunQueued) {
+            response = answer.job()
+                    .map(job -> answers.changed(call, job, status))
+                    .orElseGet(() -> Response.status(status));
         } else if (answer.outcome() instanceof Outcome.Repeated repeated) {
             response = answers.again(
                     call, new Outcome.Repeated(repeated.before(), answer.job()), status, Optional.empty());

@@ -54,6 +54,12 @@ public final class OutcomeMapper {
                     Outcome.AccessRefused.class,
                     ProblemType.ACCESS_REFUSED,
                     o -> "Nothing was changed: " + o.reason() + "."),
+            problem(
+                    Outcome.QueueFull.class,
+                    ProblemType.QUEUE_FULL,
+                    o -> "The run would have to wait, but job " + o.job()
+                            + " has reached its queue_limit, or the whole queue is full."),
+            problem(Outcome.NotQueued.class, ProblemType.NOT_FOUND, o -> "No run " + o.id() + " waits in the queue."),
             problem(Outcome.JobDisabled.class, ProblemType.JOB_DISABLED, o -> "Job " + o.job() + " is disabled."),
             problem(Outcome.NoTarget.class, ProblemType.NO_TARGET, o -> "no target nodes found to run job " + o.job()),
             problem(

@@ -14,6 +14,7 @@ import io.dkron.core.execution.Notification;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
+import io.dkron.core.execution.RunTicket;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.executor.ConfigKey;
@@ -95,7 +96,9 @@ class OpenApiTest {
                 .startedBy("anna")
                 .cancelledBy("ben")
                 .processorErrors(List.of("files: cannot write"))
-                .input(RunInput.NONE.withParams(new TreeMap<>(Map.of("limit", "5"))))
+                .input(RunInput.NONE
+                        .withParams(new TreeMap<>(Map.of("limit", "5")))
+                        .withTicket(new RunTicket(new TreeMap<>(Map.of("db", 1)), Optional.of(Instant.EPOCH))))
                 .result(new TreeMap<>(Map.of("rows", "42")))
                 .wave(1)
                 .firstNode(Optional.of("m"))

@@ -60,6 +60,24 @@ final class GenericOutcomes {
                     in -> new Outcome.RecordChanged(Json.text(in, "kind"), Json.text(in, "name")),
                     o -> new Outcome.RevisionMismatch(Optional.empty())),
             new Codec<>(
+                    "run-queued",
+                    Outcome.RunQueued.class,
+                    o -> Map.of("job", o.job().value(), "id", o.id()),
+                    in -> new Outcome.RunQueued(new JobName(Json.text(in, "job")), Json.text(in, "id")),
+                    o -> new Outcome.Unavailable(o.id(), "the run is queued, which this server cannot show")),
+            new Codec<>(
+                    "queue-full",
+                    Outcome.QueueFull.class,
+                    o -> Map.of("job", o.job().value()),
+                    in -> new Outcome.QueueFull(new JobName(Json.text(in, "job"))),
+                    o -> new Outcome.CapacityExceeded("The queue is full.")),
+            new Codec<>(
+                    "not-queued",
+                    Outcome.NotQueued.class,
+                    o -> Map.of("id", o.id()),
+                    in -> new Outcome.NotQueued(Json.text(in, "id")),
+                    o -> new Outcome.AccessRefused("the run is not queued")),
+            new Codec<>(
                     "alert-not-found",
                     Outcome.AlertNotFound.class,
                     o -> Map.of("job", o.job().value(), "kind", o.kind()),

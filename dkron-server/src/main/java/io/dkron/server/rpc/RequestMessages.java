@@ -97,8 +97,10 @@ final class RequestMessages {
             e.disabled().ifPresent(toggle::setDisabled);
             message.setToggle(toggle);
         } else if (asked instanceof Event.Run e) {
-            ForwardRun.Builder run =
-                    message.getRunBuilder().setJob(e.job().value()).setEvenDisabled(e.evenDisabled());
+            ForwardRun.Builder run = message.getRunBuilder()
+                    .setJob(e.job().value())
+                    .setEvenDisabled(e.evenDisabled())
+                    .setInTurn(e.inTurn());
             if (!e.input().isNone()) {
                 run.setInput(ByteString.copyFrom(RunInputJson.write(e.input())));
             }
@@ -200,7 +202,8 @@ final class RequestMessages {
                 RunInput input = run.getInput().isEmpty()
                         ? RunInput.NONE
                         : RunInputJson.read(run.getInput().toByteArray());
-                return now -> new Event.Run(now, request, new JobName(run.getJob()), run.getEvenDisabled(), input);
+                return now -> new Event.Run(
+                        now, request, new JobName(run.getJob()), run.getEvenDisabled(), input, run.getInTurn());
             case DELETE_EXECUTIONS:
                 JobName job = new JobName(message.getDeleteExecutions().getJob());
                 return now -> new Event.DeleteExecutions(now, request, job);

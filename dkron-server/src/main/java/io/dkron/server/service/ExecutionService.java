@@ -5,7 +5,6 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
-import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -223,17 +222,15 @@ public final class ExecutionService {
      * @param atMost how long to wait; zero for not at all
      */
     public CompletionStage<RunAnswer> run(Request request, JobName job, boolean evenDisabled, Duration atMost) {
-        return run(request, job, evenDisabled, RunInput.NONE, atMost);
+        return leader.ask(request, now -> new Event.Run(now, request, job, evenDisabled))
+                .thenCompose(outcome -> follow(outcome, atMost));
     }
 
-    /** As {@link #run(Request, JobName, boolean, Duration)}, with values for its parameters or another instant. */
-    public CompletionStage<RunAnswer> run(
-            Request request, JobName job, boolean evenDisabled, RunInput input, Duration atMost) {
-        return leader.ask(request, now -> new Event.Run(now, request, job, evenDisabled, input))
-                .thenCompose(outcome -> begun(outcome)
-                        .map(run -> awaitEnd(run, atMost))
-                        .orElseGet(() ->
-                                CompletableFuture.completedStage(new RunAnswer(outcome, Optional.empty(), false))));
+    /** Waits for the end of the group, if the outcome names one. */
+    CompletionStage<RunAnswer> follow(Outcome outcome, Duration atMost) {
+        return begun(outcome)
+                .map(run -> awaitEnd(run, atMost))
+                .orElseGet(() -> CompletableFuture.completedStage(new RunAnswer(outcome, Optional.empty(), false)));
     }
 
     /** A started group. */

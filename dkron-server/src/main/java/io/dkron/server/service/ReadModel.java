@@ -4,6 +4,7 @@ import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.OutputTail;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Footprint;
@@ -51,6 +52,7 @@ public final class ReadModel implements BatchListener {
 
     private final JobCatalog catalog = new JobCatalog();
     private final UnendedExecutions unended = new UnendedExecutions();
+    private final UnendedExecutions lost = new UnendedExecutions(); // they have a result, but keep their slots
     private final Parts parts;
     private volatile boolean loaded;
     private volatile boolean paused;
@@ -151,6 +153,11 @@ public final class ReadModel implements BatchListener {
 
     Stream<Execution> unendedInAnyOrder() {
         return unended.all();
+    }
+
+    /** Executions that run, wait or are lost, in no order. */
+    List<Execution> unsettled() {
+        return Stream.concat(unended.all(), lost.all()).toList();
     }
 
     /** The number of running executions. */
@@ -254,6 +261,7 @@ public final class ReadModel implements BatchListener {
         loaded = false;
         catalog.reset(List.of());
         unended.clear();
+        lost.clear();
         LOG.log(Level.ERROR, "jobs not loaded reason=\"{0}\"", why);
         parts.live.replaced(term(), leader.map(LeaderRecord::sequence).orElse(0L));
     }
@@ -276,7 +284,7 @@ public final class ReadModel implements BatchListener {
                 job.state()
                         .live()
                         .forEach(id -> find(runs, job.name(), id)
-                                .filter(e -> !e.state().ended())
+                                .filter(e -> !e.state().settled())
                                 .ifPresent(executions::add));
             }
         });
@@ -287,7 +295,8 @@ public final class ReadModel implements BatchListener {
         leader(parts.copy.get(parts.layout.keys().leader()).map(entry -> LeaderRecords.JSON.read(entry.value())));
         List<Execution> before = unended.all().toList();
         unended.clear();
-        executions.forEach(unended::add);
+        lost.clear();
+        executions.forEach(e -> (e.state().ended() ? lost : unended).add(e));
         catalog.reset(jobs);
         paused = refuses;
         loaded = true;
@@ -411,6 +420,11 @@ public final class ReadModel implements BatchListener {
         } else {
             ended(execution.job(), execution.id());
         }
+        if (execution.state() == ExecutionState.LOST) {
+            lost.add(execution.with().output(OutputTail.EMPTY).build());
+        } else {
+            lost.remove(execution.job(), execution.id());
+        }
         events.add(new LiveEvent.Draft(LiveEvent.Type.EXECUTION, execution.job(), parts.text.execution(execution)));
     }
 
@@ -419,6 +433,7 @@ public final class ReadModel implements BatchListener {
      * its end.
      */
     private void keep(JobName job, List<ExecutionId> live) {
+        lost.of(job).stream().filter(e -> !live.contains(e.id())).forEach(e -> lost.remove(job, e.id()));
         for (Execution execution : unended.of(job)) {
             if (!live.contains(execution.id())) {
                 ended(job, execution.id());

@@ -83,6 +83,9 @@ class ForwardMessagesTest {
                 new Outcome.Checked(job(), true),
                 new Outcome.Deleted(job(), List.of(JOB), List.of(JOB, JOB)),
                 new Outcome.RunStarted(job(), 9),
+                new Outcome.RunQueued(JOB, "0123456789abcdef"),
+                new Outcome.QueueFull(JOB),
+                new Outcome.NotQueued("0123456789abcdef"),
                 new Outcome.ExecutionsDeleted(job()),
                 new Outcome.Restored(List.of(
                         new Outcome.Restored.Item(JOB, Optional.empty()),

@@ -46,7 +46,7 @@ class JobExamplesIT {
     private final Api api = bench.api();
 
     static List<JobExample> examples() {
-        return Stream.of(PAGE, "notifications.md", "brokers.md", "parameters.md", "placement.md")
+        return Stream.of(PAGE, "notifications.md", "brokers.md", "parameters.md", "placement.md", "queues.md")
                 .flatMap(page -> JobExample.of(page).stream())
                 .toList();
     }
@@ -72,6 +72,8 @@ class JobExamplesIT {
         assertThat(api.send("PUT", "/v1/secrets/api-token", secret).status()).isEqualTo(204);
         byte[] weekend = "{\"weekdays\":[\"SAT\",\"SUN\"]}".getBytes(StandardCharsets.UTF_8);
         assertThat(api.send("PUT", "/v1/calendars/weekend", weekend).status()).isIn(200, 201);
+        byte[] pool = "{\"slots\":3}".getBytes(StandardCharsets.UTF_8);
+        assertThat(api.send("PUT", "/v1/pools/db", pool).status()).isIn(200, 201);
         Answer checked = api.post("/v1/jobs/validate", job.toString());
         assertThat(checked.status()).as(checked.text()).isEqualTo(200);
         assertThat(checked.json().path("valid").asBoolean()).isTrue();

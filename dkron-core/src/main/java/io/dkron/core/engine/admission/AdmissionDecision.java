@@ -10,6 +10,9 @@ public sealed interface AdmissionDecision {
     /** The run stays pending, and is judged again when the members change, or at that time. */
     record Wait(Instant until) implements AdmissionDecision {}
 
+    /** The run enters the queue, where it waits for its job's other runs or for slots. */
+    record Enqueue() implements AdmissionDecision {}
+
     /**
      * The run would have to wait, but its time for that is over.
      *
@@ -25,6 +28,8 @@ public sealed interface AdmissionDecision {
         INACTIVE,
         /** The job is suspended, and no client asked for the run. */
         SUSPENDED,
+        /** The run would have to wait, but its job or the whole queue has no room for it. */
+        QUEUE_FULL,
         /** No node is available, and the client who asked is told so instead. */
         NO_TARGET
     }

@@ -15,6 +15,8 @@ public interface QueueListener {
         SUPERSEDED,
         JOB_DISABLED,
         JOB_DELETED,
+        /** Its job was suspended. Manual runs and those of backfills stay. */
+        SUSPENDED,
         /** The store went back in time, so the run may have started already (protocol P14). */
         ROLLBACK
     }

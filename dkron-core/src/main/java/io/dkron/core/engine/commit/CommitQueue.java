@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -61,6 +62,7 @@ public final class CommitQueue implements Writes {
     private final List<UnitOfWork> parts = new ArrayList<>(); // of the present step, before the present unit
     private final Set<String> loose =
             new LinkedHashSet<>(); // keys to delete after the present step, in any number of batches
+    private Consumer<JobName> onJobWrite = job -> {};
     private UnitOfWork unit = new UnitOfWork();
     private List<RemainingWork> enclosing = List.of();
     private boolean inParts; // the store holds a record of remaining work
@@ -83,6 +85,11 @@ public final class CommitQueue implements Writes {
         this.inParts = takeover.inParts();
     }
 
+    /** The listener gets each job that is written or deleted, in the middle of a step. */
+    public void onJobWrite(Consumer<JobName> listener) {
+        onJobWrite = onJobWrite.andThen(listener);
+    }
+
     /** The version that a job was read with. */
     public void known(JobName job, long version) {
         versions.put(job, version);
@@ -91,11 +98,13 @@ public final class CommitQueue implements Writes {
     @Override
     public void put(Job job) {
         unit.writes().put(layout.keys().job(job.name()), new UnitOfWork.PutJob(job));
+        onJobWrite.accept(job.name());
     }
 
     @Override
     public void delete(JobName job) {
         unit.writes().put(layout.keys().job(job), new UnitOfWork.DeleteJob(job));
+        onJobWrite.accept(job);
     }
 
     @Override

@@ -136,6 +136,12 @@ public record ClockRules(Duration step, Instant now, long term) {
                 : execution;
     }
 
+    /** A time that has passed, by the new clock. */
+    public Instant adjust(Instant passed) {
+        Duration back = back(passed);
+        return isStep(back) ? passed.minus(back) : passed;
+    }
+
     /** How far the clock went back at least, given a time that has passed. */
     private Duration back(Instant passed) {
         return longer(step, ahead(passed));

@@ -76,6 +76,11 @@ public final class ChangeLog {
         note(asked, new Subject(Subject.RUN, job.value()), "started", "group " + group);
     }
 
+    /** Records that this request put a run into the queue. */
+    public void queued(Event.Command asked, JobName job, String id) {
+        note(asked, new Subject(Subject.RUN, job.value()), "queued", "queued run " + id);
+    }
+
     /** Records a change of something that has no revisions. */
     public void note(Event.Command asked, Subject what, String action, String detail) {
         write(asked, what, action, detail, 0, Optional.empty());

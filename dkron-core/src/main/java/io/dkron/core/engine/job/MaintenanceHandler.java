@@ -85,7 +85,10 @@ public final class MaintenanceHandler {
         records.apply(RecordChange.of(StoredKinds.SUSPENSIONS, suspension.id(), Optional.of(suspension)));
         findNextEnd();
         writes.endStep();
-        covered(suspension).forEach(entry -> miss(entry, now));
+        covered(suspension).forEach(entry -> {
+            miss(entry, now);
+            admission.suspensionChanged(entry);
+        });
     }
 
     /**
@@ -104,6 +107,7 @@ public final class MaintenanceHandler {
             findNextEnd();
         }
         covered.forEach(jobs::lookAgain);
+        covered.forEach(admission::suspensionChanged);
     }
 
     private void miss(JobEntry entry, Instant through) {

@@ -9,6 +9,7 @@ import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.admission.PendingRuns;
+import io.dkron.core.engine.admission.QueueDispatcher;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.CommitQueue;
 import io.dkron.core.engine.commit.RequestMemory;
@@ -32,12 +33,15 @@ import io.dkron.core.engine.request.ChangeTargets;
 import io.dkron.core.engine.request.CordonHooks;
 import io.dkron.core.engine.request.JobRequests;
 import io.dkron.core.engine.request.Permissions;
+import io.dkron.core.engine.request.PoolHooks;
+import io.dkron.core.engine.request.QueueRequests;
 import io.dkron.core.engine.request.RecordRequests;
 import io.dkron.core.engine.request.Replies;
 import io.dkron.core.engine.request.Requests;
 import io.dkron.core.engine.request.RunRequests;
 import io.dkron.core.engine.request.SecretHooks;
 import io.dkron.core.engine.request.SuspensionRequests;
+import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.JobEntry;
@@ -50,7 +54,10 @@ import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.Job;
+import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Stored;
 import java.time.Instant;
@@ -59,6 +66,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -69,6 +77,8 @@ final class Leadership {
     /** {@link LeaderEngine} has acted on these already. Here they only let time pass. */
     private static final Set<Class<? extends Event>> HANDLED_BY_ENGINE =
             Set.of(Event.Elected.class, Event.Members.class, Event.Tick.class);
+
+    private static final FeatureSet QUEUES = FeatureSet.of(Set.of(Feature.QUEUES));
 
     private final LeaderContext context;
     private final Supplier<String> uids;
@@ -81,6 +91,7 @@ final class Leadership {
     private final Runs runs;
     private final DependentStarter dependents;
     private final Firing firing;
+    private final QueueDispatcher queue;
     private final RunAdmission admission;
     private final Removal removal;
     private final Saving saving;
@@ -119,10 +130,13 @@ final class Leadership {
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
         runs = new Runs(context, jobs, members, timers, commits, sizes, retention, notifications, this::succeeded);
         PendingRuns pending = new PendingRuns(commits);
-        admission = new RunAdmission(context, jobs, commits, runs.placement(), pending, runs.groups());
+        MissedRunReporter misses = new MissedRunReporter(commits, notifications, outbox);
+        queue = new QueueDispatcher(
+                context, jobs, commits, runs, records.all(StoredKinds.POOLS), misses, () -> commits.found(QUEUES));
+        commits.onJobWrite(queue::jobChanged);
+        admission = new RunAdmission(context, jobs, commits, runs.placement(), pending, queue);
         dependents = new DependentStarter(jobs, commits, admission);
-        firing = new Firing(
-                context, jobs, commits, admission, pending, new MissedRunReporter(commits, notifications, outbox));
+        firing = new Firing(context, jobs, commits, admission, pending, misses);
         removal = new Removal(
                 layout.keys(), jobs, commits, sizes, runs.delivery(), pending, outbox, retention, takeover.purges());
         saving = new Saving(
@@ -169,6 +183,7 @@ final class Leadership {
                         changes,
                         List.of(
                                 new SecretHooks(),
+                                new PoolHooks(jobs, queue),
                                 new CordonHooks(maintenance),
                                 new CalendarHooks(commits, jobs, firing))),
                 new SuspensionRequests(records, jobs, maintenance, replies, changes),
@@ -189,11 +204,11 @@ final class Leadership {
                         commits,
                         sizes,
                         admission,
-                        runs.results(),
-                        runs.cancellations(),
+                        new ExecutionCanceller(commits, runs.results(), runs.cancellations()),
                         retention,
                         outbox,
-                        changes));
+                        changes),
+                new QueueRequests(jobs, admission, replies, changes));
     }
 
     private void load(Takeover takeover) {
@@ -206,6 +221,7 @@ final class Leadership {
         for (Execution execution : takeover.executions()) {
             jobs.find(execution.job()).ifPresent(entry -> entry.add(execution));
         }
+        queue.load(takeover.records(StoredKinds.QUEUED_RUNS).values(), context.electedAt());
     }
 
     private void prune(JobEntry entry) {
@@ -220,10 +236,19 @@ final class Leadership {
     /** Goes on with what an earlier leader left unfinished. */
     void recover(Takeover takeover, ClockRules clock) {
         new Recovery(takeover, uids, jobs, commits, runs, dependents, saving, removal, outbox).run(clock);
+        queue.recover(takeover.records(StoredKinds.QUEUED_RUNS).values(), mayHaveStarted(takeover), clock);
         maintenance.recover(clock.now());
         admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
         commits.found(UnrecordedFeatures.in(takeover));
         commits.endStep();
+    }
+
+    /** After a rollback or a restore, the store may lack the start of a run that it shows as queued (protocol P14, P27). */
+    private Predicate<QueuedRun> mayHaveStarted(Takeover takeover) {
+        Optional<Instant> restored = takeover.single(StoredKinds.RESTORED)
+                .filter(at -> !at.isAfter(takeover.record().beat()));
+        return run -> context.afterRollback()
+                || restored.filter(run.queuedAt()::isBefore).isPresent();
     }
 
     /** Takes the event to the part that it concerns. What it changes is collected until {@link #flush}. */
@@ -292,6 +317,7 @@ final class Leadership {
         boolean higher = seen.clusterId().equals(context.fence().clusterId())
                 && seen.term() > context.fence().term();
         if (higher && firing.stop()) {
+            queue.stop();
             commits.prove();
             commits.afterCommit(new Effect.Reload(
                     "node " + event.node() + " has seen term " + seen.term() + ", which the store does not know",
@@ -316,7 +342,9 @@ final class Leadership {
             commits.endStep();
             action = timers.pollDue(now);
         }
+        queue.dispatch(now); // what waits comes before what falls due
         firing.fire(now);
+        queue.dispatch(now);
         alerts.elapse(now);
         commits.forgetRequests(now);
     }
@@ -332,7 +360,7 @@ final class Leadership {
     /** When the next action is due. */
     Optional<Instant> wakeAt() {
         return earliest(
-                earliest(firing.next(), earliest(timers.first(), maintenance.next())),
+                earliest(earliest(firing.next(), queue.next()), earliest(timers.first(), maintenance.next())),
                 earliest(memory.nextExpiry(), earliest(alerts.next(), days.next())));
     }
 

@@ -32,6 +32,7 @@ public final class MissedRunReporter {
     private static final int MAX_SINGLE_MESSAGES = 10; // for each receiver and window
     private static final Duration WINDOW = Duration.ofMinutes(1);
     private static final Duration SUMMARY_DELAY = Duration.ofSeconds(10);
+    private static final Duration BACKLOG_INTERVAL = Duration.ofHours(1);
     private static final int MAX_NAMES_LENGTH = 120; // the headline is the subject of a mail
 
     private final Writes writes;
@@ -69,7 +70,11 @@ public final class MissedRunReporter {
     public void missed(JobEntry entry, Span span, Reason reason, Instant now) {
         entry.missed(span, reason);
         JobWatch watch = entry.state().watch();
-        if (span.count() == 0 || reason.isIntended() || isReported(watch, span, now) || continuesCordon(entry, span)) {
+        if (span.count() == 0
+                || reason.isIntended()
+                || isReported(watch, span, now)
+                || continuesCordon(entry, span)
+                || continuesBacklog(watch, reason, now)) {
             return;
         }
         entry.set(entry.state().with().watch(watch.missReportedAt(now)));
@@ -93,6 +98,14 @@ public final class MissedRunReporter {
         List<MissedFirings> all = entry.state().missed();
         MissedFirings newest = all.get(all.size() - 1);
         return newest.reason() == Reason.CORDONED && newest.count() > span.count();
+    }
+
+    /** A queue that is too long loses a run at every firing, and is reported once an hour. */
+    private static boolean continuesBacklog(JobWatch watch, Reason reason, Instant now) {
+        return (reason == Reason.QUEUE_FULL || reason == Reason.QUEUE_TIMEOUT)
+                && watch.missReported()
+                        .filter(at -> !at.isAfter(now) && now.isBefore(at.plus(BACKLOG_INTERVAL)))
+                        .isPresent();
     }
 
     private void send(JobEntry entry, String headline, Instant now) {
@@ -155,6 +168,9 @@ public final class MissedRunReporter {
             case ROLLBACK -> "the store went back in time, so it is unknown what ran";
             case SUSPENDED -> "the job was suspended";
             case CORDONED -> "all its nodes were cordoned";
+            case QUEUE_FULL -> "the queue was full";
+            case QUEUE_TIMEOUT -> "it waited too long in the queue";
+            case CANCELLED -> "it was cancelled";
             case MISFIRE, FORBID -> "too late to start";
         };
         return "Missed: " + entry.name() + ", " + runs + " (" + why + ")";

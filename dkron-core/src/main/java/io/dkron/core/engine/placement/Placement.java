@@ -78,19 +78,17 @@ public final class Placement {
                 && full.stream().allMatch(member -> reserved.applyAsInt(member.name()) == 0);
     }
 
-    /** Whether {@link #hasRoom} can differ between this job and another one with the same tags, executor and weight. */
-    public static boolean hasOwnRoom(JobDefinition job) {
-        return job.get(JobFields.PLACE) == Place.SAME || TargetSelector.wantsMoreThan(1, job.tags());
+    /** The nodes among which a new run would choose, and that have no room for it. */
+    public List<String> fullNodes(JobEntry entry, ToIntFunction<String> reserved) {
+        return candidates(entry).stream()
+                .filter(member -> !slots.hasRoom(member, entry.definition(), reserved))
+                .map(Member::name)
+                .toList();
     }
 
-    /** The nodes with {@code slots} among which a new run would choose. */
-    public List<String> limitedNodes(JobEntry entry) {
-        return members.anyHasSlots()
-                ? candidates(entry).stream()
-                        .filter(member -> member.slots() > 0)
-                        .map(Member::name)
-                        .toList()
-                : List.of();
+    /** How many of the node's {@code slots} are not taken. */
+    public long freeSlots(String node) {
+        return members.find(node).map(Member::slots).orElse(0) - slots.used(node);
     }
 
     /** The listener gets a node that may have room again. It is called in the middle of a step, so it must start nothing. */

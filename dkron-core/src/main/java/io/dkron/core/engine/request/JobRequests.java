@@ -5,6 +5,7 @@ import io.dkron.core.access.Role;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.RequestRecord.Told;
+import io.dkron.core.engine.admission.AdmissionResult;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
@@ -77,9 +78,12 @@ public final class JobRequests {
         JobEntry entry = saving.save(event.definition(), event.now(), changes.of(event));
         OptionalLong group = OptionalLong.empty();
         if (event.run() && !event.definition().disabled()) {
-            group = admission
-                    .submit(entry, RunRequests.requested(event, entry, Trigger.CREATE), event.now())
-                    .startedGroup();
+            AdmissionResult result =
+                    admission.submit(entry, RunRequests.requested(event, entry, Trigger.CREATE), event.now());
+            if (result instanceof AdmissionResult.Queued queued) {
+                changes.queued(event, entry.name(), queued.id());
+            }
+            group = result.startedGroup();
             group.ifPresent(number -> changes.started(event, entry.name(), number));
         }
         replies.done(event, Optional.of(entry.job()), group);

@@ -39,6 +39,7 @@ public final class Requests {
     private final SuspensionRequests suspensionRequests;
     private final JobRequests jobRequests;
     private final RunRequests runRequests;
+    private final QueueRequests queueRequests;
 
     /** @param jobsHeap most bytes of memory that all jobs together may take */
     public Requests(
@@ -52,7 +53,8 @@ public final class Requests {
             RecordRequests recordRequests,
             SuspensionRequests suspensionRequests,
             JobRequests jobRequests,
-            RunRequests runRequests) {
+            RunRequests runRequests,
+            QueueRequests queueRequests) {
         this.memory = memory;
         this.jobsHeap = jobsHeap;
         this.jobs = jobs;
@@ -64,6 +66,7 @@ public final class Requests {
         this.suspensionRequests = suspensionRequests;
         this.jobRequests = jobRequests;
         this.runRequests = runRequests;
+        this.queueRequests = queueRequests;
     }
 
     /**
@@ -112,6 +115,10 @@ public final class Requests {
             replies.answer(asked, jobRequests.toggle(toggle));
         } else if (asked instanceof Event.Run run) {
             replies.answer(asked, runRequests.run(run));
+        } else if (asked instanceof Event.CancelQueued cancel) {
+            replies.answer(asked, queueRequests.cancel(cancel));
+        } else if (asked instanceof Event.StartQueued start) {
+            replies.answer(asked, queueRequests.start(start));
         } else if (asked instanceof Event.DeleteExecutions delete) {
             runRequests.deleteExecutions(delete);
         } else if (asked instanceof Event.Restore restore) {

@@ -4,20 +4,19 @@ import io.dkron.core.access.Origin;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.RequestRecord.Told;
+import io.dkron.core.engine.admission.AdmissionDecision;
+import io.dkron.core.engine.admission.AdmissionResult;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
-import io.dkron.core.engine.dispatch.Cancellations;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.notice.Outbox;
 import io.dkron.core.engine.notice.RunWatch;
-import io.dkron.core.engine.run.Outputs;
-import io.dkron.core.engine.run.Results;
+import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
-import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.history.Change;
@@ -25,7 +24,6 @@ import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.problem.Validated;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +39,7 @@ public final class RunRequests {
     private final Writes writes;
     private final SizeLimits sizes;
     private final RunAdmission admission;
-    private final Results results;
-    private final Cancellations cancellations;
+    private final ExecutionCanceller canceller;
     private final Retention retention;
     private final Outbox outbox;
     private final ChangeLog changes;
@@ -53,8 +50,7 @@ public final class RunRequests {
             Writes writes,
             SizeLimits sizes,
             RunAdmission admission,
-            Results results,
-            Cancellations cancellations,
+            ExecutionCanceller canceller,
             Retention retention,
             Outbox outbox,
             ChangeLog changes) {
@@ -63,14 +59,13 @@ public final class RunRequests {
         this.writes = writes;
         this.sizes = sizes;
         this.admission = admission;
-        this.results = results;
-        this.cancellations = cancellations;
+        this.canceller = canceller;
         this.retention = retention;
         this.outbox = outbox;
         this.changes = changes;
     }
 
-    /** Starts a run now. */
+    /** Starts a run now, or queues it. */
     Outcome run(Event.Run event) {
         Optional<JobEntry> entry = jobs.find(event.job());
         if (entry.isEmpty()) {
@@ -86,9 +81,19 @@ public final class RunRequests {
         }
         PendingRun run = requested(event, entry.get(), Trigger.MANUAL)
                 .withInput(event.input().withParams(params.orThrow()));
-        OptionalLong group = admission.submit(entry.get(), run, event.now()).startedGroup();
-        if (group.isEmpty()) {
-            return new Outcome.NoTarget(event.job());
+        AdmissionResult result = event.inTurn()
+                ? admission.submitInTurn(entry.get(), run, event.now())
+                : admission.submit(entry.get(), run, event.now());
+        if (result instanceof AdmissionResult.Skipped skipped) {
+            return skipped.reason() == AdmissionDecision.Skip.QUEUE_FULL
+                    ? new Outcome.QueueFull(event.job())
+                    : new Outcome.NoTarget(event.job());
+        }
+        OptionalLong group = result.startedGroup();
+        if (result instanceof AdmissionResult.Queued queued) {
+            changes.queued(event, event.job(), queued.id());
+            replies.done(event, Optional.of(entry.get().job()), group);
+            return new Outcome.RunQueued(event.job(), queued.id());
         }
         changes.started(event, event.job(), group.getAsLong());
         replies.done(event, Optional.of(entry.get().job()), group);
@@ -168,7 +173,7 @@ public final class RunRequests {
                 String which = wanted.size() == 1 ? "execution " + each.id() : wanted.size() + " executions";
                 changes.note(event, new Subject(Subject.RUN, event.job().value()), "cancelled", which);
             }
-            cancelling.add(cancel(entry.get(), each, callerOf(event), event.now()));
+            cancelling.add(canceller.cancel(entry.get(), each, callerOf(event), event.now()));
         }
         List<ExecutionId> ids =
                 cancelling.stream().map(Execution::id).limit(MOST_TOLD).toList();
@@ -178,28 +183,6 @@ public final class RunRequests {
                 OptionalLong.empty(),
                 new Told(Optional.empty(), List.of(), ids));
         return new Outcome.Cancelling(entry.get().job(), cancelling);
-    }
-
-    private Execution cancel(JobEntry entry, Execution execution, String caller, Instant now) {
-        if (execution.state() == ExecutionState.WAITING) {
-            Execution ended = execution
-                    .ended(ExecutionState.CANCELLED, now, now, Outputs.reason("cancelled"))
-                    .with()
-                    .cancelledBy(caller)
-                    .build();
-            results.finish(entry, ended, false, now);
-            return ended;
-        }
-        Execution asked = execution
-                .with()
-                .cancelAsked(true)
-                .cancelledBy(execution.cancelAsked() ? execution.cancelledBy() : caller)
-                .build();
-        entry.update(asked);
-        writes.put(asked);
-        writes.put(entry.job()); // so the commit fails if somebody else changed the job
-        cancellations.cancel(asked);
-        return asked;
     }
 
     Outcome acknowledge(Event.AcknowledgeAlert event) {

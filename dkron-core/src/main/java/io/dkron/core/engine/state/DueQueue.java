@@ -7,13 +7,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/** Jobs by their next firing; every operation takes O(log n). */
-final class DueQueue {
-    private record Due(Instant at, JobName job) implements Comparable<Due> {
+/** Jobs by the time at which something is due; every operation takes O(log n). */
+public final class DueQueue {
+    private record Due(Instant at, int priority, JobName job) implements Comparable<Due> {
         @Override
         public int compareTo(Due other) {
             int byTime = at.compareTo(other.at);
-            return byTime != 0 ? byTime : job.compareTo(other.job);
+            if (byTime != 0) {
+                return byTime;
+            }
+            return priority != other.priority ? Integer.compare(other.priority, priority) : job.compareTo(other.job);
         }
     }
 
@@ -21,9 +24,14 @@ final class DueQueue {
     private final Map<JobName, Due> byJob = new HashMap<>();
 
     /** Sets or removes the job's next firing. */
-    void set(JobName job, Optional<Instant> next) {
+    public void set(JobName job, Optional<Instant> next) {
+        set(job, next, 0);
+    }
+
+    /** @param priority of jobs that are due at the same instant, those with a higher one come first */
+    void set(JobName job, Optional<Instant> next, int priority) {
         Due old = byJob.get(job);
-        if (old != null && next.isPresent() && old.at.equals(next.get())) {
+        if (old != null && next.isPresent() && old.at.equals(next.get()) && old.priority == priority) {
             return;
         }
         if (old != null) {
@@ -31,19 +39,19 @@ final class DueQueue {
             byJob.remove(job);
         }
         next.ifPresent(at -> {
-            Due due = new Due(at, job);
+            Due due = new Due(at, priority, job);
             queue.add(due);
             byJob.put(job, due);
         });
     }
 
     /** The earliest firing. */
-    Optional<Instant> first() {
+    public Optional<Instant> first() {
         return queue.isEmpty() ? Optional.empty() : Optional.of(queue.first().at);
     }
 
     /** Takes out the job that is due first, if it is due by now. */
-    Optional<JobName> pollDue(Instant now) {
+    public Optional<JobName> pollDue(Instant now) {
         if (queue.isEmpty() || queue.first().at.isAfter(now)) {
             return Optional.empty();
         }

@@ -1,0 +1,77 @@
+package io.dkron.core.engine.admission;
+
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.queue.QueuedRun;
+import io.dkron.core.queue.QueuedRun.Lane;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The waiting runs of one job: in each lane, oldest first. */
+final class JobQueue {
+    private final JobEntry entry;
+    private final Map<Lane, Map<String, QueuedRun>> lanes = new EnumMap<>(Lane.class);
+
+    JobQueue(JobEntry entry) {
+        this.entry = entry;
+    }
+
+    JobEntry entry() {
+        return entry;
+    }
+
+    /** Appends the run, or replaces the one with its id. */
+    void put(QueuedRun run) {
+        lanes.computeIfAbsent(run.lane(), lane -> new LinkedHashMap<>(2)).put(run.id(), run);
+    }
+
+    void remove(QueuedRun run) {
+        lanes.computeIfPresent(run.lane(), (lane, runs) -> {
+            runs.remove(run.id());
+            return runs.isEmpty() ? null : runs;
+        });
+    }
+
+    boolean isEmpty() {
+        return lanes.isEmpty();
+    }
+
+    int size(Lane lane) {
+        return lanes.getOrDefault(lane, Map.of()).size();
+    }
+
+    Optional<QueuedRun> first(Lane lane) {
+        Map<String, QueuedRun> runs = lanes.get(lane);
+        return runs == null
+                ? Optional.empty()
+                : Optional.of(runs.values().iterator().next());
+    }
+
+    List<QueuedRun> all() {
+        return lanes.values().stream().flatMap(runs -> runs.values().stream()).toList();
+    }
+
+    /** The run that starts next once there are slots; empty while all wait for the job itself. */
+    Optional<QueuedRun> candidate(boolean suspended) {
+        Optional<QueuedRun> manual = first(Lane.IGNORES_OVERLAP);
+        if (OverlapRule.isBusy(entry)) {
+            return manual;
+        }
+        return older(manual, first(Lane.IN_TURN)).or(() -> first(Lane.BACKFILL).filter(run -> !suspended));
+    }
+
+    /** The run whose {@code queue_timeout} ends first. */
+    Optional<QueuedRun> firstToExpire() {
+        return Stream.of(Lane.IGNORES_OVERLAP, Lane.IN_TURN)
+                .flatMap(lane -> first(lane).stream())
+                .min(Comparator.comparing(QueuedRun::queuedAt));
+    }
+
+    private static Optional<QueuedRun> older(Optional<QueuedRun> a, Optional<QueuedRun> b) {
+        return a.isEmpty() || (b.isPresent() && b.get().position() < a.get().position()) ? b : a;
+    }
+}

@@ -1,0 +1,350 @@
+package io.dkron.core.engine.admission;
+
+import io.dkron.core.engine.Timetable;
+import io.dkron.core.engine.admission.QueueListener.Cause;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.firing.ClockRules;
+import io.dkron.core.engine.notice.MissedRunReporter;
+import io.dkron.core.engine.notice.RunWatch;
+import io.dkron.core.engine.run.ExecutionCanceller;
+import io.dkron.core.engine.run.Runs;
+import io.dkron.core.engine.state.DueQueue;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunTicket;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Overlap;
+import io.dkron.core.queue.Pool;
+import io.dkron.core.queue.QueuedRun;
+import io.dkron.core.queue.QueuedRun.Lane;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Takes runs out of the queue: it starts those whose turn has come, and drops those that may wait no longer (protocol P28).
+ * A run's record is deleted in the step that records its group or its miss.
+ *
+ * <p>A change of a job or of its groups is only noted, since it comes in the middle of a step. {@link #dispatch} acts on it
+ * before the event's batch is committed, so a freed slot costs no commit of its own. All of that follows from stored state:
+ * a new leader looks at each job with queued runs once, and so finishes what an earlier one began.
+ */
+public final class QueueDispatcher {
+    private static final String REPLACER = "a newer run";
+
+    private final Jobs jobs;
+    private final Writes writes;
+    private final Runs runs;
+    private final ExecutionCanceller canceller;
+    private final MissedRunReporter misses;
+    private final Runnable onUse;
+    private final RunQueue queue;
+    private final PoolUsage usage;
+    private final SlotScheduler scheduler;
+    private final DueQueue timeouts = new DueQueue();
+    private final Set<JobName> changed = new LinkedHashSet<>();
+    private final Set<JobName> toReview = new LinkedHashSet<>();
+    private final Deque<QueuedRun> orphans = new ArrayDeque<>();
+    private final List<QueueListener> listeners = new ArrayList<>();
+    private boolean stopped;
+
+    /**
+     * @param pools a view of all pools
+     * @param onUse records that the queue is in use, so that no older server leads (protocol P26)
+     */
+    public QueueDispatcher(
+            LeaderContext context,
+            Jobs jobs,
+            Writes writes,
+            Runs runs,
+            Map<String, Pool> pools,
+            MissedRunReporter misses,
+            Runnable onUse) {
+        this.jobs = jobs;
+        this.writes = writes;
+        this.runs = runs;
+        this.misses = misses;
+        this.onUse = onUse;
+        canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
+        queue = new RunQueue(writes, context.settings().jobsHeap());
+        usage = new PoolUsage(pools);
+        scheduler = new SlotScheduler(usage, runs.placement());
+        runs.placement().onRoom(scheduler::nodeFreed);
+    }
+
+    /** Takes over the slots in use and the queue. Call it once jobs and executions are in memory, before any decision. */
+    public void load(Collection<QueuedRun> stored, Instant now) {
+        jobs.all().stream().filter(entry -> !entry.groups().isEmpty()).forEach(entry -> recount(entry.name()));
+        orphans.addAll(queue.load(stored, jobs, now));
+        queue.jobs().stream()
+                .map(JobQueue::entry)
+                .sorted(Comparator.comparing(JobEntry::name))
+                .forEach(this::review);
+    }
+
+    /**
+     * Drops the runs of an earlier leader that may have started already, and moves the others to a clock that was set back.
+     *
+     * @param unknown whether the store may lack what became of a run (protocol P14, P27)
+     */
+    public void recover(Collection<QueuedRun> stored, Predicate<QueuedRun> unknown, ClockRules clock) {
+        List<QueuedRun> oldestFirst = stored.stream()
+                .sorted(Comparator.comparingLong(QueuedRun::position))
+                .toList();
+        for (QueuedRun run : oldestFirst) {
+            refresh();
+            Instant queuedAt = clock.adjust(run.queuedAt());
+            boolean waits = queue.find(run.id()).isPresent();
+            if (waits && unknown.test(run)) {
+                drop(run, Cause.ROLLBACK, clock.now());
+            } else if (waits && !queuedAt.equals(run.queuedAt())) {
+                queue.add(entryOf(run), run.withQueuedAt(queuedAt));
+                review(entryOf(run));
+            }
+            writes.endStep();
+        }
+    }
+
+    /** Starts and drops nothing more, as another node may lead by now. */
+    public void stop() {
+        stopped = true;
+    }
+
+    RunQueue queue() {
+        return queue;
+    }
+
+    SlotScheduler scheduler() {
+        return scheduler;
+    }
+
+    void listen(QueueListener listener) {
+        listeners.add(listener);
+    }
+
+    /** Stores the run in the present step. */
+    void add(JobEntry entry, QueuedRun run) {
+        onUse.run();
+        queue.add(entry, run);
+        writes.guard(entry.name());
+        review(entry);
+    }
+
+    /** A pool was resized, or the members have changed. */
+    public void capacityChanged() {
+        scheduler.checkAll();
+    }
+
+    /** The job's definition or its groups have changed, or it was deleted. */
+    public void jobChanged(JobName job) {
+        if (usage.holdsAny(job) || queue.of(job).isPresent()) {
+            changed.add(job);
+        }
+    }
+
+    /** Brings slots and candidates in line with the jobs that have changed. It writes nothing. */
+    void refresh() {
+        for (JobName job : changed) {
+            recount(job);
+            queue.of(job).ifPresent(waiting -> {
+                if (isDeleted(waiting.entry())) {
+                    List<QueuedRun> left = waiting.all();
+                    left.forEach(queue::forget);
+                    orphans.addAll(left);
+                    index(waiting.entry());
+                } else {
+                    review(waiting.entry());
+                }
+            });
+        }
+        changed.clear();
+    }
+
+    private boolean isDeleted(JobEntry entry) {
+        return jobs.find(entry.name()).filter(entry::equals).isEmpty();
+    }
+
+    private void recount(JobName job) {
+        Collection<RunGroup> groups =
+                jobs.find(job).map(entry -> entry.groups().values()).orElse(List.of());
+        usage.recount(job, groups).forEach(scheduler::freed);
+    }
+
+    /** Has the job's queued runs judged again, if it has any. */
+    private void review(JobEntry entry) {
+        if (queue.of(entry.name()).isPresent()) {
+            toReview.add(entry.name());
+            index(entry);
+        }
+    }
+
+    private void index(JobEntry entry) {
+        Optional<JobQueue> waiting = queue.of(entry.name());
+        scheduler.offer(entry, waiting.flatMap(own -> own.candidate(jobs.isSuspended(entry))));
+        timeouts.set(
+                entry.name(),
+                waiting.flatMap(JobQueue::firstToExpire).flatMap(run -> run.expiresAt(entry.definition())));
+    }
+
+    /** When {@link #dispatch} has something to do by itself. While the store is behind, its answer wakes the engine. */
+    public Optional<Instant> next() {
+        return stopped || writes.full() ? Optional.empty() : timeouts.first();
+    }
+
+    /** Drops and starts runs, each in a step of its own. Leaves the rest for later while too much waits for the store. */
+    public void dispatch(Instant now) {
+        while (!stopped && !writes.full() && (dropOne(now) || startOne(now))) {
+            writes.endStep();
+        }
+    }
+
+    /** @return false once nothing is left to drop or to review */
+    private boolean dropOne(Instant now) {
+        refresh();
+        if (!orphans.isEmpty()) {
+            QueuedRun orphan = orphans.remove();
+            queue.discard(orphan);
+            listeners.forEach(listener -> listener.dropped(orphan.run(), Cause.JOB_DELETED, now));
+        } else if (!toReview.isEmpty()) {
+            JobName job = toReview.iterator().next();
+            toReview.remove(job);
+            queue.of(job).ifPresent(waiting -> judge(waiting, now));
+        } else {
+            Optional<QueuedRun> late = timeouts.pollDue(now).flatMap(queue::of).flatMap(JobQueue::firstToExpire);
+            late.ifPresent(run -> drop(run, Cause.TIMED_OUT, now));
+            return late.isPresent();
+        }
+        return true;
+    }
+
+    private void judge(JobQueue waiting, Instant now) {
+        JobEntry entry = waiting.entry();
+        Overlap overlap = entry.definition().get(JobFields.OVERLAP);
+        if (entry.definition().disabled()) {
+            dropAll(waiting.all().stream().filter(run -> !run.evenDisabled()), Cause.JOB_DISABLED, now);
+        }
+        if (jobs.isSuspended(entry)) {
+            Predicate<QueuedRun> automatic =
+                    run -> run.lane() == Lane.IN_TURN && !run.run().isRequested();
+            dropAll(waiting.all().stream().filter(automatic), Cause.SUSPENDED, now);
+        }
+        if (overlap.keepsNewestOnly() && waiting.size(Lane.IN_TURN) > 1) {
+            Stream<QueuedRun> inTurn = waiting.all().stream().filter(run -> run.lane() == Lane.IN_TURN);
+            dropAll(inTurn.limit(waiting.size(Lane.IN_TURN) - 1L), Cause.SUPERSEDED, now);
+        }
+        if (overlap == Overlap.REPLACE) {
+            waiting.first(Lane.IN_TURN).ifPresent(newest -> replace(entry, newest, now));
+        }
+    }
+
+    private void dropAll(Stream<QueuedRun> dropped, Cause cause, Instant now) {
+        for (QueuedRun run : dropped.toList()) {
+            refresh();
+            if (queue.find(run.id()).isPresent()) { // a listener may have ended it
+                drop(run, cause, now);
+                writes.endStep();
+            }
+        }
+    }
+
+    private void replace(JobEntry entry, QueuedRun newest, Instant now) {
+        for (Execution each : OverlapRule.replacedBy(newest, entry)) {
+            entry.find(each.id())
+                    .filter(current -> !current.state().settled() && !isDeleted(entry))
+                    .ifPresent(current -> canceller.cancel(entry, current, REPLACER, now));
+            writes.endStep();
+        }
+    }
+
+    private boolean startOne(Instant now) {
+        Optional<SlotScheduler.Candidate> next = scheduler.next();
+        next.ifPresent(candidate -> start(candidate.run(), false, now));
+        return next.isPresent();
+    }
+
+    /** Starts a queued run in the present step, and returns the number of its group. */
+    long start(QueuedRun queued, boolean forced, Instant now) {
+        JobEntry entry = entryOf(queued);
+        queue.remove(queued);
+        index(entry);
+        listeners.forEach(listener -> listener.starting(queued.run(), now));
+        PendingRun run = withTicket(entry, queued.run(), Optional.of(queued.queuedAt()));
+        ToIntFunction<String> reserved = scheduler.reservedBefore(() -> queued.rank(entry.definition()));
+        return started(
+                entry,
+                forced ? runs.groups().force(entry, run, now) : runs.groups().start(entry, run, reserved, now));
+    }
+
+    /** Starts a run that need not wait, and returns the number of its group. */
+    long startAtOnce(JobEntry entry, PendingRun run, Supplier<QueuedRun.Rank> rank, Instant now) {
+        PendingRun admitted = withTicket(entry, run, Optional.empty());
+        return started(entry, runs.groups().start(entry, admitted, scheduler.reservedBefore(rank), now));
+    }
+
+    /** A run gets the slots that its job asks for now, and keeps them whatever becomes of the job's definition. */
+    private static PendingRun withTicket(JobEntry entry, PendingRun run, Optional<Instant> queuedAt) {
+        RunTicket ticket = new RunTicket(entry.definition().get(JobFields.POOLS), queuedAt);
+        return ticket.equals(run.input().ticket())
+                ? run
+                : run.withInput(run.input().withTicket(ticket));
+    }
+
+    private long started(JobEntry entry, long group) {
+        if (entry.definition().isSet(JobFields.POOLS)) {
+            recount(entry.name());
+        }
+        return group;
+    }
+
+    /** Ends a queued run in the present step, with a record of the miss. */
+    void drop(QueuedRun queued, Cause cause, Instant now) {
+        JobEntry entry = entryOf(queued);
+        queue.remove(queued);
+        index(entry);
+        if (queued.lane() != Lane.BACKFILL) {
+            miss(entry, queued.run(), reasonOf(cause), now);
+        }
+        listeners.forEach(listener -> listener.dropped(queued.run(), cause, now));
+    }
+
+    /** Records in the present step that the run did not happen. */
+    void miss(JobEntry entry, PendingRun run, Reason reason, Instant now) {
+        misses.missed(entry, new Timetable.Span(1, run.dueAt(), run.dueAt()), reason, now);
+        writes.put(entry.job());
+        if (reason == Reason.SUSPENDED) {
+            new RunWatch(jobs, writes).excuseChain(entry);
+        }
+    }
+
+    private static Reason reasonOf(Cause cause) {
+        return switch (cause) {
+            case CANCELLED, JOB_DISABLED, JOB_DELETED -> Reason.CANCELLED;
+            case TIMED_OUT -> Reason.QUEUE_TIMEOUT;
+            case SUPERSEDED -> Reason.FORBID;
+            case SUSPENDED -> Reason.SUSPENDED;
+            case ROLLBACK -> Reason.ROLLBACK;
+        };
+    }
+
+    private JobEntry entryOf(QueuedRun run) {
+        return queue.of(run.run().job()).orElseThrow().entry();
+    }
+}

@@ -1,0 +1,39 @@
+package io.dkron.core.engine.run;
+
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.dispatch.Cancellations;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import java.time.Instant;
+
+/** Cancels executions: one that waits ends at once, and the node of any other one is asked to end it. */
+public record ExecutionCanceller(Writes writes, Results results, Cancellations cancellations) {
+    /**
+     * Records the cancellation in the present step.
+     *
+     * @param caller shown as who cancelled it
+     * @return the execution as it is afterwards
+     */
+    public Execution cancel(JobEntry entry, Execution execution, String caller, Instant now) {
+        if (execution.state() == ExecutionState.WAITING) {
+            Execution ended = execution
+                    .ended(ExecutionState.CANCELLED, now, now, Outputs.reason("cancelled"))
+                    .with()
+                    .cancelledBy(caller)
+                    .build();
+            results.finish(entry, ended, false, now);
+            return ended;
+        }
+        Execution asked = execution
+                .with()
+                .cancelAsked(true)
+                .cancelledBy(execution.cancelAsked() ? execution.cancelledBy() : caller)
+                .build();
+        entry.update(asked);
+        writes.put(asked);
+        writes.put(entry.job()); // so the commit fails if somebody else changed the job
+        cancellations.cancel(asked);
+        return asked;
+    }
+}

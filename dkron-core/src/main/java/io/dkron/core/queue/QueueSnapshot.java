@@ -1,0 +1,159 @@
+package io.dkron.core.queue;
+
+import io.dkron.core.execution.Execution;
+import io.dkron.core.job.Concurrency;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.queue.QueuedRun.Lane;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The queue and the slots in use, as a server's copy of the store shows them. What a run waits for is derived from that, so
+ * reading it costs the leader nothing. Pure.
+ *
+ * @param runs in no order
+ * @param unsettled the executions that run, wait or are lost
+ */
+public record QueueSnapshot(
+        Collection<QueuedRun> runs,
+        Collection<Execution> unsettled,
+        Map<String, Pool> pools,
+        Function<JobName, Optional<Job>> jobs) {
+    /**
+     * A run in its place.
+     *
+     * @param position from 1
+     * @param waitsFor {@code overlap}, {@code suspension}, {@code pool:NAME} or {@code nodes}
+     */
+    public record Item(int position, QueuedRun run, Job job, List<String> waitsFor) {}
+
+    /** A run group that holds slots of a pool. */
+    public record Holder(JobName job, long group, int slots) {}
+
+    private record Ranked(QueuedRun.Rank rank, QueuedRun run, Job job) {}
+
+    /** By pool, oldest first. */
+    public Map<String, List<Holder>> holders() {
+        Map<String, Set<Holder>> byPool = new HashMap<>();
+        for (Execution each : unsettled) {
+            each.input()
+                    .ticket()
+                    .pools()
+                    .forEach((pool, slots) -> byPool.computeIfAbsent(pool, any -> new HashSet<>())
+                            .add(new Holder(each.job(), each.group(), slots)));
+        }
+        Map<String, List<Holder>> sorted = new HashMap<>();
+        byPool.forEach((pool, all) -> sorted.put(
+                pool,
+                all.stream().sorted(Comparator.comparingLong(Holder::group)).toList()));
+        return sorted;
+    }
+
+    /** The slots in use, by pool. */
+    public Map<String, Long> used() {
+        Map<String, Long> used = new HashMap<>();
+        holders()
+                .forEach((pool, all) ->
+                        used.put(pool, all.stream().mapToLong(Holder::slots).sum()));
+        return used;
+    }
+
+    /** How many queued runs need slots of a pool, by pool. */
+    public Map<String, Long> waiting() {
+        return runs.stream()
+                .flatMap(run -> jobOf(run).stream())
+                .flatMap(job -> job.definition().get(JobFields.POOLS).keySet().stream())
+                .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+    }
+
+    /** The runs in the order in which they get slots. */
+    public List<Item> items(Predicate<Job> suspended) {
+        List<Ranked> ranked = runs.stream()
+                .flatMap(run -> jobOf(run).map(job -> new Ranked(run.rank(job.definition()), run, job)).stream())
+                .sorted(Comparator.comparing(Ranked::rank))
+                .toList();
+        Explainer explainer = new Explainer(pools, used());
+        List<Item> items = new ArrayList<>(ranked.size());
+        for (Ranked each : ranked) {
+            boolean paused = each.run().lane() == Lane.BACKFILL && suspended.test(each.job());
+            List<String> waitsFor = paused ? List.of("suspension") : explainer.next(each.run(), each.job());
+            items.add(new Item(items.size() + 1, each.run(), each.job(), waitsFor));
+        }
+        return items;
+    }
+
+    /** Empty if the job was deleted, and the record is about to follow. */
+    public Optional<Job> jobOf(QueuedRun run) {
+        return jobs.apply(run.run().job())
+                .filter(job -> job.state().uid().equals(run.run().jobUid()));
+    }
+
+    /** Says what each run lacks, given the runs before it. */
+    private static final class Explainer {
+        private final Map<String, Pool> pools;
+        private final Map<String, Long> used;
+        private final Set<JobName> inTurn = new HashSet<>();
+        private final Set<String> closed = new HashSet<>(); // an earlier run waits at these pools
+        private final Set<String> wanted = new HashSet<>(); // an earlier run may have reserved slots in these
+
+        Explainer(Map<String, Pool> pools, Map<String, Long> used) {
+            this.pools = pools;
+            this.used = used;
+        }
+
+        List<String> next(QueuedRun run, Job job) {
+            SortedMap<String, Integer> needs = job.definition().get(JobFields.POOLS);
+            List<String> lacking = needs.keySet().stream()
+                    .filter(pool ->
+                            closed.contains(pool) || slots(pool) - used.getOrDefault(pool, 0L) < needs.get(pool))
+                    .toList();
+            if (run.lane() != Lane.IGNORES_OVERLAP && isExclusive(job.definition()) && !isFirst(job)) {
+                return Stream.concat(Stream.of("overlap"), named(lacking).stream())
+                        .toList();
+            }
+            if (lacking.isEmpty()) {
+                List<String> reserved =
+                        needs.keySet().stream().filter(wanted::contains).toList();
+                return reserved.isEmpty() ? List.of("nodes") : named(reserved);
+            }
+            if (needs.keySet().stream().allMatch(pool -> needs.get(pool) <= slots(pool))) {
+                closed.addAll(lacking);
+                wanted.addAll(needs.keySet());
+            }
+            return named(lacking);
+        }
+
+        private boolean isFirst(Job job) {
+            return inTurn.add(job.name()) && job.state().live().isEmpty();
+        }
+
+        private static boolean isExclusive(JobDefinition job) {
+            return job.concurrency() == Concurrency.FORBID
+                    || job.isSet(JobFields.OVERLAP)
+                    || job.schedule().startsWith("@after");
+        }
+
+        private int slots(String pool) {
+            return pools.containsKey(pool) ? pools.get(pool).slots() : 0;
+        }
+
+        private static List<String> named(List<String> pools) {
+            return pools.stream().map(pool -> "pool:" + pool).toList();
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package io.dkron.core.queue;
+
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.PendingRunJson;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.json.Json;
+import io.dkron.core.json.JsonFields;
+import io.dkron.core.json.JsonOut;
+import io.dkron.core.problem.Problems;
+import io.dkron.core.time.GoDuration;
+import io.dkron.core.time.Nanos;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A run that waits in the queue (protocol P28). It takes its job as that is when the run starts.
+ *
+ * @param id see {@link PendingRun#id()}
+ * @param position when it began to age, in nanoseconds on a clock that never goes back. A run that takes the place of
+ *     another one inherits it
+ * @param evenDisabled it was accepted although its job was disabled
+ */
+public record QueuedRun(String id, PendingRun run, Lane lane, Instant queuedAt, long position, boolean evenDisabled) {
+    /** Waiting for so long is worth one point of priority. */
+    public static final Duration AGING_STEP = Duration.ofMinutes(1);
+
+    private static final int BYTES = 1_000; // the leader's copy and that for the API, with their indexes
+    private static final int ENTRY_BYTES = 300;
+    private static final Set<String> FIELDS = Set.of("lane", "queued_at", "position", "even_disabled");
+
+    /** The runs of one job and lane start in the order in which they came. */
+    public enum Lane {
+        /** Ignores the other runs of its job, as a manual run does. */
+        IGNORES_OVERLAP,
+        /** Waits for the other runs of its job, if they may not overlap. */
+        IN_TURN,
+        /** As {@link #IN_TURN}, but after all runs of the other lanes, and without limit or timeout. */
+        BACKFILL;
+
+        String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * The place of a run in the queue; the least one starts first. All runs age at the same rate, so their order does not
+     * change with time.
+     */
+    public record Rank(boolean yields, long key, String id) implements Comparable<Rank> {
+        @Override
+        public int compareTo(Rank other) {
+            if (yields != other.yields) {
+                return Boolean.compare(yields, other.yields);
+            }
+            return key != other.key ? Long.compare(key, other.key) : id.compareTo(other.id);
+        }
+
+        public boolean isBefore(Rank other) {
+            return compareTo(other) < 0;
+        }
+    }
+
+    /** The id under which the run of this execution waited; empty if it did not. */
+    public static Optional<String> idOf(Execution execution) {
+        return execution
+                .input()
+                .ticket()
+                .queuedAt()
+                .map(any -> PendingRun.id(execution.job(), execution.key().cause()));
+    }
+
+    public Rank rank(JobDefinition job) {
+        return new Rank(lane == Lane.BACKFILL, position - job.get(JobFields.PRIORITY) * AGING_STEP.toNanos(), id);
+    }
+
+    /** The job's priority, plus what the run has gained by waiting. */
+    public long effectivePriority(JobDefinition job, Instant now) {
+        return job.get(JobFields.PRIORITY) + Math.max(0, Nanos.of(now) - position) / AGING_STEP.toNanos();
+    }
+
+    /** When it is missed, unless it has started. */
+    public Optional<Instant> expiresAt(JobDefinition job) {
+        return lane == Lane.BACKFILL || !job.isSet(JobFields.QUEUE_TIMEOUT)
+                ? Optional.empty()
+                : GoDuration.parse(job.get(JobFields.QUEUE_TIMEOUT)).map(queuedAt::plus);
+    }
+
+    public QueuedRun withQueuedAt(Instant value) {
+        return new QueuedRun(id, run, lane, value, position, evenDisabled);
+    }
+
+    /** About how many bytes of a leader's heap it takes. */
+    public long footprint() {
+        long bytes = BYTES
+                + 4L
+                        * (run.job().value().length()
+                                + run.cause().length()
+                                + run.startedBy().length());
+        bytes += footprint(run.input().params());
+        for (Map<String, String> result : run.input().upstream().values()) {
+            bytes += ENTRY_BYTES + footprint(result);
+        }
+        return bytes;
+    }
+
+    private static long footprint(Map<String, String> values) {
+        return values.entrySet().stream()
+                .mapToLong(each -> ENTRY_BYTES
+                        + 4L * (each.getKey().length() + each.getValue().length()))
+                .sum();
+    }
+
+    /** The fields of a pending run, and its own. */
+    public byte[] write() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(320);
+        try (JsonOut json = Json.writer(out)) {
+            PendingRunJson.writeFields(json.startObject(), run);
+            json.text("lane", lane.text()).time("queued_at", queuedAt).number("position", position);
+            if (evenDisabled) {
+                json.bool("even_disabled", true);
+            }
+            json.endObject();
+        }
+        return out.toByteArray();
+    }
+
+    /** Ignores fields of later versions, and throws if the record is damaged. */
+    public static QueuedRun read(byte[] stored) {
+        Map<String, Object> object = Json.readObject(stored);
+        PendingRun run = PendingRunJson.read(object);
+        Problems problems = new Problems();
+        JsonFields in = new JsonFields(object, FIELDS, "", problems);
+        String laneText = in.text("lane", "");
+        Lane lane = Stream.of(Lane.values())
+                .filter(each -> each.text().equals(laneText))
+                .findFirst()
+                .orElse(Lane.IN_TURN);
+        Optional<Instant> queuedAt = in.time("queued_at");
+        long position = in.integer("position", 0, Long.MAX_VALUE, 0);
+        boolean evenDisabled = in.bool("even_disabled", false);
+        problems.unless(queuedAt.isPresent(), "queued_at", "is missing").orThrow();
+        return new QueuedRun(run.id(), run, lane, queuedAt.orElseThrow(), position, evenDisabled);
+    }
+}

@@ -1,0 +1,276 @@
+package io.dkron.core.engine;
+
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Concurrency;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.queue.Pool;
+import io.dkron.core.queue.QueuedRun;
+import io.dkron.core.queue.QueuedRun.Lane;
+import io.dkron.core.store.Batch;
+import io.dkron.core.store.Keys;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Holds each batch against the rules of the queue and of pools (protocol P28). */
+final class QueueChecker {
+    long enqueued;
+    long startedFromQueue;
+    long dropped;
+    long forcedStarts;
+
+    /** Without node slots, only pools and overlap can keep a run from its turn. */
+    boolean checksOrder;
+
+    private final Keys keys;
+    private final Consumer<String> violations;
+    private final Map<String, QueuedRun> queue = new HashMap<>();
+    private final Map<String, Pool> pools = new HashMap<>();
+    private final Map<String, Long> groupByRun = new HashMap<>(); // by job uid and cause
+    private final Map<String, JobName> requested = new HashMap<>(); // by id in the queue
+    private final Set<String> forced = new HashSet<>();
+    private final Map<JobName, Long> balance = new HashMap<>();
+
+    /**
+     * The store around one batch.
+     *
+     * @param before the jobs that the batch changed, as they were
+     * @param put the executions that it wrote
+     */
+    record Commit(
+            Batch batch,
+            Map<String, Job> before,
+            Map<String, Job> jobs,
+            Collection<Execution> executions,
+            List<Execution> put) {
+        Optional<Job> job(JobName name, String uid) {
+            return Optional.ofNullable(jobs.get(name.value()))
+                    .filter(job -> job.state().uid().equals(uid));
+        }
+
+        /** Empty if the batch changed it, so that nobody knows by which one the leader decided. */
+        Optional<JobDefinition> steady(JobName name, String uid) {
+            return job(name, uid)
+                    .filter(job ->
+                            before.getOrDefault(name.value(), job).state().revision()
+                                    == job.state().revision())
+                    .map(Job::definition);
+        }
+    }
+
+    QueueChecker(Keys keys, Consumer<String> violations) {
+        this.keys = keys;
+        this.violations = violations;
+    }
+
+    void handling(Event event) {
+        if (event instanceof Event.StartQueued start) {
+            forced.add(start.id());
+        } else if (event instanceof Event.Run run) {
+            requested.put(
+                    PendingRun.id(
+                            run.job(), PendingRun.causeOfRequest(run.request().id())),
+                    run.job());
+        }
+    }
+
+    boolean isForced(Execution execution) {
+        return QueuedRun.idOf(execution).filter(forced::contains).isPresent();
+    }
+
+    /** By how much the job's due instants of the last batch exceed its scheduled starts and its misses, due to the queue. */
+    long balance(JobName job) {
+        return balance.getOrDefault(job, 0L);
+    }
+
+    void applied(Commit commit) {
+        balance.clear();
+        Map<String, Pool> poolsBefore = Map.copyOf(pools);
+        Map<String, Execution> starts = starts(commit);
+        Map<String, QueuedRun> left = new HashMap<>();
+        Set<String> added = new HashSet<>();
+        commit.batch().writes().forEach((key, value) -> {
+            StoredKinds.POOLS
+                    .nameOf(keys, key)
+                    .ifPresent(name -> pools.compute(
+                            name, (n, old) -> value.map(Pool::read).orElse(null)));
+            StoredKinds.QUEUED_RUNS.nameOf(keys, key).ifPresent(id -> {
+                if (value.isEmpty()) {
+                    Optional.ofNullable(queue.remove(id))
+                            .ifPresentOrElse(run -> left.put(id, run), () -> leftUnseen(id, starts));
+                } else if (queue.put(id, QueuedRun.read(value.get())) == null) {
+                    added.add(id);
+                }
+            });
+        });
+        added.forEach(id -> entered(queue.get(id), commit));
+        left.values().forEach(run -> left(run, starts.containsKey(run.id()), commit));
+        starts.forEach((id, first) -> {
+            if (queue.containsKey(id)
+                    && queue.get(id).run().jobUid().equals(first.key().jobUid())) {
+                violations.accept("P28 started, but still queued: " + queue.get(id));
+            }
+            if (isForced(first)) {
+                forcedStarts++;
+            } else {
+                checkSlots(first, poolsBefore, starts.values(), commit);
+                checkTurn(first, Optional.ofNullable(left.get(id)), added, poolsBefore, commit);
+            }
+        });
+    }
+
+    /** An execution of each group that the batch begins, by the id of its run. */
+    private Map<String, Execution> starts(Commit commit) {
+        Map<String, Execution> starts = new HashMap<>();
+        for (Execution each : commit.put()) {
+            Long known = groupByRun.putIfAbsent(
+                    each.key().jobUid() + " " + each.key().cause(), each.group());
+            if (known == null) {
+                starts.put(PendingRun.id(each.job(), each.key().cause()), each);
+            } else if (known != each.group() && each.input().ticket().queuedAt().isPresent()) {
+                violations.accept("P28 started twice: " + each);
+            }
+        }
+        return starts;
+    }
+
+    private void entered(QueuedRun run, Commit commit) {
+        enqueued++;
+        JobName name = run.run().job();
+        commit.job(name, run.run().jobUid()).ifPresent(job -> balance.merge(name, isFiring(run) ? 1L : 0L, Long::sum));
+        long waiting = queue.values().stream()
+                .filter(each -> each.run().jobUid().equals(run.run().jobUid()))
+                .count();
+        commit.steady(name, run.run().jobUid())
+                .filter(job -> waiting
+                        > job.get(JobFields.QUEUE_LIMIT)
+                                + (job.get(JobFields.OVERLAP).keepsNewestOnly() ? 1 : 0))
+                .ifPresent(job -> violations.accept("P28 beyond queue_limit: " + waiting + " runs of " + name));
+    }
+
+    private void left(QueuedRun run, boolean started, Commit commit) {
+        startedFromQueue += started ? 1 : 0;
+        dropped += started ? 0 : 1;
+        JobName name = run.run().job();
+        commit.job(name, run.run().jobUid()).ifPresent(job -> {
+            balance.merge(name, isFiring(run) || !started ? -1L : 0L, Long::sum);
+            if (!started && misses(job) == misses(commit.before().getOrDefault(name.value(), job))) {
+                violations.accept("P28 dropped without a verdict: " + run);
+            }
+        });
+    }
+
+    /** It entered and left within one batch. If that was a miss of a manual run, no due instant stands against it. */
+    private void leftUnseen(String id, Map<String, Execution> starts) {
+        if (requested.containsKey(id) && !starts.containsKey(id)) {
+            balance.merge(requested.get(id), -1L, Long::sum);
+        }
+    }
+
+    private static boolean isFiring(QueuedRun run) {
+        return run.run().trigger() == Trigger.SCHEDULE;
+    }
+
+    private static long misses(Job job) {
+        return job.state().missedCount() + job.state().skippedCount();
+    }
+
+    /** A group that is unsettled after the batch, and is not a later forced one, held its slots when this one started. */
+    private void checkSlots(
+            Execution first, Map<String, Pool> poolsBefore, Collection<Execution> starts, Commit commit) {
+        Map<String, Integer> taken = first.input().ticket().pools();
+        commit.steady(first.job(), first.key().jobUid())
+                .filter(job -> !job.get(JobFields.POOLS).equals(taken))
+                .ifPresent(job -> violations.accept("P28 bypassed its pools: " + first));
+        for (String pool : taken.keySet()) {
+            long used = unsettled(commit)
+                    .filter(each -> !isForced(each)
+                            || starts.stream()
+                                    .noneMatch(start -> start.key()
+                                            .cause()
+                                            .equals(each.key().cause())))
+                    .collect(Collectors.toMap(
+                            each -> each.key().jobUid() + " " + each.group(),
+                            each -> each.input().ticket().pools().getOrDefault(pool, 0),
+                            Math::max))
+                    .values()
+                    .stream()
+                    .mapToLong(slots -> slots)
+                    .sum();
+            if (used > Math.max(slots(pools, pool), slots(poolsBefore, pool))) {
+                violations.accept("P28 pool exceeded: " + used + " slots of " + pool + " with " + first);
+            }
+        }
+    }
+
+    private static Stream<Execution> unsettled(Commit commit) {
+        return commit.executions().stream()
+                .filter(each -> !each.state().settled()
+                        && commit.job(each.job(), each.key().jobUid()).isPresent());
+    }
+
+    private static int slots(Map<String, Pool> pools, String name) {
+        return pools.containsKey(name) ? pools.get(name).slots() : 0;
+    }
+
+    /** @param queued the run as it waited; empty if no earlier batch shows it */
+    private void checkTurn(
+            Execution first,
+            Optional<QueuedRun> queued,
+            Set<String> added,
+            Map<String, Pool> poolsBefore,
+            Commit commit) {
+        Optional<JobDefinition> job = commit.steady(first.job(), first.key().jobUid());
+        if (job.isEmpty() || queued.isEmpty()) {
+            return;
+        }
+        boolean overlaps = queued.get().lane() == Lane.IN_TURN
+                && job.get().isSet(JobFields.OVERLAP)
+                && unsettled(commit).anyMatch(each -> each.job().equals(first.job()) && each.group() < first.group());
+        if (overlaps) {
+            violations.accept("P28 overlaps an earlier run: " + first);
+        }
+        for (QueuedRun other : checksOrder && pools.equals(poolsBefore) ? queue.values() : List.<QueuedRun>of()) {
+            commit.steady(other.run().job(), other.run().jobUid())
+                    .filter(waiting -> !added.contains(other.id()) && waitsOnlyForPoolOf(waiting, job.get()))
+                    .filter(waiting -> other.rank(waiting).isBefore(queued.get().rank(job.get())))
+                    .ifPresent(
+                            waiting -> violations.accept("P28 passed an earlier run: " + first + " before " + other));
+        }
+    }
+
+    private boolean waitsOnlyForPoolOf(JobDefinition waiting, JobDefinition started) {
+        SortedMap<String, Integer> needs = waiting.get(JobFields.POOLS);
+        return needs.size() == 1
+                && waiting.concurrency() != Concurrency.FORBID
+                && started.get(JobFields.POOLS).containsKey(needs.firstKey())
+                && needs.get(needs.firstKey()) <= slots(pools, needs.firstKey());
+    }
+
+    List<QueuedRun> waiting() {
+        return queue.values().stream()
+                .sorted(Comparator.comparing(QueuedRun::id))
+                .toList();
+    }
+
+    /** None of these runs still waits. */
+    void checkNoneStarves(List<QueuedRun> earlier) {
+        earlier.stream()
+                .filter(run -> queue.containsKey(run.id()))
+                .forEach(run -> violations.accept("P28 starves: " + run));
+    }
+}
