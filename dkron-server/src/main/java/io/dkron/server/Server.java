@@ -11,6 +11,7 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.placement.NodeFilter;
 import io.dkron.core.store.Layout;
 import io.dkron.server.access.AccessService;
@@ -207,7 +208,10 @@ public final class Server {
                 parts.limits(),
                 (int) settings.bytes(Setting.OUTPUT_LIMIT)));
         cluster = new ClusterService(membership, readiness, settings.string(Setting.BACKEND), this::leave);
-        placement = new PlacementService(membership::outlook, () -> new NodeFilter(cluster.region()), copy.model());
+        placement = new PlacementService(
+                membership::outlook,
+                () -> new NodeFilter(cluster.region(), records.all(StoredKinds.CORDONS)),
+                copy.model());
         metrics.add(out -> placement.writeMetrics(out, clocks.engine().instant()));
         ServerGauges.register(metrics, jobs, copy.model(), readiness, cluster, leading);
         ServerGauges.registerMaintenance(metrics, records);

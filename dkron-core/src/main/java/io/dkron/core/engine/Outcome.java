@@ -205,6 +205,9 @@ public sealed interface Outcome {
     /** No live member matches the job's tags; nothing was recorded. */
     record NoTarget(JobName job) implements Outcome {}
 
+    /** Every member that matches the job is cordoned; nothing was recorded. */
+    record NodesCordoned(JobName job) implements Outcome {}
+
     /** The execution has ended, or the job has no unfinished executions. */
     record NotRunning(JobName job) implements Outcome {}
 

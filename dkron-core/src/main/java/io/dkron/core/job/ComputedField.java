@@ -21,7 +21,7 @@ public enum ComputedField implements JobProperty {
     STATUS("The result of the last run group; empty if the job never ran. partially_failed means on some nodes."),
     NEXT("The next scheduled run; the zero time if there is none."),
     MISSED_COUNT("Scheduled runs that were missed."),
-    SKIPPED_COUNT("Scheduled runs that were skipped because an earlier run had not ended."),
+    SKIPPED_COUNT("Scheduled runs that were skipped because an earlier run had not ended, or the job was suspended."),
     RECENT("Up to 20 last run groups, newest last.");
 
     private final String jsonName = name().toLowerCase(Locale.ROOT);

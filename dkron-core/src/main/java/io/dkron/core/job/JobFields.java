@@ -406,6 +406,13 @@ public final class JobFields {
             .needs(Feature.QUEUES)
             .add();
 
+    public static final JobField<Integer> SUSPEND_AFTER = field(
+                    "suspend_after", integer(0, 1_000), FieldGroup.RETRIES, "Suspend after")
+            .help("The job is suspended, and an alert opens, after so many failed runs in a row. 0 means never.")
+            .example("3")
+            .needs(Feature.SUSPENSIONS)
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

@@ -3,6 +3,7 @@ package io.dkron.core.maintenance;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.Optional;
  */
 public record MaintenanceWindow(String reason, Instant since, Optional<Instant> until, String by) {
     private static final int MAX_REASON = 200;
+    private static final Duration LONGEST = Duration.ofDays(10_000); // further ahead it is a typing error
 
     public MaintenanceWindow {
         Objects.requireNonNull(reason, "reason");
@@ -35,7 +37,11 @@ public record MaintenanceWindow(String reason, Instant since, Optional<Instant> 
                         reason.length() <= MAX_REASON && reason.chars().noneMatch(Character::isISOControl),
                         "reason",
                         "must be one line of at most " + MAX_REASON + " characters")
-                .unless(until.map(now::isBefore).orElse(true), "until", "must be in the future");
+                .unless(until.map(now::isBefore).orElse(true), "until", "must be in the future")
+                .unless(
+                        until.map(now.plus(LONGEST)::isAfter).orElse(true),
+                        "until",
+                        "must be within " + LONGEST.toDays() + " days; omit it for no end");
         return new MaintenanceWindow(reason, now, until, by);
     }
 

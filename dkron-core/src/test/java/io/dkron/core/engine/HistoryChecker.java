@@ -288,6 +288,7 @@ final class HistoryChecker {
             }
         }
         put.forEach(e -> groups.add(e.key().jobUid() + ":" + e.group()));
+        oldJobs.forEach(this::excuseHeldDependent);
         checkOwed(changedJobs, put);
         restoring.keySet().removeAll(done);
         unread.keySet().removeAll(changedJobs); // a leader writes only over the version that it has read
@@ -426,6 +427,13 @@ final class HistoryChecker {
                 violation("P24 told, but not shown: " + e);
             }
         });
+    }
+
+    /** A dependent that was missed as suspended or cordoned has its verdict (protocol P30). */
+    private void excuseHeldDependent(String name, Job old) {
+        if (jobs.containsKey(name) && MaintenanceChecker.heldRuns(jobs.get(name)) > MaintenanceChecker.heldRuns(old)) {
+            owedDependents.keySet().removeIf(owed -> owed.startsWith(name + " "));
+        }
     }
 
     /** What a decided step still owes stands in the store until it is done (protocol P5). */

@@ -200,13 +200,13 @@ class SimulationTest {
         }
     }
 
-    private static SimulatedCluster cluster(long seed, Sabotage sabotage) {
+    static SimulatedCluster cluster(long seed, Sabotage sabotage) {
         int servers = seed % 5 == 0 ? 1 : seed % 5 == 1 ? 2 : seed % 5 == 2 ? 5 : 3;
         boolean small = seed % 6 == 1 || sabotage == Sabotage.TODO; // more targets than fit into a batch
         return new SimulatedCluster(seed, servers, small ? 28 : 2, small ? SMALLEST : Limits.NONE, sabotage);
     }
 
-    private static SimulatedCluster run(long seed, SimulatedCluster cluster) {
+    static SimulatedCluster run(long seed, SimulatedCluster cluster) {
         boolean small = cluster.store.limits().equals(SMALLEST);
         cluster.simulation.runFor(Duration.ofSeconds(3));
         SimulatedClient client = new SimulatedClient(cluster).start();

@@ -61,6 +61,10 @@ public final class OutcomeMapper {
                             + " has reached its queue_limit, or the whole queue is full."),
             problem(Outcome.NotQueued.class, ProblemType.NOT_FOUND, o -> "No run " + o.id() + " waits in the queue."),
             problem(Outcome.JobDisabled.class, ProblemType.JOB_DISABLED, o -> "Job " + o.job() + " is disabled."),
+            problem(
+                    Outcome.NodesCordoned.class,
+                    ProblemType.NO_TARGET,
+                    o -> "All nodes that match job " + o.job() + " are cordoned."),
             problem(Outcome.NoTarget.class, ProblemType.NO_TARGET, o -> "no target nodes found to run job " + o.job()),
             problem(
                     Outcome.NotRunning.class,

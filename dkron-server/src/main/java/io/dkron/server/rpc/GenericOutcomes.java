@@ -48,6 +48,12 @@ final class GenericOutcomes {
                     in -> new Outcome.NeedsUpgrade(Json.text(in, "reason")),
                     o -> new Outcome.Invalid(List.of(new Problem("", o.reason())))),
             new Codec<>(
+                    "nodes-cordoned",
+                    Outcome.NodesCordoned.class,
+                    o -> Map.of("job", o.job().value()),
+                    in -> new Outcome.NodesCordoned(new JobName(Json.text(in, "job"))),
+                    o -> new Outcome.NoTarget(o.job())),
+            new Codec<>(
                     "record-in-use",
                     Outcome.RecordInUse.class,
                     o -> Map.of("kind", o.kind(), "name", o.name(), "jobs", o.jobs()),

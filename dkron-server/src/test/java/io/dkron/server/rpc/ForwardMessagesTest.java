@@ -113,6 +113,7 @@ class ForwardMessagesTest {
                 new Outcome.AlertNotFound(JOB, "done_by"),
                 new Outcome.JobDisabled(JOB),
                 new Outcome.NoTarget(JOB),
+                new Outcome.NodesCordoned(JOB),
                 new Outcome.NotRunning(JOB),
                 new Outcome.CapacityExceeded("why"),
                 new Outcome.NeedsUpgrade("why"),

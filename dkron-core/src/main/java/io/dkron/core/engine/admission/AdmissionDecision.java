@@ -17,8 +17,9 @@ public sealed interface AdmissionDecision {
      * The run would have to wait, but its time for that is over.
      *
      * @param through the time is over too for the job's later firings up to this instant
+     * @param cordoned whether it waited only for cordons to be lifted
      */
-    record TimedOut(Instant through) implements AdmissionDecision {}
+    record TimedOut(Instant through, boolean cordoned) implements AdmissionDecision {}
 
     /** The run does not happen. */
     enum Skip implements AdmissionDecision {
@@ -28,6 +29,8 @@ public sealed interface AdmissionDecision {
         INACTIVE,
         /** The job is suspended, and no client asked for the run. */
         SUSPENDED,
+        /** Every node that matches the job is cordoned. */
+        CORDONED,
         /** The run would have to wait, but its job or the whole queue has no room for it. */
         QUEUE_FULL,
         /** No node is available, and the client who asked is told so instead. */

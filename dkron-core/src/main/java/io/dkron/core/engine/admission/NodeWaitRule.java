@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * Decides whether a due firing waits for its nodes (protocol P18). After an outage the leader is back before the others, and a
  * node that restarts is away for a while. If no member with the job's tags is there, but some are expected back, the firing
- * waits.
+ * waits. So it does if they are all cordoned.
  *
  * <p>If some members are there, the firing does not wait for one that failed. There is one exception: it fell due before the
  * election, and some members were not heard of since this node started. They get a moment, so that the first member back does
@@ -32,7 +32,7 @@ final class NodeWaitRule {
     /** The verdict on the job's oldest due instant; empty if it need not wait. */
     Optional<AdmissionDecision> judge(JobEntry entry, Instant due, Instant now) {
         List<Member> away = placement.away(entry.definition());
-        if (away.isEmpty()) {
+        if (away.isEmpty() && !placement.allCordoned(entry.definition())) {
             return Optional.empty();
         }
         if (!placement.canPlace(entry.definition())) {
@@ -40,7 +40,8 @@ final class NodeWaitRule {
             return Optional.of(
                     until.isAfter(now)
                             ? new AdmissionDecision.Wait(until)
-                            : new AdmissionDecision.TimedOut(over(entry, due, now)));
+                            : new AdmissionDecision.TimedOut(
+                                    over(entry, due, now), placement.allCordoned(entry.definition())));
         }
         boolean unheard = away.stream().anyMatch(m -> m.status() == MemberStatus.NONE);
         return unheard && context.beforeElection(due) && placement.wantsMoreNodes(entry.definition())

@@ -153,6 +153,12 @@ public final class QueueDispatcher {
         scheduler.checkAll();
     }
 
+    /** Members or cordons have changed, so other jobs may have a node. */
+    void membersChanged() {
+        queue.jobs().forEach(waiting -> changed.add(waiting.entry().name()));
+        capacityChanged();
+    }
+
     /** The job's definition or its groups have changed, or it was deleted. */
     public void jobChanged(JobName job) {
         if (usage.holdsAny(job) || queue.of(job).isPresent()) {
@@ -198,7 +204,10 @@ public final class QueueDispatcher {
 
     private void index(JobEntry entry) {
         Optional<JobQueue> waiting = queue.of(entry.name());
-        scheduler.offer(entry, waiting.flatMap(own -> own.candidate(jobs.isSuspended(entry))));
+        scheduler.offer(
+                entry,
+                waiting.flatMap(own -> own.candidate(jobs.isSuspended(entry)))
+                        .filter(any -> !runs.placement().allCordoned(entry.definition())));
         timeouts.set(
                 entry.name(),
                 waiting.flatMap(JobQueue::firstToExpire).flatMap(run -> run.expiresAt(entry.definition())));

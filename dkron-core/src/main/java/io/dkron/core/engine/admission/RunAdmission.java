@@ -70,7 +70,15 @@ public final class RunAdmission {
         if (skip.isPresent()) {
             return skip.get();
         }
-        if (waitsForJob(entry, lane) || !dispatcher.scheduler().hasRoom(entry, rank(entry, run, lane, now))) {
+        boolean cordoned = placement.allCordoned(entry.definition());
+        if (cordoned && lane != Lane.BACKFILL) { // not queued: hours of runs would start at once when the cordon ends
+            return isNextFiring(entry, run)
+                    ? nodeWait.judge(entry, run.dueAt(), now).orElse(AdmissionDecision.Skip.CORDONED)
+                    : AdmissionDecision.Skip.CORDONED;
+        }
+        if (cordoned
+                || waitsForJob(entry, lane)
+                || !dispatcher.scheduler().hasRoom(entry, rank(entry, run, lane, now))) {
             return queue.isFullFor(entry, queue.draft(entry, run, lane, now))
                     ? AdmissionDecision.Skip.QUEUE_FULL
                     : ENQUEUE;
@@ -82,7 +90,9 @@ public final class RunAdmission {
 
     private Optional<AdmissionDecision.Skip> reasonToSkip(JobEntry entry, PendingRun run, Lane lane, Instant now) {
         if (run.isRequested()) {
-            return Optional.of(AdmissionDecision.Skip.NO_TARGET).filter(any -> !placement.canPlace(entry.definition()));
+            return Optional.of(AdmissionDecision.Skip.NO_TARGET)
+                    .filter(any ->
+                            !placement.canPlace(entry.definition()) && !placement.allCordoned(entry.definition()));
         }
         boolean followsEvent = run.trigger() == Trigger.DEPENDENT || run.trigger() == Trigger.HOOK;
         if (followsEvent && !isActive(entry.definition(), now)) {
@@ -198,6 +208,10 @@ public final class RunAdmission {
             dispatcher.miss(entry, run, Reason.FORBID, now);
         } else if (reason == AdmissionDecision.Skip.SUSPENDED) {
             dispatcher.miss(entry, run, Reason.SUSPENDED, now);
+        } else if (reason == AdmissionDecision.Skip.CORDONED) {
+            if (run.trigger() != Trigger.MANUAL) { // that request is refused, and changes nothing
+                dispatcher.miss(entry, run, Reason.CORDONED, now);
+            }
         } else if (reason == AdmissionDecision.Skip.QUEUE_FULL) {
             if (run.trigger() != Trigger.MANUAL) { // that request is refused, and changes nothing
                 dispatcher.miss(entry, run, Reason.QUEUE_FULL, now);
@@ -235,7 +249,7 @@ public final class RunAdmission {
     /** Has all pending runs judged again. */
     public void membersChanged() {
         pending.all().forEach(run -> jobs.schedule(run.job(), Optional.of(run.dueAt())));
-        dispatcher.capacityChanged();
+        dispatcher.membersChanged();
     }
 
     /**

@@ -206,6 +206,8 @@ public final class Delivery {
         } else if (placement.excludes(
                 entry(execution.get()).definition(), sent.key().node())) {
             giveUp(sent, "node " + sent.key().node() + " no longer matches the job", now);
+        } else if (placement.isCordoned(sent.key().node())) {
+            giveUp(sent, "node " + sent.key().node() + " is cordoned", now);
         } else {
             send(sent);
         }

@@ -124,12 +124,13 @@ public final class Firing {
     /** No node came in time for the oldest due instant. Those after it may still wait. */
     private void giveUp(JobEntry entry, Instant oldest, AdmissionDecision.TimedOut timedOut, Instant now) {
         watch.firing(entry, oldest);
-        if (waits(entry)) {
+        boolean cordoned = timedOut.cordoned() && (waits(entry) || !context.beforeElection(oldest));
+        if (waits(entry) && !cordoned) {
             passed(entry, oldest, entry.nextAfter(oldest));
             scheduled(entry, oldest, now);
-        } else { // no node led while its time ran out, or this node was paused
+        } else { // no node has failed: they are cordoned, none led while the time ran out, or this one was paused
             Span over = entry.timetable().between(oldest.minusNanos(1), timedOut.through());
-            misses.missed(entry, over, reason(oldest), now);
+            misses.missed(entry, over, cordoned ? Reason.CORDONED : reason(oldest), now);
             passed(entry, over.last(), entry.nextAfter(over.last()));
         }
     }

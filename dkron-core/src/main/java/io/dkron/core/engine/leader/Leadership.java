@@ -128,7 +128,17 @@ final class Leadership {
         outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
-        runs = new Runs(context, jobs, members, timers, commits, sizes, retention, notifications, this::succeeded);
+        runs = new Runs(
+                context,
+                jobs,
+                members,
+                records.all(StoredKinds.CORDONS),
+                timers,
+                commits,
+                sizes,
+                retention,
+                notifications,
+                this::succeeded);
         PendingRuns pending = new PendingRuns(commits);
         MissedRunReporter misses = new MissedRunReporter(commits, notifications, outbox);
         queue = new QueueDispatcher(

@@ -16,6 +16,8 @@ public enum Exclusion {
     NO_EXECUTOR,
     /** It is not in the leader's region. */
     REGION,
+    /** An operator has cordoned it, whatever its state. */
+    CORDONED,
     /** It has left the cluster. */
     LEFT,
     /** It is out of reach or shutting down, and expected back. */
@@ -23,7 +25,7 @@ public enum Exclusion {
 
     /** Whether it may end by itself, so that an execution which is bound to the member waits for a while. */
     public boolean isTemporary() {
-        return this == AWAY;
+        return this == AWAY || this == CORDONED;
     }
 
     /** The form in JSON. */

@@ -5,8 +5,10 @@ import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.maintenance.Cordon;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,9 +17,14 @@ import java.util.Optional;
  */
 public final class NodeFilter {
     private final String region;
+    private final Map<String, Cordon> cordons;
 
-    /** @param region the leader's; empty for all regions */
-    public NodeFilter(String region) {
+    /**
+     * @param region the leader's; empty for all regions
+     * @param cordons by node; may be a view that changes
+     */
+    public NodeFilter(String region, Map<String, Cordon> cordons) {
+        this.cordons = cordons;
         this.region = region;
     }
 
@@ -46,6 +53,9 @@ public final class NodeFilter {
 
     /** Why nothing starts on the member now. */
     Optional<Exclusion> unavailable(Member member) {
+        if (cordons.containsKey(member.name())) {
+            return Optional.of(Exclusion.CORDONED);
+        }
         if (!member.alive()) {
             return Optional.of(member.away() ? Exclusion.AWAY : Exclusion.LEFT);
         }
@@ -62,6 +72,8 @@ public final class NodeFilter {
             case UNSUPPORTED -> "cannot run this job";
             case NO_EXECUTOR -> "has no executor " + job.executor() + ": it needs container-socket";
             case REGION -> "is in region " + member.tags().get("region") + ", but the leader is in " + region;
+            case CORDONED ->
+                "is cordoned: " + cordons.get(member.name()).window().summary();
             case LEFT -> "has left the cluster";
             case AWAY -> member.present() ? "is shutting down" : "is out of reach";
         };

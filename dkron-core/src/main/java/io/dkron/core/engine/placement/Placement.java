@@ -11,10 +11,12 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.Place;
 import io.dkron.core.job.RetryNode;
+import io.dkron.core.maintenance.Cordon;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -31,13 +33,16 @@ public final class Placement {
     private final RunsByNode runs;
     private final NodeSlots slots;
     private final NodeFilter filter;
+    private final Map<String, Cordon> cordons;
     private final NodeRanking ranking;
 
-    public Placement(LeaderContext context, Members members, RunsByNode runs, NodeSlots slots) {
+    public Placement(
+            LeaderContext context, Members members, RunsByNode runs, NodeSlots slots, Map<String, Cordon> cordons) {
         this.members = members;
         this.runs = runs;
         this.slots = slots;
-        this.filter = new NodeFilter(context.settings().region());
+        this.cordons = cordons;
+        this.filter = new NodeFilter(context.settings().region(), cordons);
         this.ranking = new NodeRanking(slots, context.random());
     }
 
@@ -104,6 +109,18 @@ public final class Placement {
     /** The members that match the job, are out of reach, and are expected back. */
     public List<Member> away(JobDefinition job) {
         return TargetSelector.wantsMoreThan(0, job.tags()) ? judged(job, Optional.of(Exclusion.AWAY)) : List.of();
+    }
+
+    /** Whether cordons are the only reason why the job has no node: none is available or about to come back. */
+    public boolean allCordoned(JobDefinition job) {
+        return !cordons.isEmpty()
+                && !judged(job, Optional.of(Exclusion.CORDONED)).isEmpty()
+                && !canPlace(job)
+                && away(job).isEmpty();
+    }
+
+    public boolean isCordoned(String node) {
+        return cordons.containsKey(node);
     }
 
     /** A member that has the job's tags but can never run it, with the reason; for a message. */

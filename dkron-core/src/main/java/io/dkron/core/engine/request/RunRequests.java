@@ -85,6 +85,9 @@ public final class RunRequests {
                 ? admission.submitInTurn(entry.get(), run, event.now())
                 : admission.submit(entry.get(), run, event.now());
         if (result instanceof AdmissionResult.Skipped skipped) {
+            if (skipped.reason() == AdmissionDecision.Skip.CORDONED) {
+                return new Outcome.NodesCordoned(event.job());
+            }
             return skipped.reason() == AdmissionDecision.Skip.QUEUE_FULL
                     ? new Outcome.QueueFull(event.job())
                     : new Outcome.NoTarget(event.job());

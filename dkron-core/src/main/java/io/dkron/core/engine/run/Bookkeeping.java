@@ -1,5 +1,6 @@
 package io.dkron.core.engine.run;
 
+import io.dkron.core.engine.notice.FailureCounter;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -35,6 +36,7 @@ record Bookkeeping(Jobs jobs, RunWatch watch) {
     void settled(JobEntry entry, RunGroup group, Instant now) {
         watch.settled(entry, group, now);
         JobStatus status = group.status();
+        new FailureCounter(watch).count(entry, group, now);
         Tally.Sums sums = entry.state().tally().sums();
         if (status == JobStatus.SUCCESS) {
             Duration took = group.took();

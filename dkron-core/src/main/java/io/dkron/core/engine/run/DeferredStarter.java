@@ -119,7 +119,8 @@ final class DeferredStarter {
 
     private void withoutNode(JobEntry entry, Execution waiting, Instant since, Instant now) {
         boolean excluded = placement.excludes(entry.definition(), waiting.node());
-        String reason = "node " + waiting.node() + (excluded ? " no longer matches the job" : " is gone");
+        String absent = placement.isCordoned(waiting.node()) ? " is cordoned" : " is gone";
+        String reason = "node " + waiting.node() + (excluded ? " no longer matches the job" : absent);
         Optional<Execution> instead = substitutes.replace(entry, waiting, reason, now);
         if (instead.isPresent()) {
             instead.filter(e -> e.state() == ExecutionState.RUNNING).ifPresent(e -> delivery.start(entry, e, now));

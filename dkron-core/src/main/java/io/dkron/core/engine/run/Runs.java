@@ -21,7 +21,9 @@ import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
+import io.dkron.core.maintenance.Cordon;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -45,6 +47,7 @@ public final class Runs {
             LeaderContext context,
             Jobs jobs,
             Members members,
+            Map<String, Cordon> cordons,
             Timers timers,
             Writes writes,
             SizeLimits sizes,
@@ -55,7 +58,7 @@ public final class Runs {
         RunNumbers numbers = new RunNumbers();
         NodeSlots slots = new NodeSlots(members);
         runs = new RunsByNode(jobs, slots);
-        placement = new Placement(context, members, runs, slots);
+        placement = new Placement(context, members, runs, slots, cordons);
         cancellations = new Cancellations(context.fence(), writes);
         OpenOrders orders = new OpenOrders(context.fence(), jobs, members, writes, runs, cancellations);
         SubstitutionHandler substitutes = new SubstitutionHandler(placement, slots, writes, numbers, finisher);
