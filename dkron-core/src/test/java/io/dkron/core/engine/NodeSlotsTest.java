@@ -12,6 +12,7 @@ import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Place;
 import io.dkron.core.job.RetryPolicy;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,6 +56,44 @@ class NodeSlotsTest {
 
         nodes.finish("filler-a", "a", SUCCESS);
         assertThat(nodes.running("all")).containsExactly("b", "a");
+    }
+
+    @Test
+    void aManualRunIsQueuedWhileAllNodesAreFullAndTakesTheFirstWithRoom() {
+        fill("a");
+        fill("b");
+        bench.save(on(1, "job"));
+
+        assertThat(bench.run("job")).isInstanceOf(Outcome.RunQueued.class);
+
+        nodes.finish("filler-b", "b", SUCCESS);
+        assertThat(nodes.running("job")).containsExactly("b");
+    }
+
+    @Test
+    void aJobThatStaysOnItsNodeWaitsForItAlthoughAnotherHasRoom() {
+        nodes.saveAndRun(on(1, "job").set(JobFields.PLACE, Place.SAME).set(JobFields.WEIGHT, 2));
+        String node = nodes.running("job").get(0);
+
+        assertThat(bench.run("job")).isInstanceOf(Outcome.RunQueued.class);
+
+        nodes.finish("job", node, SUCCESS);
+        assertThat(nodes.running("job")).containsExactly(node);
+    }
+
+    @Test
+    void aNodeThatStaysFullCollectsNoBacklog() {
+        fill("a");
+        bench.save(Bench.every("all", 1).set(JobFields.QUEUE_LIMIT, 3));
+        bench.passInSeconds(1);
+        nodes.finish("all", "b", SUCCESS);
+
+        bench.passInSeconds(50);
+        assertThat(nodes.states("all")).containsExactly(WAITING, SUCCESS);
+        assertThat(new QueueBench(bench).stored()).hasSize(3);
+
+        nodes.finish("filler-a", "a", SUCCESS);
+        assertThat(nodes.running("all")).containsExactlyInAnyOrder("a", "a", "b", "b");
     }
 
     @Test

@@ -10,17 +10,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Overlap;
 import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.job.Wave;
 import io.dkron.core.store.Limits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -126,6 +129,38 @@ class WavesTest {
 
         bench.finishAll(SUCCESS);
         assertThat(nodes.running("job")).containsExactly("b");
+    }
+
+    @Test
+    void aRunHoldsItsPoolThroughAllWavesAndPauses() {
+        new QueueBench(bench).pool("db", 1);
+        nodes.saveAndRun(rollout("3", "30s", 0).set(JobFields.POOLS, new TreeMap<>(Map.of("db", 1))));
+        nodes.saveAndRun(QueueBench.using("other", "db", 1));
+
+        bench.finishAll(SUCCESS);
+        bench.restart(Reason.NO_LEADER);
+        bench.passInSeconds(30);
+        assertThat(nodes.running("job")).containsExactly("d", "e");
+        assertThat(bench.executions("other")).isEmpty();
+
+        bench.finishAll(SUCCESS);
+        assertThat(nodes.running("other")).hasSize(5);
+    }
+
+    @Test
+    void aRunThatReplacesAnotherEndsItsLaterWavesToo() {
+        bench.save(rollout("2", "", 0)
+                .schedule("@every 60s")
+                .concurrency(Concurrency.FORBID)
+                .set(JobFields.OVERLAP, Overlap.REPLACE));
+        bench.passInSeconds(120);
+
+        bench.finishAll(CANCELLED);
+
+        assertThat(nodes.states("job"))
+                .containsExactly(
+                        CANCELLED, CANCELLED, CANCELLED, CANCELLED, CANCELLED, RUNNING, RUNNING, WAITING, WAITING,
+                        WAITING);
     }
 
     @Test
