@@ -5,6 +5,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.ConfigKey;
+import io.dkron.core.executor.ContainerKeys;
 import io.dkron.core.executor.Executor;
 import io.dkron.core.executor.Run;
 import io.dkron.core.executor.RunContext;
@@ -63,7 +64,7 @@ public final class ContainerExecutor implements Executor, AutoCloseable {
 
     @Override
     public List<ConfigKey> keys() {
-        return ContainerConfig.keys();
+        return ContainerKeys.all();
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.dkron.core.job;
 
-import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.problem.Validated;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The configuration of a job for the built-in executor {@code docker}. A plug-in can have the same name and other keys,
@@ -35,6 +35,23 @@ public record ContainerConfig(
         Duration startTimeout) {
     public static final String EXECUTOR = "docker";
     public static final String REGISTRY_SECRET = "registry_secret";
+    /** All keys of {@code executor_config}. */
+    public static final Set<String> KEYS = Set.of(
+            "image",
+            "command",
+            "shell",
+            "entrypoint",
+            "env",
+            SecretUse.VARIABLES,
+            "volumes",
+            "cwd",
+            "user",
+            "mem_limit",
+            "cpus",
+            "network",
+            "pull",
+            REGISTRY_SECRET,
+            "start_timeout");
 
     /** When the image is fetched from its registry. */
     public enum PullPolicy {
@@ -61,37 +78,5 @@ public record ContainerConfig(
     /** Reads {@code executor_config}. The fields of problems are its keys. */
     public static Validated<ContainerConfig> parse(Map<String, String> config) {
         return new ContainerConfigReader(config).read();
-    }
-
-    /** The keys, in the order in which to display them. */
-    public static List<ConfigKey> keys() {
-        return List.of(
-                new ConfigKey("image", true, false, "The image, such as alpine:3.20 or registry.example.com/app:7."),
-                key("command", "What to run; by default the image's own command."),
-                key("shell", "Run the command by the image's /bin/sh -c; otherwise it is split into words."),
-                key("entrypoint", "Program and arguments before the command, in place of the image's."),
-                new ConfigKey(
-                        "env",
-                        false,
-                        true,
-                        "K=V,K2=V2, added to the environment; or a JSON object, for values with commas."),
-                key(
-                        SecretUse.VARIABLES,
-                        "VARIABLE=NAME,… or a JSON object: variables that hold secrets, by their names."),
-                key("volumes", "host:container,… with :ro for read-only; the node's container-mounts must allow them."),
-                key("cwd", "Working directory in the container."),
-                key("user", "user or user:group in the container, as names or numbers."),
-                key("mem_limit", "Limit of memory, such as 512MB; the container is killed above it."),
-                key("cpus", "How many cores it may use, such as 0.5."),
-                key("network", "One of the node's container-networks; by default the first."),
-                key("pull", "When to pull the image: missing (the default), always or never."),
-                key(REGISTRY_SECRET, "Name of a secret that holds user:password for the image's registry."),
-                key(
-                        "start_timeout",
-                        "How long pulling and starting may take, and the engine may be away; 5m by default."));
-    }
-
-    private static ConfigKey key(String name, String text) {
-        return new ConfigKey(name, false, false, text);
     }
 }

@@ -1,6 +1,5 @@
 package io.dkron.core.job;
 
-import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.job.ContainerConfig.PullPolicy;
 import io.dkron.core.job.ContainerConfig.Volume;
 import io.dkron.core.problem.Problems;
@@ -75,10 +74,8 @@ final class ContainerConfigReader {
 
     /** Ignoring a key such as {@code read_only} would run the job with less protection than its author expects. */
     private void refuseUnknownKeys() {
-        List<String> known =
-                ContainerConfig.keys().stream().map(ConfigKey::name).toList();
         config.keySet().stream()
-                .filter(key -> !known.contains(key))
+                .filter(key -> !ContainerConfig.KEYS.contains(key))
                 .limit(JobJson.MOST_FAULTS)
                 .forEach(key -> problems.add(shortened(key), "is not a key of this executor"));
     }

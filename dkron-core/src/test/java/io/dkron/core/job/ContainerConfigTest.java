@@ -3,6 +3,8 @@ package io.dkron.core.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dkron.core.executor.ConfigKey;
+import io.dkron.core.executor.ContainerKeys;
 import io.dkron.core.job.ContainerConfig.Volume;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
@@ -80,6 +82,13 @@ class ContainerConfigTest {
                 .extracting(Problem::field)
                 .containsExactly(key);
         assertThat(saved(config, Map.of()).executorConfig()).isEqualTo(config);
+    }
+
+    @Test
+    void eachKeyIsDescribed() {
+        assertThat(ContainerKeys.all())
+                .extracting(ConfigKey::name)
+                .containsExactlyInAnyOrderElementsOf(ContainerConfig.KEYS);
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.executor.ConfigKey;
+import io.dkron.core.executor.ContainerKeys;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
@@ -40,10 +41,8 @@ record Offers(List<Installed> executors, List<Installed> processors) {
             doubts.add("executor " + job.executor() + hint);
         }
         if (job.executor().equals(ContainerConfig.EXECUTOR) && hasBuiltInContainers()) {
-            List<String> known =
-                    ContainerConfig.keys().stream().map(ConfigKey::name).toList();
             ContainerConfig.parse(job.executorConfig()).problems().stream()
-                    .filter(problem -> known.contains(problem.field())) // see unknownKeys for the others
+                    .filter(problem -> ContainerConfig.KEYS.contains(problem.field())) // see unknownKeys for the others
                     .forEach(problem ->
                             doubts.add(problem.field() + " " + problem.message() + "; runs of this job fail"));
         }
@@ -55,7 +54,7 @@ record Offers(List<Installed> executors, List<Installed> processors) {
     }
 
     private boolean hasBuiltInContainers() {
-        return executors.stream().anyMatch(each -> each.keys().equals(ContainerConfig.keys()));
+        return executors.stream().anyMatch(each -> each.keys().equals(ContainerKeys.all()));
     }
 
     private static List<String> names(List<Installed> all) {

@@ -4,6 +4,7 @@ import io.dkron.agent.gossip.Peer;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.executor.ConfigKey;
+import io.dkron.core.executor.ContainerKeys;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.ContainerConfig;
@@ -95,7 +96,7 @@ public final class Membership implements ClusterService.View {
         if (cluster.peers().all().stream()
                 .map(Peer::member)
                 .anyMatch(member -> member.alive() && member.runsContainers())) {
-            own.putIfAbsent(ContainerConfig.EXECUTOR, ContainerConfig.keys()); // often only agents have it
+            own.putIfAbsent(ContainerConfig.EXECUTOR, ContainerKeys.all()); // often only agents have it
         }
         return offers().entrySet().stream()
                 .map(each -> new Installed(

@@ -1,0 +1,44 @@
+package io.dkron.core.executor;
+
+import io.dkron.core.job.ContainerConfig;
+import io.dkron.core.job.SecretUse;
+import java.util.List;
+
+/** Describes the keys of the built-in executor {@code docker}. Servers offer them also if only agents have it. */
+public final class ContainerKeys {
+    private ContainerKeys() {}
+
+    /** The keys, in the order in which to display them. */
+    public static List<ConfigKey> all() {
+        return List.of(
+                new ConfigKey("image", true, false, "The image, such as alpine:3.20 or registry.example.com/app:7."),
+                key("command", "What to run; by default the image's own command."),
+                key("shell", "Run the command by the image's /bin/sh -c; otherwise it is split into words."),
+                key("entrypoint", "Program and arguments before the command, in place of the image's."),
+                new ConfigKey(
+                        "env",
+                        false,
+                        true,
+                        "K=V,K2=V2, added to the environment; or a JSON object, for values with commas."),
+                key(
+                        SecretUse.VARIABLES,
+                        "VARIABLE=NAME,… or a JSON object: variables that hold secrets, by their names."),
+                key("volumes", "host:container,… with :ro for read-only; the node's container-mounts must allow them."),
+                key("cwd", "Working directory in the container."),
+                key("user", "user or user:group in the container, as names or numbers."),
+                key("mem_limit", "Limit of memory, such as 512MB; the container is killed above it."),
+                key("cpus", "How many cores it may use, such as 0.5."),
+                key("network", "One of the node's container-networks; by default the first."),
+                key("pull", "When to pull the image: missing (the default), always or never."),
+                key(
+                        ContainerConfig.REGISTRY_SECRET,
+                        "Name of a secret that holds user:password for the image's registry."),
+                key(
+                        "start_timeout",
+                        "How long pulling and starting may take, and the engine may be away; 5m by default."));
+    }
+
+    private static ConfigKey key(String name, String text) {
+        return new ConfigKey(name, false, false, text);
+    }
+}
