@@ -131,8 +131,9 @@ public final class JobFields {
             .add();
 
     public static final JobField<String> EXECUTOR = field("executor", text("executor"), FieldGroup.EXECUTOR, "Executor")
-            .help("How the job runs: shell, http, grpc, a message broker or a plug-in's executor. Without one, every"
-                    + " run fails.")
+            .help(
+                    "How the job runs: shell, http, grpc, docker, a message broker or a plug-in's executor. Without one, every"
+                            + " run fails.")
             .example("shell")
             .written(ALWAYS)
             .add();

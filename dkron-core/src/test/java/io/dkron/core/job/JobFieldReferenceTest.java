@@ -65,7 +65,7 @@ class JobFieldReferenceTest {
             case GENERAL -> "[name and labels](#name-and-labels)";
             case EXECUTOR ->
                 "[shell](#the-shell-executor), [http](#the-http-executor), [grpc](#the-grpc-executor),"
-                        + " [brokers](brokers.md)";
+                        + " [docker](containers.md), [brokers](brokers.md)";
             case PARAMETERS -> "[parameters](parameters.md)";
             case SCHEDULE ->
                 "[schedules](#schedules), [time zones](#time-zones)," + " [start and end](#start-end-and-disabling)";
