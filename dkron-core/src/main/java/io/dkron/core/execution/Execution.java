@@ -35,6 +35,7 @@ import java.util.SortedMap;
  * @param result the values that it hands on to its followers; usually empty
  * @param wave the number of its wave, from 1; 0 if its group does not run in waves
  * @param firstNode the node of the first attempt, if this is a retry on another node; usually empty
+ * @param details what its executor said about it, such as its container; usually none
  */
 public record Execution(
         ExecutionId id,
@@ -59,7 +60,8 @@ public record Execution(
         RunInput input,
         SortedMap<String, String> result,
         int wave,
-        Optional<String> firstNode) {
+        Optional<String> firstNode,
+        RunDetails details) {
 
     public Execution {
         Objects.requireNonNull(termination, "termination");
@@ -80,6 +82,7 @@ public record Execution(
         Objects.requireNonNull(input, "input");
         result = RunInput.copyOf(result);
         Objects.requireNonNull(firstNode, "firstNode");
+        Objects.requireNonNull(details, "details");
         if (state.ended() != finishedAt.isPresent()) {
             throw new IllegalArgumentException("execution " + id + ": " + state + " with end " + finishedAt);
         }
@@ -129,7 +132,8 @@ public record Execution(
                 RunInput.NONE,
                 Collections.emptySortedMap(),
                 0,
-                Optional.empty());
+                Optional.empty(),
+                RunDetails.NONE);
     }
 
     /** An execution without termination and callers. Plug-ins may be compiled against this constructor. */
@@ -307,6 +311,7 @@ public record Execution(
         private SortedMap<String, String> result;
         private int wave;
         private Optional<String> firstNode;
+        private RunDetails details;
 
         private Builder(Execution from) {
             id = from.id;
@@ -332,6 +337,7 @@ public record Execution(
             result = from.result;
             wave = from.wave;
             firstNode = from.firstNode;
+            details = from.details;
         }
 
         public Builder id(ExecutionId value) {
@@ -449,6 +455,11 @@ public record Execution(
             return this;
         }
 
+        public Builder details(RunDetails value) {
+            details = value;
+            return this;
+        }
+
         public Execution build() {
             return new Execution(
                     id,
@@ -473,7 +484,8 @@ public record Execution(
                     input,
                     result,
                     wave,
-                    firstNode);
+                    firstNode,
+                    details);
         }
     }
 }

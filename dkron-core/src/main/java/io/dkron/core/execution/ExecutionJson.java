@@ -50,6 +50,7 @@ public final class ExecutionJson {
             "result",
             "wave",
             "first_node",
+            "details",
             "notifications");
     private static final Set<String> NOTIFICATION = Set.of("channel", "event", "state", "attempts", "at", "error");
     private static final String DELIVERED = "delivered";
@@ -109,6 +110,7 @@ public final class ExecutionJson {
                     .text("state", e.state().text());
             terminationAndCallers(json, e);
             placement(json, e);
+            e.details().write(json);
         }
         if (v4 && cut) {
             json.number("output_size", e.output().size());
@@ -215,6 +217,7 @@ public final class ExecutionJson {
                     .text("state", e.state().text());
             terminationAndCallers(json, e);
             placement(json, e);
+            e.details().write(json);
             e.scheduledAt().ifPresent(t -> json.time("scheduled_at", t));
             RunInputJson.write(json, e.input());
             if (!e.result().isEmpty()) {
@@ -311,7 +314,8 @@ public final class ExecutionJson {
                 RunInputJson.read(in, problems),
                 in.texts("result"),
                 (int) in.integer("wave", 0, Integer.MAX_VALUE, 0),
-                Optional.of(in.text("first_node", "")).filter(node -> !node.isEmpty()));
+                Optional.of(in.text("first_node", "")).filter(node -> !node.isEmpty()),
+                RunDetails.of(in.texts("details")));
     }
 
     private static OptionalInt exitCode(JsonFields in) {

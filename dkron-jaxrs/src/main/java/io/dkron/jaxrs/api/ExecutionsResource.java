@@ -84,7 +84,7 @@ public class ExecutionsResource {
     @Path("{id}")
     public Response get(@Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
         int limit = outputLimit(Call.of(http).query());
-        return Rendered.execution(http, executions.shown(List.of(found(job, id)), limit))
+        return Rendered.execution(http, executions.shown(List.of(executions.withDetails(found(job, id))), limit))
                 .build();
     }
 

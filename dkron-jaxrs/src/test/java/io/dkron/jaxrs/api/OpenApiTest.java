@@ -12,6 +12,7 @@ import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Notification;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunTicket;
@@ -102,6 +103,7 @@ class OpenApiTest {
                 .result(new TreeMap<>(Map.of("rows", "42")))
                 .wave(1)
                 .firstNode(Optional.of("m"))
+                .details(RunDetails.NONE.with(RunDetails.CONTAINER_ID, "c1"))
                 .build()
                 .told(List.of(new Notification(
                         Notification.Channel.MAIL, Notification.Moment.END, false, 3, Instant.EPOCH, "no")));

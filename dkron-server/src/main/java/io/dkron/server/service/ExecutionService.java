@@ -5,6 +5,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -114,6 +115,18 @@ public final class ExecutionService {
         Optional<Execution> listed = lists.known(job, id.number())
                 .flatMap(all -> all.stream().filter(e -> e.id().equals(id)).findFirst());
         return listed.or(() -> stored.find(job, id, 0)).map(this::known);
+    }
+
+    /** The execution with what its node says about its container, if one runs for it. That may take a call to the node. */
+    public Execution withDetails(Execution execution) {
+        boolean inContainer = execution.state() == ExecutionState.RUNNING
+                && model.jobs()
+                        .find(execution.job())
+                        .filter(found -> found.job().definition().executor().equals(ContainerConfig.EXECUTOR))
+                        .isPresent();
+        return inContainer
+                ? execution.with().details(outputs.details(execution)).build()
+                : execution;
     }
 
     /**
