@@ -2,6 +2,7 @@ package io.dkron.core.access;
 
 import io.dkron.core.feature.Feature;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -110,8 +111,15 @@ public record Account(
 
     /** The features that it uses. A session uses none: a login must work during an upgrade. */
     public Set<Feature> features() {
-        boolean limited = kind != Kind.SESSION
-                && grants.stream().anyMatch(grant -> !grant.nodes().isNone());
-        return limited ? Set.of(Feature.NODE_LIMITS) : Set.of();
+        Set<Feature> used = EnumSet.noneOf(Feature.class);
+        for (Grant grant : kind == Kind.SESSION ? List.<Grant>of() : grants) {
+            if (!grant.nodes().isNone()) {
+                used.add(Feature.NODE_LIMITS);
+            }
+            if (grant.role() == Role.WORK) {
+                used.add(Feature.WORKERS);
+            }
+        }
+        return used;
     }
 }

@@ -40,6 +40,13 @@ public record Caller(String name, List<Grant> grants) {
         return grants.stream().anyMatch(grant -> grant.allows(needed, job));
     }
 
+    /** Whether this caller may act as a worker of the application. */
+    public boolean mayWork(String app) {
+        return grants.stream()
+                .anyMatch(grant ->
+                        grant.role().covers(Role.WORK) && (grant.unlimited() || Glob.matches(grant.scope(), app)));
+    }
+
     /** The grants with which this caller may save the job: they cover it, and it has the tags that they require. */
     public List<Grant> grantsToSave(JobDefinition job) {
         return grants.stream()

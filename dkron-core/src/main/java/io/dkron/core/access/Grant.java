@@ -10,7 +10,7 @@ import java.util.Optional;
  * A role, for all jobs or for some.
  *
  * @param scope which jobs: {@code billing-*} by name, {@code team=billing} by metadata; empty for all, and for what concerns
- *     no job
+ *     no job. For {@link Role#WORK}, which applications
  * @param nodes where the jobs that are saved with it may run
  */
 public record Grant(Role role, String scope, NodeLimit nodes) {
@@ -45,7 +45,8 @@ public record Grant(Role role, String scope, NodeLimit nodes) {
         return Role.of(head.get(0))
                 .flatMap(role ->
                         NodeLimit.parse(head.subList(1, head.size())).map(nodes -> new Grant(role, scope, nodes)))
-                .filter(grant -> sensible && (grant.role != Role.ADMIN || grant.unrestricted()));
+                .filter(grant -> sensible && (grant.role != Role.ADMIN || grant.unrestricted()))
+                .filter(grant -> grant.role != Role.WORK || (grant.nodes.isNone() && !scope.contains("=")));
     }
 
     /** The same grant with another limit to nodes. */

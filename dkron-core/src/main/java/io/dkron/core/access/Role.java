@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a caller may do; each role includes those before it. */
+/** What a caller may do; up to {@link #ADMIN}, each role includes those before it. */
 public enum Role {
     /** See jobs, executions and members. */
     READ,
@@ -13,7 +13,9 @@ public enum Role {
     /** Create, change and delete jobs: whoever may do that runs commands on every node that a job can reach. */
     EDIT,
     /** Members, the store, restoring, and who else has access. */
-    ADMIN;
+    ADMIN,
+    /** Declare and run the jobs of an application. It includes no other role, and only {@link #ADMIN} includes it. */
+    WORK;
 
     /** The role of this name, in any case. */
     public static Optional<Role> of(String text) {
@@ -29,6 +31,6 @@ public enum Role {
 
     /** Whether a caller with this role may do what needs the other. */
     public boolean covers(Role needed) {
-        return compareTo(needed) >= 0;
+        return this == WORK ? needed == WORK : this == ADMIN || compareTo(needed) >= 0;
     }
 }

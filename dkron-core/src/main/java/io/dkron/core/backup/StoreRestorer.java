@@ -38,6 +38,8 @@ public final class StoreRestorer {
     /** What a cluster has before it is used, or after all jobs were deleted. */
     private static final Set<StoredKind<?>> INCIDENTAL = Set.of(
             StoredKinds.ACCOUNTS,
+            StoredKinds.APPLICATIONS,
+            StoredKinds.DECLARATIONS,
             StoredKinds.HISTORY,
             StoredKinds.CLOSED_DAYS,
             StoredKinds.CLOSED_HOURS,

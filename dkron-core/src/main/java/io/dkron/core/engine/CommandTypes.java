@@ -9,6 +9,7 @@ import io.dkron.core.engine.RequestRecord.Kind;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.worker.WorkerRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,6 +102,13 @@ public final class CommandTypes {
                             Stream.of(new ChangeTarget("alert", alert.kind().text() + "/" + alert.job())))
                     .sentInOwnMessage(),
             repeatable(Event.Note.class).dependsOn(note -> Stream.empty()).sentInOwnMessage(),
+            repeatable(Event.Work.class)
+                    .needs(work -> work.work().kind() == WorkerRequest.Kind.DESCRIBE ? Role.READ : Role.WORK)
+                    .dependsOn(work -> Stream.empty())
+                    .sentAs(
+                            "work",
+                            work -> work.work().toJson(),
+                            (now, request, in) -> new Event.Work(now, request, WorkerRequest.fromJson(in))),
             repeatable(Event.AcceptRollback.class).sentInOwnMessage(),
             repeatable(Event.ChangeRecord.class)
                     .needs(command -> command.change().kind().role().orElseThrow())

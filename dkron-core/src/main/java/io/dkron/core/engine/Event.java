@@ -18,6 +18,8 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.worker.WorkerCall;
+import io.dkron.core.worker.WorkerRequest;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
@@ -482,4 +484,20 @@ public sealed interface Event {
      * @param id the execution; empty for all unfinished executions of the job
      */
     record CancelExecutions(Instant now, Request request, JobName job, Optional<ExecutionId> id) implements Command {}
+
+    /**
+     * A request of a worker, or a question about workers. Answered by {@link Outcome.Reply}, a poll up to 20 s later; or by
+     * {@link Outcome.NotRegistered}, {@link Outcome.Invalid}, {@link Outcome.CapacityExceeded}.
+     */
+    record Work(Instant now, Request request, WorkerRequest work) implements Command {
+        @Override
+        public Set<Feature> features() {
+            if (!(work.call() instanceof WorkerCall.Register register)) {
+                return Set.of(); // all else concerns what a registration has created
+            }
+            Set<Feature> used = EnumSet.of(Feature.WORKERS);
+            register.deployment().jobs().forEach(job -> used.addAll(JobFeatures.of(job)));
+            return used;
+        }
+    }
 }

@@ -7,6 +7,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Problem;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -239,4 +240,15 @@ public sealed interface Outcome {
      * (protocol P16).
      */
     record Unavailable(String requestId, String reason) implements Outcome {}
+
+    /** @param body the response to an {@link Event.Work} as JSON values; nobody may change it */
+    record Reply(Map<String, Object> body) implements Outcome {
+        @Override
+        public boolean done() {
+            return true;
+        }
+    }
+
+    /** This leader does not know the worker, which has to register again. */
+    record NotRegistered() implements Outcome {}
 }

@@ -19,8 +19,10 @@ import io.dkron.core.history.Change;
 import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
+import io.dkron.core.job.JobState;
 import io.dkron.core.job.SecretUse;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.kind.StoredKind.Limit;
@@ -38,6 +40,7 @@ import io.dkron.core.secret.Secret;
 import io.dkron.core.secret.SecretRecords;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.Keys;
+import io.dkron.core.worker.DeploymentHistory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -119,6 +122,25 @@ public final class StoredKinds {
                     .namedBy(QueuedRun::id)
                     .ifDamaged("this run does not start")
                     .readAtTakeover());
+
+    public static final StoredKind<DeploymentHistory> APPLICATIONS = register(StoredKind.of(
+                    "application",
+                    "_dkron/apps/",
+                    USER_DATA,
+                    Codec.of(DeploymentHistory::write, DeploymentHistory::read))
+            .ifDamaged("the next deployment that registers counts as the newest")
+            .readAtTakeover());
+
+    /** By the name of a job: the declaration that its application applied last, in the form of a new job. */
+    public static final StoredKind<JobDefinition> DECLARATIONS = register(StoredKind.<JobDefinition>of(
+                    "declaration",
+                    "_dkron/declarations/",
+                    USER_DATA,
+                    Codec.of(
+                            declared -> JobJson.store(new Job(declared, JobState.created("", Instant.EPOCH))),
+                            value -> JobJson.read(value).definition()))
+            .ifDamaged("all declared fields of this job are written again")
+            .readAtTakeover());
 
     public static final StoredKind<ClosedDays> CLOSED_DAYS = register(StoredKind.of(
                     "closed-days",

@@ -27,6 +27,9 @@ public final class JobFeatures {
         if (At.withGrace(schedule).isPresent()) {
             used.add(Feature.GRACE_PERIODS);
         }
+        if (WorkerTarget.of(job).isPresent()) {
+            used.add(Feature.WORKERS);
+        }
         return used;
     }
 }

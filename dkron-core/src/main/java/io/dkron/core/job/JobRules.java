@@ -41,6 +41,7 @@ public final class JobRules {
         if (job.executor().equals("shell")) {
             shell(job, problems);
         }
+        WorkerTarget.of(job).ifPresent(target -> target.check(problems));
         SecretUse.check(job.executor(), job.executorConfig(), problems);
         ParameterUse.check(job, problems);
         boolean ordered = job.startsAt().isEmpty()
@@ -103,7 +104,7 @@ public final class JobRules {
         }
         if (job.executor().isEmpty()) {
             doubts.add("no executor: runs of this job fail");
-        } else if (!hasExecutor.test(job.executor())) {
+        } else if (WorkerTarget.of(job).isEmpty() && !hasExecutor.test(job.executor())) {
             doubts.add("no live member has executor " + job.executor());
         }
         CallDoubts.of(job, doubts);

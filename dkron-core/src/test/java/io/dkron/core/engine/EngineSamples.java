@@ -25,6 +25,7 @@ import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
+import io.dkron.core.worker.WorkerRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -79,6 +80,14 @@ public final class EngineSamples {
                         new Suspension("s1", "billing-*", new MaintenanceWindow("é", NOW, Optional.of(NOW), "anna"))),
                 new Event.Resume(NOW, REQUEST, "job:" + JOB),
                 new Event.Pause(NOW, REQUEST, true),
+                new Event.Work(
+                        NOW,
+                        REQUEST,
+                        WorkerRequest.parse(
+                                WorkerRequest.Kind.REGISTER,
+                                "billing",
+                                "w1",
+                                Map.of("version", "é", "host", "h", "jobs", List.of(Map.of("name", "mail"))))),
                 new Event.CancelExecutions(NOW, REQUEST, JOB, Optional.of(ID)),
                 new Event.CancelExecutions(NOW, REQUEST, JOB, Optional.empty()),
                 new Event.ChangeAccess(

@@ -15,6 +15,7 @@ import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeJson;
 import io.dkron.core.store.Batch;
@@ -817,6 +818,7 @@ final class HistoryChecker {
     private static boolean retimed(JobDefinition a, JobDefinition b) {
         return !Objects.equals(a.schedule(), b.schedule())
                 || a.disabled() != b.disabled()
+                || WorkerTarget.isRetired(a) != WorkerTarget.isRetired(b)
                 || !a.parent().equals(b.parent())
                 || !a.startsAt().equals(b.startsAt())
                 || !a.expiresAt().equals(b.expiresAt());

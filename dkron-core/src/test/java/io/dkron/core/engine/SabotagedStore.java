@@ -3,6 +3,7 @@ package io.dkron.core.engine;
 import io.dkron.core.engine.SimulatedCluster.Sabotage;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.store.Batch;
@@ -45,8 +46,19 @@ final class SabotagedStore implements Store {
                         batch,
                         (key, value) ->
                                 value.isEmpty() && key.startsWith(StoredKinds.PENDING_RUNS.prefix(layout.keys()))));
+            case CLAIM -> inner.commit(without(batch, this::isClaim));
             default -> inner.commit(batch);
         };
+    }
+
+    private boolean isClaim(String key, Optional<byte[]> value) {
+        if (value.isEmpty() || !key.startsWith(StoredKinds.EXECUTIONS.prefix(layout.keys()))) {
+            return false;
+        }
+        ExecutionId id =
+                ExecutionId.parse(key.substring(key.lastIndexOf('/') + 1)).orElseThrow();
+        Execution execution = layout.executions().read(id, value.get());
+        return !execution.state().ended() && WorkerClaim.of(execution).isPresent();
     }
 
     private static Batch without(Batch batch, BiPredicate<String, Optional<byte[]>> dropped) {

@@ -52,6 +52,10 @@ final class SimulatedCluster {
         PENDING,
         /** A member that is away is taken for one that left for good. */
         MEMORY,
+        /** A worker's claim is not stored. */
+        CLAIM,
+        /** A worker starts what it is offered, before its claim is granted. */
+        OFFER,
         /** A member that takes nothing new is taken for one that is away. */
         DRAINING
     }
@@ -127,7 +131,11 @@ final class SimulatedCluster {
 
     /** Whether nothing has been in the way of that node for long. */
     private boolean wasThere(String name) {
-        return agent(name).node.works() && agent(name).node.unchanged().compareTo(LONG) > 0;
+        return agents.stream()
+                .map(agent -> agent.node)
+                .anyMatch(node -> node.name.equals(name)
+                        && node.works()
+                        && node.unchanged().compareTo(LONG) > 0);
     }
 
     EngineSettings settings(String name) {
@@ -165,6 +173,7 @@ final class SimulatedCluster {
                         || sabotage == Sabotage.TODO
                         || sabotage == Sabotage.OUTBOX
                         || sabotage == Sabotage.PENDING
+                        || sabotage == Sabotage.CLAIM
                 ? new SabotagedStore(seen, layout, sabotage)
                 : seen;
     }

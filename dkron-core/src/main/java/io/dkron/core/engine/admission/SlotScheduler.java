@@ -6,6 +6,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Place;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Rank;
 import java.util.ArrayList;
@@ -47,8 +48,8 @@ final class SlotScheduler {
     /** @param nodes equal for jobs that the same nodes have room for */
     private record Demand(SortedMap<String, Integer> pools, List<?> nodes) {
         static Demand of(JobDefinition job) {
-            boolean ownNodes =
-                    job.get(JobFields.PLACE) == Place.SAME || job.executor().equals("worker");
+            boolean ownNodes = job.get(JobFields.PLACE) == Place.SAME
+                    || WorkerTarget.of(job).isPresent();
             List<?> nodes =
                     ownNodes ? List.of(job.name()) : List.of(job.tags(), job.executor(), job.get(JobFields.WEIGHT));
             return new Demand(job.get(JobFields.POOLS), nodes);

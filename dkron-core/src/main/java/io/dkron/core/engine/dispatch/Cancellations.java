@@ -5,6 +5,7 @@ import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunKey;
+import io.dkron.core.execution.WorkerClaim;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,15 +15,21 @@ import java.util.function.Predicate;
 public final class Cancellations {
     private final Fence fence;
     private final Writes writes;
+    private final WorkerDispatch workers;
     private final Set<RunKey> wanted = new LinkedHashSet<>();
 
-    public Cancellations(Fence fence, Writes writes) {
+    public Cancellations(Fence fence, Writes writes, WorkerDispatch workers) {
         this.fence = fence;
         this.writes = writes;
+        this.workers = workers;
     }
 
     /** Ends a running execution. */
     public void cancel(Execution execution) {
+        if (WorkerClaim.isForWorker(execution)) {
+            workers.cancel(execution);
+            return;
+        }
         wanted.add(execution.key());
         send(execution.node(), List.of(execution.key()));
     }

@@ -15,6 +15,7 @@ import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
+import io.dkron.core.execution.WorkerClaim;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class Delivery {
     private final Timers timers;
     private final Writes writes;
     private final OpenOrders orders;
+    private final WorkerDispatch workers;
     private final NotificationPolicy notifications;
     private final SubstitutionHandler substitutes;
     private final ExecutionFinisher finisher;
@@ -48,6 +50,7 @@ public final class Delivery {
             Timers timers,
             Writes writes,
             OpenOrders orders,
+            WorkerDispatch workers,
             NotificationPolicy notifications,
             SubstitutionHandler substitutes,
             ExecutionFinisher finisher) {
@@ -58,6 +61,7 @@ public final class Delivery {
         this.timers = timers;
         this.writes = writes;
         this.orders = orders;
+        this.workers = workers;
         this.notifications = notifications;
         this.substitutes = substitutes;
         this.finisher = finisher;
@@ -67,6 +71,10 @@ public final class Delivery {
     public void start(JobEntry entry, Execution execution, Instant now) {
         notifications.started(entry, execution, now);
         jobs.lookAgain(entry);
+        if (WorkerClaim.isForWorker(execution)) {
+            workers.offer(entry, execution, now);
+            return;
+        }
         OpenOrder order = Orders.of(execution, entry, now, deadline(now));
         orders.add(order, execution);
         if (order.fault.isEmpty()) {
@@ -87,6 +95,9 @@ public final class Delivery {
     /** The execution has ended, or its job is gone: nothing more is sent about it. */
     public void forget(Execution execution) {
         orders.forget(execution);
+        if (WorkerClaim.isForWorker(execution)) {
+            workers.forget(execution);
+        }
     }
 
     /** The orders of one call have arrived, or not. */

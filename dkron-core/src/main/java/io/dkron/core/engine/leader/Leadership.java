@@ -1,5 +1,6 @@
 package io.dkron.core.engine.leader;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.Progress;
 import io.dkron.core.engine.Effect;
@@ -53,6 +54,9 @@ import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.engine.state.Timers;
+import io.dkron.core.engine.worker.Applications;
+import io.dkron.core.engine.worker.JobDeclarer;
+import io.dkron.core.engine.worker.Workers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
@@ -89,6 +93,8 @@ final class Leadership {
     private final Outbox outbox;
     private final Retention retention;
     private final Runs runs;
+    private final Applications applications;
+    private final Workers workers;
     private final DependentStarter dependents;
     private final Firing firing;
     private final QueueDispatcher queue;
@@ -128,6 +134,7 @@ final class Leadership {
         outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
+        applications = new Applications(context, jobs);
         runs = new Runs(
                 context,
                 jobs,
@@ -138,6 +145,7 @@ final class Leadership {
                 sizes,
                 retention,
                 notifications,
+                applications,
                 this::succeeded);
         PendingRuns pending = new PendingRuns(commits);
         MissedRunReporter misses = new MissedRunReporter(commits, notifications, outbox);
@@ -161,7 +169,22 @@ final class Leadership {
                 removal,
                 takeover.paused());
         maintenance = new MaintenanceHandler(records, jobs, commits, admission, firing);
-        requests = requests(sizes, records, takeover);
+        ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
+        RecordRequests recordRequests = new RecordRequests(
+                records,
+                jobs,
+                sizes,
+                changes,
+                List.of(
+                        new SecretHooks(),
+                        new PoolHooks(jobs, queue),
+                        new CordonHooks(maintenance),
+                        new CalendarHooks(commits, jobs, firing)));
+        requests = requests(sizes, records, recordRequests, changes, takeover);
+        JobDeclarer declarer =
+                new JobDeclarer(jobs, saving, commits, job -> recordRequests.problems(job, Caller.NOBODY));
+        workers = new Workers(
+                context, applications, jobs, timers, commits, runs, changes, declarer, admission::membersChanged);
         load(takeover);
         alerts = new Alerts(context, jobs, commits, notifications);
         days = new DayClosing(layout.keys(), jobs, commits, takeover.days(), context.electedAt());
@@ -169,11 +192,15 @@ final class Leadership {
                 layout.keys(), jobs, commits, takeover.single(StoredKinds.CLOSED_HOURS), context.electedAt());
     }
 
-    private Requests requests(SizeLimits sizes, ManagedRecords records, Takeover takeover) {
+    private Requests requests(
+            SizeLimits sizes,
+            ManagedRecords records,
+            RecordRequests recordRequests,
+            ChangeLog changes,
+            Takeover takeover) {
         Layout layout = context.layout();
         ChangeTargets targets = new ChangeTargets(jobs, removal);
         Replies replies = new Replies(commits, targets);
-        ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
         return new Requests(
                 memory,
                 context.settings().jobsHeap(),
@@ -186,16 +213,7 @@ final class Leadership {
                         commits,
                         changes,
                         takeover.records(StoredKinds.ACCOUNTS).values()),
-                new RecordRequests(
-                        records,
-                        jobs,
-                        sizes,
-                        changes,
-                        List.of(
-                                new SecretHooks(),
-                                new PoolHooks(jobs, queue),
-                                new CordonHooks(maintenance),
-                                new CalendarHooks(commits, jobs, firing))),
+                recordRequests,
                 new SuspensionRequests(records, jobs, maintenance, replies, changes),
                 new JobRequests(
                         layout.keys().paused(),
@@ -245,7 +263,7 @@ final class Leadership {
 
     /** Goes on with what an earlier leader left unfinished. */
     void recover(Takeover takeover, ClockRules clock) {
-        new Recovery(takeover, uids, jobs, commits, runs, dependents, saving, removal, outbox).run(clock);
+        new Recovery(takeover, uids, jobs, commits, runs, workers, dependents, saving, removal, outbox).run(clock);
         queue.recover(takeover.records(StoredKinds.QUEUED_RUNS).values(), mayHaveStarted(takeover), clock);
         maintenance.recover(clock.now());
         admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
@@ -315,7 +333,10 @@ final class Leadership {
     void ask(Event.Command asked, Instant now) {
         hours.elapse(now);
         maintenance.elapse(now);
-        commits.using(asked.features(), () -> requests.handle(asked, now));
+        applications.elapse(now);
+        commits.using(
+                asked.features(),
+                asked instanceof Event.Work work ? () -> workers.handle(work, now) : () -> requests.handle(asked, now));
     }
 
     /**
@@ -343,6 +364,7 @@ final class Leadership {
 
     /** Does what is due by now, whatever the event was. */
     void elapse(Instant now) {
+        applications.elapse(now);
         days.elapse(now);
         hours.elapse(now);
         maintenance.elapse(now);
@@ -355,6 +377,7 @@ final class Leadership {
         queue.dispatch(now); // what waits comes before what falls due
         firing.fire(now);
         queue.dispatch(now);
+        workers.settle(now);
         alerts.elapse(now);
         commits.forgetRequests(now);
     }

@@ -14,6 +14,7 @@ import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.engine.worker.Workers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination;
@@ -30,6 +31,7 @@ final class Recovery {
     private final Jobs jobs;
     private final CommitQueue commits;
     private final Runs runs;
+    private final Workers workers;
     private final DependentStarter dependents;
     private final Saving saving;
     private final Removal removal;
@@ -42,6 +44,7 @@ final class Recovery {
             Jobs jobs,
             CommitQueue commits,
             Runs runs,
+            Workers workers,
             DependentStarter dependents,
             Saving saving,
             Removal removal,
@@ -51,6 +54,7 @@ final class Recovery {
         this.jobs = jobs;
         this.commits = commits;
         this.runs = runs;
+        this.workers = workers;
         this.dependents = dependents;
         this.saving = saving;
         this.removal = removal;
@@ -79,6 +83,7 @@ final class Recovery {
             commits.endStep();
         }
         steps.finish();
+        workers.recover(takeover);
         removal.resume();
         outbox.resume(takeover.notices(), now);
     }
@@ -114,6 +119,9 @@ final class Recovery {
             }
         }
         for (Execution execution : entry.unsettled()) {
+            if (workers.recover(entry, execution, now)) {
+                continue;
+            }
             if (execution.state() == ExecutionState.WAITING
                     && entry.definition().disabled()) {
                 saving.drop(entry, execution, now);

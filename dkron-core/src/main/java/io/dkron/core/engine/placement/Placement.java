@@ -1,16 +1,19 @@
 package io.dkron.core.engine.placement;
 
 import io.dkron.core.cluster.Member;
+import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.Place;
 import io.dkron.core.job.RetryNode;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Cordon;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
@@ -35,9 +40,17 @@ public final class Placement {
     private final NodeFilter filter;
     private final Map<String, Cordon> cordons;
     private final NodeRanking ranking;
+    private final Predicate<WorkerTarget> served;
 
+    /** @param served whether a worker has this method */
     public Placement(
-            LeaderContext context, Members members, RunsByNode runs, NodeSlots slots, Map<String, Cordon> cordons) {
+            LeaderContext context,
+            Members members,
+            RunsByNode runs,
+            NodeSlots slots,
+            Map<String, Cordon> cordons,
+            Predicate<WorkerTarget> served) {
+        this.served = served;
         this.members = members;
         this.runs = runs;
         this.slots = slots;
@@ -55,6 +68,10 @@ public final class Placement {
 
     /** Whether {@link #choose} would find a node. */
     public boolean canPlace(JobDefinition job) {
+        Optional<WorkerTarget> method = WorkerTarget.of(job);
+        if (method.isPresent()) {
+            return served.test(method.get());
+        }
         return TargetSelector.wantsMoreThan(0, job.tags()) && !available(job).isEmpty();
     }
 
@@ -137,6 +154,10 @@ public final class Placement {
 
     /** The member to which an execution is bound; empty if it cannot take the job now. It may be full. */
     public Optional<Member> bound(JobDefinition job, String node) {
+        Optional<WorkerTarget> method = WorkerTarget.of(job);
+        if (method.isPresent()) {
+            return method.map(Placement::application).filter(app -> app.name().equals(node));
+        }
         return members.find(node)
                 .filter(member -> filter.mismatch(member, job).isEmpty()
                         && filter.unavailable(member).isEmpty());
@@ -155,6 +176,9 @@ public final class Placement {
      * get the job's present command, whose author may have no access to that node.
      */
     public boolean excludes(JobDefinition job, String node) {
+        if (WorkerTarget.of(job).isPresent()) {
+            return bound(job, node).isEmpty();
+        }
         return members.find(node)
                 .flatMap(member -> filter.mismatch(member, job))
                 .isPresent();
@@ -247,6 +271,11 @@ public final class Placement {
 
     /** The members with this verdict, ordered by name. */
     private List<Member> judged(JobDefinition job, Optional<Exclusion> verdict) {
+        Optional<WorkerTarget> method = WorkerTarget.of(job);
+        if (method.isPresent()) { // an application always takes a run, which then waits for a worker
+            boolean away = verdict.equals(Optional.of(Exclusion.AWAY)) && !served.test(method.get());
+            return verdict.isEmpty() || away ? List.of(application(method.get())) : List.of();
+        }
         List<Member> found = new ArrayList<>();
         for (Member member : members.all()) {
             if (filter.check(member, job).equals(verdict)) {
@@ -255,5 +284,11 @@ public final class Placement {
         }
         found.sort(Comparator.comparing(Member::name));
         return found;
+    }
+
+    /** Stands for all workers of an application; which one gets a run is decided by its claim (protocol P34). */
+    private static Member application(WorkerTarget method) {
+        String node = WorkerClaim.node(method.app());
+        return new Member(node, node, "", 0, 0, false, new TreeMap<>(), MemberStatus.ALIVE, WorkerClaim.UNCLAIMED);
     }
 }

@@ -92,7 +92,7 @@ public final class RecordRequests {
     }
 
     /** Why the caller cannot save this job with the records that it refers to. */
-    List<Problem> problems(JobDefinition job, Caller caller) {
+    public List<Problem> problems(JobDefinition job, Caller caller) {
         return StoredKinds.managed().stream()
                 .flatMap(kind -> problems(kind, job, caller).stream())
                 .toList();

@@ -11,6 +11,7 @@ import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
@@ -139,7 +140,7 @@ public final class LostNodes {
 
     private Optional<Instant> expiry(Execution execution) {
         return jobs.find(execution.job())
-                .filter(e -> execution.state() == ExecutionState.LOST)
+                .filter(e -> execution.state() == ExecutionState.LOST && !WorkerClaim.isForWorker(execution))
                 .map(e -> e.definition().lostAfter())
                 .filter(text -> !text.isEmpty())
                 .flatMap(GoDuration::parse)

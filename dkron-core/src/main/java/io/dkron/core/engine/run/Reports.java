@@ -33,6 +33,7 @@ import java.util.regex.Pattern;
  * report of a run that has ended is acknowledged, and nothing else happens (protocol P19).
  */
 public final class Reports {
+    private static final String NO_AGENT = "";
     private static final Duration SILENCE = Duration.ofSeconds(2);
     private static final Pattern EXIT_STATUS = Pattern.compile("exit status (\\d{1,3})");
 
@@ -75,6 +76,11 @@ public final class Reports {
         this.results = results;
     }
 
+    /** As {@link #reported}. A worker gets no acknowledgement: it repeats its report until the execution has ended. */
+    public void reportedByWorker(RunReport report, Instant now) {
+        reported(NO_AGENT, report, now);
+    }
+
     /** A report came in, perhaps not for the first time. */
     public void reported(String node, RunReport report, Instant now) {
         Optional<JobEntry> entry = jobs.find(report.job())
@@ -83,7 +89,7 @@ public final class Reports {
                 .filter(e -> !e.state().settled()) // a lost one takes the late result
                 .filter(e -> e.key().equals(report.key()) || Unreadable.maybe(e.key(), report.key()));
         if (execution.isEmpty()) {
-            writes.afterLeadershipConfirmed(new Effect.Acknowledge(node, List.of(report.key())));
+            acknowledgement(node, report.key()).ifPresent(writes::afterLeadershipConfirmed);
             return;
         }
         if (processing.containsKey(report.key())) {
@@ -191,7 +197,7 @@ public final class Reports {
                                 && !known.state().settled())
                         .isPresent());
         if (entry.isEmpty()) {
-            writes.afterLeadershipConfirmed(new Effect.Acknowledge(done.reporter(), List.of(event.key())));
+            acknowledgement(done.reporter(), event.key()).ifPresent(writes::afterLeadershipConfirmed);
         } else {
             store(entry.get(), ended, done.reporter(), event.now());
         }
@@ -203,7 +209,11 @@ public final class Reports {
                 ended.with().cancelAsked(known.map(Execution::cancelAsked).orElse(false));
         known.ifPresent(k -> stored.notifications(k.notifications()).cancelledBy(k.cancelledBy()));
         results.finish(entry, stored.build(), true, now);
-        writes.afterCommit(new Effect.Acknowledge(reporter, List.of(ended.key())));
+        acknowledgement(reporter, ended.key()).ifPresent(writes::afterCommit);
+    }
+
+    private static Optional<Effect> acknowledgement(String node, RunKey key) {
+        return node.equals(NO_AGENT) ? Optional.empty() : Optional.of(new Effect.Acknowledge(node, List.of(key)));
     }
 
     /** Whether the result of this run is in, and its processors are at work. */

@@ -91,7 +91,10 @@ final class RetryHandler {
                         .bound(entry.definition(), node)
                         .filter(member -> slots.admits(member, entry.definition()))
                         .isPresent();
-        String journal = members.present(node).map(Member::journalId).orElse(failed.journal());
+        String journal = members.present(node)
+                .or(() -> placement.bound(entry.definition(), node)) // a worker's claim is for one attempt
+                .map(Member::journalId)
+                .orElse(failed.journal());
         Execution retry = failed.with()
                 .id(new ExecutionId(numbers.next(entry, now), node))
                 .key(new RunKey(failed.key().jobUid(), failed.key().cause(), node, failed.attempt() + 1))

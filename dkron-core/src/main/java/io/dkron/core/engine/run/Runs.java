@@ -7,6 +7,7 @@ import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.dispatch.OpenOrders;
 import io.dkron.core.engine.dispatch.Reconciliation;
 import io.dkron.core.engine.dispatch.SubstitutionHandler;
+import io.dkron.core.engine.dispatch.WorkerDispatch;
 import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.placement.NodeSlots;
 import io.dkron.core.engine.placement.Placement;
@@ -53,17 +54,28 @@ public final class Runs {
             SizeLimits sizes,
             Retention retention,
             NotificationPolicy notifications,
+            WorkerDispatch workers,
             SuccessHandler successes) {
         ExecutionFinisher finisher = this::end; // whoever starts a run may have to end it, and an end may start a retry
         RunNumbers numbers = new RunNumbers();
         NodeSlots slots = new NodeSlots(members);
         runs = new RunsByNode(jobs, slots);
-        placement = new Placement(context, members, runs, slots, cordons);
-        cancellations = new Cancellations(context.fence(), writes);
+        placement = new Placement(context, members, runs, slots, cordons, workers::mayServe);
+        cancellations = new Cancellations(context.fence(), writes, workers);
         OpenOrders orders = new OpenOrders(context.fence(), jobs, members, writes, runs, cancellations);
         SubstitutionHandler substitutes = new SubstitutionHandler(placement, slots, writes, numbers, finisher);
         delivery = new Delivery(
-                context, jobs, members, placement, timers, writes, orders, notifications, substitutes, finisher);
+                context,
+                jobs,
+                members,
+                placement,
+                timers,
+                writes,
+                orders,
+                workers,
+                notifications,
+                substitutes,
+                finisher);
         deferred = new DeferredStarter(
                 context, jobs, members, placement, slots, timers, writes, delivery, substitutes, finisher);
         slots.onRoom(deferred::wake);

@@ -1,0 +1,130 @@
+package io.dkron.core.engine.worker;
+
+import io.dkron.core.job.JobName;
+import io.dkron.core.worker.Deployment;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The live workers and the open runs of one application. */
+final class Application {
+    final String name;
+
+    /** The workers with an open poll, the longest waiting first. */
+    final Set<Worker> polling = new LinkedHashSet<>();
+
+    /** The runs that are neither claimed nor on offer, oldest first. */
+    final Set<OpenRun> waiting = new TreeSet<>(Comparator.comparingLong(run -> run.sequence));
+
+    /** Why declarations of the ruling deployment could not be applied. */
+    List<String> problems = List.of();
+
+    private final Map<String, Worker> workers = new LinkedHashMap<>();
+    private final Map<String, Set<Worker>> byDeployment = new LinkedHashMap<>();
+    private final Map<String, OpenRun> runs = new LinkedHashMap<>();
+    private final Map<String, Set<OpenRun>> byWorker = new HashMap<>(); // a claim outlives its worker's registration
+    private final Map<JobName, Integer> unclaimed = new HashMap<>();
+
+    Application(String name) {
+        this.name = name;
+    }
+
+    boolean isEmpty() {
+        return workers.isEmpty() && runs.isEmpty();
+    }
+
+    Collection<Worker> workers() {
+        return workers.values();
+    }
+
+    Optional<Worker> worker(String id) {
+        return Optional.ofNullable(workers.get(id));
+    }
+
+    /** One worker of each live deployment. */
+    List<Worker> representatives() {
+        return byDeployment.values().stream()
+                .map(group -> group.iterator().next())
+                .toList();
+    }
+
+    /** The copy of these declarations that live workers share. */
+    Optional<Deployment> deployment(String digest) {
+        return Optional.ofNullable(byDeployment.get(digest))
+                .map(group -> group.iterator().next().deployment);
+    }
+
+    boolean serves(String method) {
+        return byDeployment.values().stream()
+                .anyMatch(group -> group.iterator().next().has(method));
+    }
+
+    void add(Worker worker) {
+        workers.put(worker.id, worker);
+        byDeployment
+                .computeIfAbsent(worker.deployment.digest(), digest -> new LinkedHashSet<>())
+                .add(worker);
+    }
+
+    void remove(Worker worker) {
+        workers.remove(worker.id);
+        removeFrom(byDeployment, worker.deployment.digest(), worker);
+    }
+
+    Collection<OpenRun> runs() {
+        return runs.values();
+    }
+
+    Optional<OpenRun> run(String id) {
+        return Optional.ofNullable(runs.get(id));
+    }
+
+    Set<OpenRun> claimedBy(String worker) {
+        return byWorker.getOrDefault(worker, Set.of());
+    }
+
+    int unclaimed(JobName job) {
+        return unclaimed.getOrDefault(job, 0);
+    }
+
+    int freeSlots(Worker worker) {
+        return worker.slots - worker.offered - claimedBy(worker.id).size();
+    }
+
+    void add(OpenRun run) {
+        runs.put(run.id, run);
+        waiting.add(run);
+        unclaimed.merge(run.job, 1, Integer::sum);
+    }
+
+    void claim(OpenRun run, String worker) {
+        stopOffering(run);
+        run.claimedBy = Optional.of(worker);
+        byWorker.computeIfAbsent(worker, id -> new LinkedHashSet<>()).add(run);
+    }
+
+    void remove(OpenRun run) {
+        runs.remove(run.id);
+        run.claimedBy.ifPresentOrElse(worker -> removeFrom(byWorker, worker, run), () -> stopOffering(run));
+    }
+
+    private void stopOffering(OpenRun run) {
+        run.withdrawOffer();
+        waiting.remove(run);
+        unclaimed.computeIfPresent(run.job, (job, count) -> count == 1 ? null : count - 1);
+    }
+
+    private static <T> void removeFrom(Map<String, Set<T>> groups, String key, T member) {
+        groups.computeIfPresent(key, (same, group) -> {
+            group.remove(member);
+            return group.isEmpty() ? null : group;
+        });
+    }
+}

@@ -1,0 +1,157 @@
+package io.dkron.core.engine.worker;
+
+import io.dkron.core.engine.dispatch.WorkerDispatch;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.worker.WorkerRunId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The applications that have workers or open runs. It notes what has to be decided; {@link Workers} decides it. */
+public final class Applications implements WorkerDispatch {
+    static final int MAX_UNCLAIMED = 1_000; // of one job, whose record lists them all
+
+    private static final int OUTPUT_SHARE = 8; // of the memory for jobs
+    private static final int MAX_LIVE_OUTPUT = 256 << 10;
+
+    /** Applications in which a run may have found a worker. */
+    final Set<Application> changed = new LinkedHashSet<>();
+
+    final Queue<Execution> cancelled = new ArrayDeque<>();
+    final Queue<Execution> excess = new ArrayDeque<>();
+
+    private final LeaderContext context;
+    private final Jobs jobs;
+    private final Map<String, Application> byName = new TreeMap<>();
+    private boolean workersKnown;
+    private long second;
+    private long sequence;
+    private long outputBytes;
+
+    public Applications(LeaderContext context, Jobs jobs) {
+        this.context = context;
+        this.jobs = jobs;
+    }
+
+    @Override
+    public boolean mayServe(WorkerTarget target) {
+        return !workersKnown
+                || find(target.app()).filter(app -> app.serves(target.method())).isPresent();
+    }
+
+    /** Call it before an event is decided. */
+    public void elapse(Instant now) {
+        workersKnown = workersKnown || !now.isBefore(context.membersKnownAt());
+    }
+
+    boolean workersKnown() {
+        return workersKnown;
+    }
+
+    /**
+     * The seconds in which this leader was listening. Silence is measured by these, since a leader that was stalled has not
+     * read the polls that wait for it.
+     */
+    long second() {
+        return second;
+    }
+
+    void countSecond() {
+        second++;
+        byName.values().removeIf(Application::isEmpty);
+    }
+
+    Collection<Application> all() {
+        return byName.values();
+    }
+
+    Optional<Application> find(String name) {
+        return Optional.ofNullable(byName.get(name));
+    }
+
+    Application open(String name) {
+        return byName.computeIfAbsent(name, Application::new);
+    }
+
+    /** The execution with this id of the protocol, unless it has its final result. */
+    Optional<Execution> execution(String app, String id) {
+        return WorkerRunId.parse(app, id)
+                .flatMap(run -> jobs.find(run.job()).flatMap(entry -> entry.find(run.execution())))
+                .filter(e -> WorkerClaim.isForWorker(e) && !e.state().settled());
+    }
+
+    /** The method that the execution runs; empty if its job was given to another executor or application since. */
+    static Optional<String> method(JobEntry entry, Execution execution) {
+        return WorkerTarget.of(entry.definition())
+                .filter(target -> target.app().equals(WorkerClaim.app(execution)))
+                .map(WorkerTarget::method);
+    }
+
+    @Override
+    public void offer(JobEntry entry, Execution execution, Instant now) {
+        if (open(WorkerClaim.app(execution)).unclaimed(entry.name()) >= MAX_UNCLAIMED) {
+            excess.add(execution);
+            return;
+        }
+        // A firing may have used up its grace period already, while it waited in the admission.
+        Instant due = execution.trigger() == Trigger.SCHEDULE
+                ? execution.scheduledAt().orElse(now)
+                : now;
+        add(entry, execution).giveUpAt = due.plus(patience(entry));
+    }
+
+    /** How long a run waits while no worker has its method. */
+    Duration patience(JobEntry entry) {
+        Duration grace = context.grace(entry.definition());
+        Duration least = context.settings().onTime();
+        return grace.compareTo(least) > 0 ? grace : least;
+    }
+
+    /** Adds the run as its record shows it. */
+    OpenRun add(JobEntry entry, Execution execution) {
+        Application app = open(WorkerClaim.app(execution));
+        OpenRun run = new OpenRun(execution, method(entry, execution).orElse(""), ++sequence);
+        run.heard = second;
+        app.add(run);
+        WorkerClaim.of(execution).ifPresent(claim -> app.claim(run, claim.worker()));
+        changed.add(app);
+        return run;
+    }
+
+    @Override
+    public void cancel(Execution execution) {
+        cancelled.add(execution);
+    }
+
+    @Override
+    public void forget(Execution execution) {
+        find(WorkerClaim.app(execution))
+                .ifPresent(app -> app.run(WorkerRunId.of(execution)).ifPresent(run -> {
+                    outputBytes -= run.output.bytes().length;
+                    app.remove(run);
+                    changed.add(app);
+                }));
+    }
+
+    /** Keeps as much of the end of this output as the memory for all runs allows. */
+    void keepOutput(OpenRun run, OutputTail output) {
+        outputBytes -= run.output.bytes().length;
+        long room = context.settings().jobsHeap() / OUTPUT_SHARE - outputBytes;
+        run.output = output.end((int) Math.max(0, Math.min(MAX_LIVE_OUTPUT, room / 2)));
+        outputBytes += run.output.bytes().length;
+    }
+}

@@ -1,0 +1,86 @@
+package io.dkron.core.engine.worker;
+
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.notice.RunWatch;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.time.GoDuration;
+import io.dkron.core.time.Rfc3339;
+import io.dkron.core.worker.WorkerCall;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Grants each run to one claim, for good (protocol P34). The answer must wait for a commit. */
+final class ClaimHandler {
+    private final Applications applications;
+    private final Jobs jobs;
+    private final Writes writes;
+
+    ClaimHandler(Applications applications, Jobs jobs, Writes writes) {
+        this.applications = applications;
+        this.jobs = jobs;
+        this.writes = writes;
+    }
+
+    /** Returns the response. */
+    Map<String, Object> claim(String app, String worker, WorkerCall.Claim call, Instant now) {
+        WorkerClaim claim = new WorkerClaim(worker, call.token());
+        List<Map<String, Object>> granted = new ArrayList<>();
+        List<String> refused = new ArrayList<>();
+        for (String id : call.runs()) {
+            applications
+                    .find(app)
+                    .flatMap(found -> found.run(id).flatMap(run -> grant(found, run, claim, now)))
+                    .ifPresentOrElse(granted::add, () -> refused.add(id));
+            writes.endStep();
+        }
+        return JsonObjects.of("granted", granted, "refused", refused);
+    }
+
+    private Optional<Map<String, Object>> grant(Application app, OpenRun run, WorkerClaim claim, Instant now) {
+        Execution execution = applications.execution(app.name, run.id).orElseThrow();
+        JobEntry entry = jobs.find(run.job).orElseThrow();
+        Optional<WorkerClaim> earlier = WorkerClaim.of(execution);
+        if (!earlier.orElse(claim).equals(claim) || run.method.isEmpty()) {
+            return Optional.empty();
+        }
+        if (earlier.isEmpty()) {
+            Execution claimed =
+                    execution.with().journal(claim.journal()).startedAt(now).build();
+            entry.update(claimed);
+            writes.put(claimed);
+            writes.guard(entry.name());
+            new RunWatch(jobs, writes).started(entry, claimed, now);
+            app.claim(run, claim.worker());
+            applications.changed.add(app); // it may have been on offer to another worker
+        }
+        run.heard = applications.second();
+        return Optional.of(describe(run, execution, entry.definition()));
+    }
+
+    private static Map<String, Object> describe(OpenRun run, Execution execution, JobDefinition job) {
+        Map<String, Object> grant = JsonObjects.of("id", run.id, "method", run.method, "job", run.job.value());
+        grant.put("execution", execution.id().toString());
+        grant.put("run_id", Long.toString(execution.group()));
+        grant.put("attempt", execution.attempt());
+        grant.put("trigger", execution.trigger().text());
+        grant.put("scheduled_at", Rfc3339.format(execution.worksFor()));
+        grant.put("timezone", job.timezone());
+        grant.put(
+                "timeout_ms",
+                GoDuration.parse(job.timeout())
+                        .filter(limit -> limit.compareTo(Duration.ZERO) > 0)
+                        .map(limit -> Math.max(1, limit.toMillis()))
+                        .orElse(0L));
+        grant.put("params", execution.input().params());
+        grant.put("upstream", execution.input().upstream());
+        return grant;
+    }
+}

@@ -1,0 +1,132 @@
+package io.dkron.core.engine.worker;
+
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.dispatch.ExecutionFinisher;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.Termination.Reason;
+import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.job.RetryCauses;
+import io.dkron.core.time.GoDuration;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Ends the runs that no worker will report: those that nobody claims, and those whose worker is silent (protocol P34). */
+final class DeadRunHandler {
+    /** Unlike a node, a worker that was killed never comes back, so nothing may wait for it forever. */
+    private static final Duration DEFAULT_LOST_AFTER = Duration.ofMinutes(10);
+
+    private final LeaderContext context;
+    private final Applications applications;
+    private final Jobs jobs;
+    private final Writes writes;
+    private final ExecutionFinisher finisher;
+
+    DeadRunHandler(
+            LeaderContext context, Applications applications, Jobs jobs, Writes writes, ExecutionFinisher finisher) {
+        this.context = context;
+        this.applications = applications;
+        this.jobs = jobs;
+        this.writes = writes;
+        this.finisher = finisher;
+    }
+
+    /** Takes over an unfinished execution of an earlier leader. Returns false for a retry that goes on waiting. */
+    boolean recover(JobEntry entry, Execution execution, Instant now) {
+        boolean claimed = WorkerClaim.of(execution).isPresent();
+        if (!claimed && context.afterRollback()) { // the store may have lost its claim (protocol P14)
+            String reason = "outcome unknown: the store went back in time, and a worker may have run it";
+            fail(execution, Reason.OUTCOME_UNKNOWN, reason, false, now);
+        } else if (execution.state() == ExecutionState.WAITING) {
+            return false;
+        } else if (!claimed && execution.cancelAsked()) {
+            cancelUnclaimed(execution, now);
+        } else {
+            applications.add(entry, execution).giveUpAt = now.plus(applications.patience(entry));
+        }
+        return true;
+    }
+
+    void cancelUnclaimed(Execution execution, Instant now) {
+        finisher.end(execution, ExecutionState.CANCELLED, Reason.CANCELLED, "cancelled before it started", false, now);
+        writes.endStep();
+    }
+
+    void refuseExcess(Execution execution, Instant now) {
+        String reason = Applications.MAX_UNCLAIMED + " runs of the job wait for a worker already";
+        fail(execution, Reason.NOT_STARTED, reason, false, now);
+    }
+
+    /** Call it each second. */
+    void check(Application app, Instant now) {
+        for (OpenRun run : List.copyOf(app.runs())) {
+            if (run.claimedBy.isPresent()) {
+                checkClaimed(app, run, now);
+            } else {
+                checkUnclaimed(app, run, now);
+            }
+        }
+    }
+
+    private void checkUnclaimed(Application app, OpenRun run, Instant now) {
+        if (app.serves(run.method)) {
+            jobs.find(run.job).ifPresent(entry -> run.giveUpAt = now.plus(applications.patience(entry)));
+        } else if (!now.isBefore(run.giveUpAt) && applications.workersKnown()) {
+            String reason = "no worker of the application " + app.name + " has the job's method";
+            applications.execution(app.name, run.id).ifPresent(e -> fail(e, Reason.NO_TARGET, reason, false, now));
+        }
+    }
+
+    private void checkClaimed(Application app, OpenRun run, Instant now) {
+        Duration overdue = Duration.ofSeconds(applications.second() - run.heard)
+                .minus(context.settings().lostAfter());
+        if (overdue.compareTo(Duration.ZERO) <= 0) {
+            return;
+        }
+        lose(app, run, "is silent", now);
+        applications.execution(app.name, run.id).ifPresent(lost -> {
+            JobEntry entry = jobs.find(run.job).orElseThrow();
+            if (overdue.compareTo(lostAfter(entry)) > 0) {
+                String reason = "outcome unknown: worker " + run.claimedBy.orElseThrow() + " did not report it";
+                fail(lost, Reason.OUTCOME_UNKNOWN, reason, RetryCauses.namesLost(entry.definition()), now);
+            }
+        });
+    }
+
+    private static Duration lostAfter(JobEntry entry) {
+        String own = entry.definition().lostAfter();
+        return own.isEmpty() ? DEFAULT_LOST_AFTER : GoDuration.parse(own).orElse(DEFAULT_LOST_AFTER);
+    }
+
+    /** The worker has left without reporting these runs. Its process may live on for a while. */
+    void abandoned(Application app, String worker, Instant now) {
+        for (OpenRun run : List.copyOf(app.claimedBy(worker))) {
+            run.heard = Math.min(
+                    run.heard,
+                    applications.second() - context.settings().lostAfter().toSeconds());
+            lose(app, run, "has left", now);
+        }
+    }
+
+    private void lose(Application app, OpenRun run, String why, Instant now) {
+        applications
+                .execution(app.name, run.id)
+                .filter(execution -> execution.state() == ExecutionState.RUNNING)
+                .ifPresent(execution -> {
+                    String worker = run.claimedBy.orElseThrow();
+                    writes.warn("execution lost job=" + run.job + " execution=" + execution.id() + " worker=" + worker);
+                    String reason = "worker " + worker + " " + why + ", the method may still run there";
+                    finisher.end(execution, ExecutionState.LOST, Reason.OUTCOME_UNKNOWN, reason, false, now);
+                    writes.endStep();
+                });
+    }
+
+    private void fail(Execution execution, Reason reason, String message, boolean mayRetry, Instant now) {
+        finisher.end(execution, ExecutionState.FAILED, reason, message, mayRetry, now);
+        writes.endStep();
+    }
+}

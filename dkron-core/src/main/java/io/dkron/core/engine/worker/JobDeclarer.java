@@ -1,0 +1,181 @@
+package io.dkron.core.engine.worker;
+
+import io.dkron.core.engine.Condition;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.job.Saving;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobField;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobRules;
+import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.json.Profile;
+import io.dkron.core.problem.Problem;
+import io.dkron.core.worker.Deployment;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Brings an application's jobs in line with a deployment. Beside each job it stores the declaration that it applied last,
+ * and writes only the fields in which the new one differs. Each job is a step of its own, and applying a deployment again
+ * completes it.
+ */
+public final class JobDeclarer {
+    private final Jobs jobs;
+    private final Saving saving;
+    private final Writes writes;
+    private final Function<JobDefinition, List<Problem>> missingRecords;
+    private final Map<String, SortedMap<JobName, JobDefinition>> applied = new HashMap<>(); // by application
+
+    /** @param missingRecords what a job refers to but cannot have, such as a calendar */
+    public JobDeclarer(Jobs jobs, Saving saving, Writes writes, Function<JobDefinition, List<Problem>> missingRecords) {
+        this.jobs = jobs;
+        this.saving = saving;
+        this.writes = writes;
+        this.missingRecords = missingRecords;
+    }
+
+    /** Takes the stored declarations, and deletes those whose jobs are gone. */
+    void recover(Map<String, JobDefinition> stored) {
+        stored.values()
+                .forEach(declared -> WorkerTarget.of(declared)
+                        .ifPresent(target -> appliedTo(target.app()).put(declared.name(), declared)));
+        applied.values().forEach(this::dropOrphans);
+    }
+
+    private SortedMap<JobName, JobDefinition> appliedTo(String app) {
+        return applied.computeIfAbsent(app, name -> new TreeMap<>());
+    }
+
+    private void dropOrphans(SortedMap<JobName, JobDefinition> declarations) {
+        for (JobDefinition declared : List.copyOf(declarations.values())) {
+            if (owned(declared).isEmpty()) {
+                declarations.remove(declared.name());
+                // The job may be another application's by now, and so may the record.
+                if (applied.values().stream().noneMatch(other -> other.containsKey(declared.name()))) {
+                    writes.delete(StoredKinds.DECLARATIONS, declared.name().value());
+                    writes.endStep();
+                }
+            }
+        }
+    }
+
+    /** The jobs that the application has declared, including retired ones, by name. */
+    List<JobDefinition> jobsOf(String app) {
+        return applied.getOrDefault(app, new TreeMap<>()).values().stream()
+                .flatMap(declared -> owned(declared).stream())
+                .toList();
+    }
+
+    /** The stored job of this declaration; empty if there is none, or it runs something else. */
+    private Optional<JobDefinition> owned(JobDefinition declared) {
+        return jobs.find(declared.name())
+                .map(JobEntry::definition)
+                .filter(stored -> WorkerTarget.of(stored).equals(WorkerTarget.of(declared)));
+    }
+
+    /** What keeps a declaration from being applied, whatever the others say. The fields are named as in the job. */
+    List<Problem> conflicts(JobDefinition declared) {
+        return jobs.find(declared.name()).isPresent() && owned(declared).isEmpty()
+                ? List.of(new Problem("name", "is taken by a job that the application does not own"))
+                : missingRecords.apply(declared);
+    }
+
+    /** Returns what could not be applied, for people. */
+    List<String> apply(String app, Deployment deployment, ChangeLog.Recorder recorder, Instant now) {
+        SortedMap<JobName, JobDefinition> last = appliedTo(app);
+        dropOrphans(last);
+        List<String> problems = new ArrayList<>();
+        for (JobDefinition declared : deployment.jobs()) {
+            declare(declared, last, recorder, now)
+                    .ifPresent(why -> problems.add("job " + declared.name() + ": " + why));
+            writes.endStep();
+        }
+        for (JobDefinition job : jobsOf(app)) {
+            boolean removed = !deployment
+                    .methods()
+                    .contains(WorkerTarget.of(job).orElseThrow().method());
+            if (removed && !WorkerTarget.isRetired(job)) {
+                saving.save(WorkerTarget.withRetired(job, true), now, recorder);
+                writes.info("job retired, its method was removed job=" + job.name());
+                writes.endStep();
+            }
+        }
+        return problems;
+    }
+
+    private Optional<String> declare(
+            JobDefinition declared, Map<JobName, JobDefinition> last, ChangeLog.Recorder recorder, Instant now) {
+        Optional<JobDefinition> stored = owned(declared);
+        Optional<JobDefinition> before = Optional.ofNullable(last.get(declared.name()));
+        if (before.equals(Optional.of(declared))
+                && stored.filter(job -> !WorkerTarget.isRetired(job)).isPresent()) {
+            return Optional.empty();
+        }
+        JobDefinition merged = stored.map(job -> merged(job, before, declared)).orElse(declared);
+        if (!stored.equals(Optional.of(merged))) {
+            Optional<String> refusal = refusal(declared, merged, last);
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+            saving.save(merged, now, recorder);
+            writes.part(); // both may not fit into one batch; without the second, the same fields are written again
+        }
+        last.put(declared.name(), declared);
+        writes.put(StoredKinds.DECLARATIONS, declared.name().value(), declared);
+        return Optional.empty();
+    }
+
+    private static JobDefinition merged(JobDefinition stored, Optional<JobDefinition> before, JobDefinition declared) {
+        JobDefinition base = before.orElseGet(
+                () -> JobDefinition.named(stored.name().value()).build());
+        JobDefinition.Builder merged = stored.with();
+        JobFields.all().forEach(field -> copyIfChanged(field, base, declared, merged));
+        return WorkerTarget.withRetired(merged.build(), false);
+    }
+
+    private static <T> void copyIfChanged(
+            JobField<T> field, JobDefinition before, JobDefinition declared, JobDefinition.Builder job) {
+        if (!before.get(field).equals(declared.get(field))) {
+            job.set(field, declared.get(field));
+        }
+    }
+
+    private Optional<String> refusal(JobDefinition declared, JobDefinition merged, Map<JobName, JobDefinition> last) {
+        List<Problem> problems = new ArrayList<>(conflicts(declared));
+        for (JobName parent : declared.parent().stream().toList()) {
+            if (!last.containsKey(parent)) { // a foreign job may have that name
+                problems.add(new Problem("", "its parent " + parent + " could not be declared"));
+            }
+        }
+        problems.addAll(JobRules.check(merged, Profile.V4)); // what a person set may not go with the new fields
+        return problems.isEmpty()
+                ? saving.refuse(merged, List.of(), Condition.NONE).map(JobDeclarer::text)
+                : Optional.of(text(problems.get(0)));
+    }
+
+    private static String text(Outcome refusal) {
+        if (refusal instanceof Outcome.Invalid invalid) {
+            return text(invalid.problems().get(0));
+        } else if (refusal instanceof Outcome.CapacityExceeded full) {
+            return full.reason();
+        }
+        return refusal instanceof Outcome.Paused ? "changes of jobs are paused" : "a parent does not exist";
+    }
+
+    static String text(Problem problem) {
+        return (problem.field() + " " + problem.message()).strip();
+    }
+}

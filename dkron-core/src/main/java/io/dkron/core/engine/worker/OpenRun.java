@@ -1,0 +1,40 @@
+package io.dkron.core.engine.worker;
+
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.OutputTail;
+import io.dkron.core.job.JobName;
+import io.dkron.core.worker.WorkerRunId;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalDouble;
+
+/** What the leader knows of an execution that waits for a worker or runs on one, beyond its record. */
+final class OpenRun {
+    final String id;
+    final JobName job;
+    final String method;
+    final long sequence;
+
+    Optional<Worker> offeredTo = Optional.empty();
+    Optional<String> ignoredBy = Optional.empty(); // the worker whose offer lapsed last
+    Instant giveUpAt = Instant.MAX; // while unclaimed: the time at which it fails if no worker has its method
+
+    Optional<String> claimedBy = Optional.empty();
+    long heard; // see Applications.second()
+    OutputTail output = OutputTail.EMPTY;
+    OptionalDouble progress = OptionalDouble.empty();
+    String message = "";
+
+    OpenRun(Execution execution, String method, long sequence) {
+        this.id = WorkerRunId.of(execution);
+        this.job = execution.job();
+        this.method = method;
+        this.sequence = sequence;
+    }
+
+    /** Frees the slot that an offer of this run takes. */
+    void withdrawOffer() {
+        offeredTo.ifPresent(worker -> worker.offered--);
+        offeredTo = Optional.empty();
+    }
+}

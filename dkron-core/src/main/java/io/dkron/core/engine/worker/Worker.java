@@ -1,0 +1,29 @@
+package io.dkron.core.engine.worker;
+
+import io.dkron.core.engine.Request;
+import io.dkron.core.worker.Deployment;
+import java.util.Optional;
+
+/** A registered worker. */
+final class Worker {
+    final String id;
+    final String host;
+    final Deployment deployment;
+    final Request registration; // the audit log names its caller if this worker's deployment comes to rule
+    int slots;
+    int offered; // offers that are neither claimed nor lapsed
+    long heard; // see Applications.second()
+    Optional<String> poll = Optional.empty(); // the request id of its open poll
+
+    Worker(String id, String host, Deployment deployment, Request registration, long heard) {
+        this.id = id;
+        this.host = host;
+        this.deployment = deployment;
+        this.registration = registration;
+        this.heard = heard;
+    }
+
+    boolean has(String method) {
+        return deployment.methods().contains(method);
+    }
+}

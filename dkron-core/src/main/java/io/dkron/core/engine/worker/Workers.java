@@ -1,0 +1,244 @@
+package io.dkron.core.engine.worker;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Role;
+import io.dkron.core.engine.Effect;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.Takeover;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.run.Runs;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.engine.state.Timers;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.worker.Deployment;
+import io.dkron.core.worker.WorkerCall;
+import io.dkron.core.worker.WorkerRequest;
+import io.dkron.core.worker.WorkerRunId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Constructs the parts that serve workers, and takes requests and the passing of time to them. */
+public final class Workers {
+    private static final int MAX_WORKERS = 10_000;
+    private static final int DECLARATIONS_SHARE = 16; // of the memory for jobs, as JSON
+    private static final int RETRY_SECONDS = 10;
+
+    private final LeaderContext context;
+    private final Applications applications;
+    private final Timers timers;
+    private final Writes writes;
+    private final JobDeclarer declarer;
+    private final DeploymentHandler deployments;
+    private final OfferHandler offers;
+    private final ClaimHandler claims;
+    private final ReportHandler reports;
+    private final DeadRunHandler deadRuns;
+    private final ApplicationViewer viewer;
+    private final Runnable workerArrived;
+    private boolean counting;
+
+    /** @param workerArrived called when a method may have its first worker */
+    public Workers(
+            LeaderContext context,
+            Applications applications,
+            Jobs jobs,
+            Timers timers,
+            Writes writes,
+            Runs runs,
+            ChangeLog changes,
+            JobDeclarer declarer,
+            Runnable workerArrived) {
+        this.context = context;
+        this.applications = applications;
+        this.timers = timers;
+        this.writes = writes;
+        this.declarer = declarer;
+        this.workerArrived = workerArrived;
+        deployments = new DeploymentHandler(context, writes, changes, declarer);
+        offers = new OfferHandler(
+                applications, timers, writes, context.settings().lostAfter());
+        claims = new ClaimHandler(applications, jobs, writes);
+        reports = new ReportHandler(applications, runs.reports(), writes);
+        deadRuns = new DeadRunHandler(context, applications, jobs, writes, runs.results());
+        viewer = new ApplicationViewer(applications, deployments, declarer, jobs);
+    }
+
+    /** Takes over the stored applications. Their workers register again. */
+    public void recover(Takeover takeover) {
+        declarer.recover(takeover.records(StoredKinds.DECLARATIONS));
+        deployments.recover(takeover.records(StoredKinds.APPLICATIONS));
+    }
+
+    /** Takes over an unfinished execution. Returns false if it is for a node, or is a retry that goes on waiting. */
+    public boolean recover(JobEntry entry, Execution execution, Instant now) {
+        return WorkerClaim.isForWorker(execution) && deadRuns.recover(entry, execution, now);
+    }
+
+    /** Handles a request. Each can be repeated and can be late, so none is remembered. */
+    public void handle(Event.Work event, Instant now) {
+        WorkerRequest request = event.work();
+        Caller caller = event.request().caller();
+        if (request.call() instanceof WorkerCall.Describe) {
+            reply(event, Map.of("apps", viewer.describe(request.app(), caller)));
+        } else if (!caller.mayWork(request.app())) {
+            answer(event, new Outcome.Forbidden(Role.WORK, Optional.empty()));
+        } else if (request.call() instanceof WorkerCall.Register register) {
+            answer(event, register(event, register, now));
+        } else if (request.call() instanceof WorkerCall.Poll poll) {
+            poll(event, poll, now);
+        } else if (request.call() instanceof WorkerCall.Claim claim) {
+            replyConfirmed(event, claims.claim(request.app(), request.worker(), claim, now));
+        } else if (request.call() instanceof WorkerCall.Report report) {
+            report(event, report, now);
+        } else if (request.call() instanceof WorkerCall.ReadOutput read) {
+            reply(event, reports.output(request.app(), read));
+        } else {
+            applications.find(request.app()).ifPresent(app -> leave(app, request.worker(), now));
+            reply(event, Map.of());
+        }
+    }
+
+    private Outcome register(Event.Work event, WorkerCall.Register call, Instant now) {
+        Application app = applications.open(event.work().app());
+        String id = event.work().worker();
+        Optional<Deployment> shared = app.deployment(call.deployment().digest());
+        Optional<Outcome> refusal = deployments
+                .refuse(app.name, call.deployment())
+                .or(() -> noRoom(
+                        app.worker(id).isEmpty(),
+                        shared.isEmpty() ? call.deployment().bytes() : 0));
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        app.worker(id).ifPresent(earlier -> remove(app, earlier));
+        Worker worker =
+                new Worker(id, call.host(), shared.orElse(call.deployment()), event.request(), applications.second());
+        app.add(worker);
+        boolean ruling = deployments.registered(app, worker, now);
+        if (shared.isEmpty()) {
+            workerArrived.run();
+        }
+        return new Outcome.Reply(JsonObjects.of("ruling", ruling, "problems", ruling ? app.problems : List.of()));
+    }
+
+    private Optional<Outcome> noRoom(boolean newWorker, long newBytes) {
+        long workers = 0;
+        long bytes = newBytes;
+        for (Application app : applications.all()) {
+            workers += app.workers().size();
+            bytes += app.representatives().stream()
+                    .mapToLong(worker -> worker.deployment.bytes())
+                    .sum();
+        }
+        if (newWorker && workers >= MAX_WORKERS) {
+            return Optional.of(new Outcome.CapacityExceeded("There can be " + MAX_WORKERS + " workers."));
+        }
+        return bytes > context.settings().jobsHeap() / DECLARATIONS_SHARE
+                ? Optional.of(new Outcome.CapacityExceeded("The declarations of all live deployments do not fit into"
+                        + " the leader's memory. Give every server more, for example with DKRON_JAVA_OPTS=-Xmx1g."))
+                : Optional.empty();
+    }
+
+    private void poll(Event.Work event, WorkerCall.Poll call, Instant now) {
+        Optional<Application> app = applications.find(event.work().app());
+        app.flatMap(found -> found.worker(event.work().worker()))
+                .ifPresentOrElse(
+                        worker -> offers.poll(app.get(), worker, event.request().id(), call, now),
+                        () -> answer(event, new Outcome.NotRegistered()));
+    }
+
+    private void report(Event.Work event, WorkerCall.Report call, Instant now) {
+        List<String> done = reports.report(event.work().app(), event.work().worker(), call, now);
+        if (done.isEmpty()) {
+            reply(event, Map.of("done", done));
+        } else {
+            replyConfirmed(event, Map.of("done", done));
+        }
+    }
+
+    private void leave(Application app, String id, Instant now) {
+        app.worker(id).ifPresent(worker -> remove(app, worker));
+        deadRuns.abandoned(app, id, now);
+        deployments.rollBackIfDue(app, now);
+    }
+
+    private void remove(Application app, Worker worker) {
+        offers.endPoll(app, worker);
+        app.remove(worker);
+    }
+
+    private void reply(Event.Work event, Map<String, Object> body) {
+        answer(event, new Outcome.Reply(body));
+    }
+
+    private void answer(Event.Work event, Outcome outcome) {
+        writes.afterCommit(new Effect.Answer(event.request().id(), outcome));
+    }
+
+    /** For answers that a worker acts on for good: a former leader must not give them from its memory. */
+    private void replyConfirmed(Event.Work event, Map<String, Object> body) {
+        writes.afterLeadershipConfirmed(new Effect.Answer(event.request().id(), new Outcome.Reply(body)));
+    }
+
+    /** Call it last for each event, so that all runs which the event recorded share the answers to the polls. */
+    public void settle(Instant now) {
+        if (applications.all().isEmpty()) {
+            return;
+        }
+        while (!applications.cancelled.isEmpty() || !applications.excess.isEmpty()) {
+            next(applications.cancelled.poll()).ifPresent(execution -> cancel(execution, now));
+            next(applications.excess.poll()).ifPresent(execution -> deadRuns.refuseExcess(execution, now));
+        }
+        applications.changed.forEach(app -> offers.offer(app, now));
+        applications.changed.clear();
+        writes.endStep();
+        if (!counting) {
+            counting = true;
+            timers.at(now.plusSeconds(1), this::countSecond);
+        }
+    }
+
+    /** The execution as it is now; empty for none, and if it has ended. */
+    private Optional<Execution> next(Execution polled) {
+        return Optional.ofNullable(polled).flatMap(e -> applications.execution(WorkerClaim.app(e), WorkerRunId.of(e)));
+    }
+
+    private void cancel(Execution execution, Instant now) {
+        if (WorkerClaim.of(execution).isEmpty()) {
+            deadRuns.cancelUnclaimed(execution, now);
+        } else {
+            applications
+                    .find(WorkerClaim.app(execution))
+                    .ifPresent(app -> app.run(WorkerRunId.of(execution)).ifPresent(run -> offers.cancel(app, run)));
+        }
+    }
+
+    private void countSecond(Instant now) {
+        counting = false;
+        applications.countSecond();
+        Duration lostAfter = context.settings().lostAfter();
+        for (Application app : List.copyOf(applications.all())) {
+            List<Worker> silent = app.workers().stream()
+                    .filter(worker -> applications.second() - worker.heard > lostAfter.toSeconds())
+                    .toList();
+            silent.forEach(worker -> {
+                writes.info("worker dropped, it is silent app=" + app.name + " worker=" + worker.id);
+                remove(app, worker);
+            });
+            deployments.rollBackIfDue(app, now);
+            if (applications.second() % RETRY_SECONDS == 0) {
+                deployments.retry(app, now);
+            }
+            deadRuns.check(app, now);
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.dkron.core.worker;
+
+import io.dkron.core.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The stored record of an application.
+ *
+ * @param digests of its deployments, in the order in which they were first seen
+ * @param ruling the digest of the deployment whose declarations apply; empty before the first
+ * @param version of that deployment
+ */
+public record DeploymentHistory(List<String> digests, String ruling, String version) {
+    public static final DeploymentHistory NONE = new DeploymentHistory(List.of(), "", "");
+
+    private static final int KEPT = 100;
+
+    public DeploymentHistory {
+        digests = List.copyOf(digests);
+    }
+
+    /** Higher for newer deployments; -1 for an unknown one. */
+    public int rank(String digest) {
+        return digests.indexOf(digest);
+    }
+
+    /** This history with that deployment ruling. If it is unknown, it becomes the newest. */
+    public DeploymentHistory ruledBy(Deployment deployment) {
+        List<String> all = new ArrayList<>(digests);
+        if (!all.contains(deployment.digest())) {
+            all.add(deployment.digest());
+        }
+        return new DeploymentHistory(
+                all.subList(Math.max(0, all.size() - KEPT), all.size()), deployment.digest(), deployment.version());
+    }
+
+    public byte[] write() {
+        return Json.write(new TreeMap<>(Map.of("deployments", digests, "ruling", ruling, "version", version)));
+    }
+
+    public static DeploymentHistory read(byte[] stored) {
+        Map<String, Object> in = Json.readObject(stored);
+        if (!(in.get("deployments") instanceof List<?> digests)) {
+            throw new IllegalArgumentException("deployments is no array");
+        }
+        return new DeploymentHistory(
+                digests.stream().map(Object::toString).toList(), Json.text(in, "ruling"), Json.text(in, "version"));
+    }
+}

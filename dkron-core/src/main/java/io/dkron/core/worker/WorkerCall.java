@@ -1,0 +1,52 @@
+package io.dkron.core.worker;
+
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.ResultValues;
+import io.dkron.core.execution.Termination;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+
+/** The checked content of a {@link WorkerRequest}. {@code docs/workers.md} describes those that workers send. */
+public sealed interface WorkerCall {
+
+    record Register(Deployment deployment, String host) implements WorkerCall {}
+
+    /** @param slots how many runs the worker takes at a time, including those that it holds */
+    record Poll(int slots, Duration maxWait, Set<String> running, Set<String> cancelling) implements WorkerCall {}
+
+    record Claim(String token, List<String> runs) implements WorkerCall {}
+
+    record Report(List<RunUpdate> updates) implements WorkerCall {}
+
+    record Leave() implements WorkerCall {}
+
+    /** A server asks for the state of the request's application, or of all if it names none. */
+    record Describe() implements WorkerCall {}
+
+    /**
+     * A server asks for the output of a running method.
+     *
+     * @param from an offset; if negative, the last {@code limit} bytes are wanted
+     */
+    record ReadOutput(String run, long from, int limit) implements WorkerCall {}
+
+    /**
+     * What a worker says about one run.
+     *
+     * @param output a part of the output; its size is the offset of its end
+     */
+    record RunUpdate(
+            String id,
+            ExecutionState state,
+            OutputTail output,
+            OptionalDouble progress,
+            Optional<String> message,
+            String error,
+            Termination termination,
+            Optional<Duration> duration,
+            ResultValues result) {}
+}
