@@ -27,6 +27,7 @@ import io.dkron.server.service.Readiness;
 import io.dkron.server.service.RecordService;
 import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.StoreService;
+import io.dkron.server.service.WorkerService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -174,6 +175,11 @@ public class Producers {
     @Produces
     QueueService queue() {
         return node.server().queue();
+    }
+
+    @Produces
+    WorkerService workers() {
+        return node.server().workers();
     }
 
     @Produces

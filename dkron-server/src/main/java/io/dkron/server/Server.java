@@ -28,6 +28,7 @@ import io.dkron.server.metrics.JobMetrics;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ChannelTester;
 import io.dkron.server.notify.Heartbeat;
+import io.dkron.server.rpc.DirectRoute;
 import io.dkron.server.rpc.ForwardService;
 import io.dkron.server.rpc.LeaderBarrier;
 import io.dkron.server.rpc.MemberOutputs;
@@ -55,6 +56,8 @@ import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.SettlingRoute;
 import io.dkron.server.service.StallWatch;
 import io.dkron.server.service.StoreService;
+import io.dkron.server.service.WorkerOutputs;
+import io.dkron.server.service.WorkerService;
 import io.dkron.server.store.StoreGuard;
 import io.grpc.BindableService;
 import io.grpc.Channel;
@@ -98,6 +101,8 @@ public final class Server {
     private final ServerReadiness readiness;
     private final JobService jobs;
     private final RecordService records;
+    private final DirectRoute direct;
+    private final WorkerService workers;
     private final QueueService queue;
     private final ReportingService reports;
     private final Restores restores;
@@ -133,17 +138,19 @@ public final class Server {
         StoreGuard guard = new StoreGuard(election.store(), System::nanoTime, metrics::committed);
         copy = ReadSide.of(parts, layout, guard, metrics, this::committedHere, deadlines::followCopy);
         parts.cluster().onForgotten(this::forgotten);
-        outputs = new MemberOutputs(
-                SelfMember.name(settings),
-                parts.agent().outputs(),
-                name -> channels.flatMap(to -> to.node(name)),
-                System::nanoTime);
+        outputs = new WorkerOutputs(
+                new MemberOutputs(
+                        SelfMember.name(settings),
+                        parts.agent().outputs(),
+                        name -> channels.flatMap(to -> to.node(name)),
+                        System::nanoTime),
+                this::workers);
         leading = new LeaderComponents(parts, layout, guard, copy, clocks.engine(), metrics, outputs);
         membership = new Membership(
                 parts.cluster(), parts.agent(), copy.model(), leading.writer(), clocks::offsets, parts.workers());
         features = new FeatureGate(membership::serversWithout);
         loops = new VitalLoops(parts.loops(), this::stopping, this::end);
-        RemoteRoute remote = new RemoteRoute(new RemoteRoute.Parts(
+        RemoteRoute.Parts routing = new RemoteRoute.Parts(
                 leading::leads,
                 features.before(leading.loop()::ask),
                 this::leaderElsewhere,
@@ -155,8 +162,10 @@ public final class Server {
                 election::silence,
                 () -> copy.commits().incomplete().or(guard::trouble),
                 clocks.agent(),
-                this::patience));
-        LeaderRoute route = new SettlingRoute(features.before(remote), stalls, parts.answers());
+                this::patience);
+        LeaderRoute route = new SettlingRoute(features.before(new RemoteRoute(routing)), stalls, parts.answers());
+        direct = new DirectRoute(routing);
+        workers = new WorkerService(route, direct);
         barrier = new LeaderBarrier(new LeaderBarrier.Parts(
                 leading::leads,
                 election::confirm,
@@ -257,6 +266,7 @@ public final class Server {
                     leading.watchClock();
                 },
                 () -> {});
+        every("polls", DirectRoute.WATCH_INTERVAL, direct::watchLeader, () -> {});
         every("copy", CaughtUp.EACH, caughtUp, () -> {});
         every(
                 "kept logs",
@@ -293,6 +303,7 @@ public final class Server {
      */
     public int stop() {
         readiness.draining();
+        direct.close();
         if (life.state() == LifeCycle.State.RUNNING) {
             parts.cluster().leaving(leaving);
             logins.endWindow();
@@ -311,6 +322,10 @@ public final class Server {
 
     public QueueService queue() {
         return queue;
+    }
+
+    public WorkerService workers() {
+        return workers;
     }
 
     public RecordService records() {

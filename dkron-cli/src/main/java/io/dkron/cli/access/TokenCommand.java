@@ -34,6 +34,7 @@ public final class TokenCommand extends AccountCommands.Group {
                 required = true,
                 paramLabel = "<role[:scope]>",
                 description = "read, run, edit or admin; for some jobs only: edit:billing-* or edit:team=billing;"
+                        + " for the workers of an application: work:billing;"
                         + " may be repeated")
         private List<String> roles;
 

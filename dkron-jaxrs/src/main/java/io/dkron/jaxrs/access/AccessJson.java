@@ -117,7 +117,8 @@ final class AccessJson {
             problems.unless(
                     grant.isPresent(),
                     "grants",
-                    "must be read, run, edit or admin, or for some jobs only edit:billing-* or edit:team=billing, not \""
+                    "must be read, run, edit or admin, or for some jobs only edit:billing-* or edit:team=billing, or for an"
+                            + " application work:billing, not \""
                             + each + "\"");
         }
         problems.unless(!grants.isEmpty() || !problems.isEmpty(), "grants", "must not be empty");

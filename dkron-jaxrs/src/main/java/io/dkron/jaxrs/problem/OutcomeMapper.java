@@ -77,6 +77,10 @@ public final class OutcomeMapper {
                             + " Send this to the server whose /health/ready reports it."),
             problem(Outcome.CapacityExceeded.class, ProblemType.TOO_LARGE, Outcome.CapacityExceeded::reason),
             problem(Outcome.NeedsUpgrade.class, ProblemType.NEEDS_UPGRADE, Outcome.NeedsUpgrade::reason),
+            problem(
+                    Outcome.NotRegistered.class,
+                    ProblemType.NOT_REGISTERED,
+                    o -> "The leader does not know this worker. Register again."),
             problem(Outcome.Paused.class, ProblemType.PAUSED, o -> "New job submissions are currently paused"),
             problem(
                     Outcome.NoLeader.class,

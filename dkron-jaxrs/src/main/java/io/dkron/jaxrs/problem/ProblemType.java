@@ -20,6 +20,8 @@ public enum ProblemType {
     METHOD_NOT_ALLOWED("Method not allowed", 405),
     PRECONDITION_REQUIRED("If-Match is required", 428),
     INVALID_CALENDAR("Calendar is not valid", 400),
+    INVALID_DECLARATIONS("Declarations are not valid", 400),
+    NOT_REGISTERED("Worker is not registered", 404),
     IN_USE("Jobs use it", 409),
     HAS_DEPENDENTS("Job has dependents", 409),
     VERSION_MISMATCH("Job has changed", 412),

@@ -5,6 +5,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.TimeKeeper;
+import io.dkron.core.worker.WorkerCall;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -211,6 +212,8 @@ public final class EngineLoop implements Runnable {
         }
         if (event instanceof Event.Members m) {
             members = m;
+        } else if (event instanceof Event.Work work && work.work().call() instanceof WorkerCall.Poll) {
+            requests.exempt(letter.pending());
         }
         List<Event> toTry = suspects.toTry(event);
         if (toTry.isEmpty() && event instanceof Event.Command asked) {

@@ -25,6 +25,11 @@ final class Requests {
         }
     }
 
+    /** The request that was registered last may wait longer: the engine holds it, and answers it in time. */
+    void exempt(Pending pending) {
+        byAge.removeLastOccurrence(pending);
+    }
+
     void answer(String id, Outcome outcome) {
         Deque<Pending> asked = open.get(id);
         if (asked == null) {

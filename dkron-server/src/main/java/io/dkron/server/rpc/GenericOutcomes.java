@@ -41,6 +41,13 @@ final class GenericOutcomes {
     }
 
     private static final List<Codec<?>> ALL = List.of(
+            new Codec<>("reply", Outcome.Reply.class, Outcome.Reply::body, Outcome.Reply::new, o -> new Outcome.Done()),
+            new Codec<>(
+                    "not-registered",
+                    Outcome.NotRegistered.class,
+                    o -> Map.of(),
+                    in -> new Outcome.NotRegistered(),
+                    o -> new Outcome.Invalid(List.of(new Problem("", "the worker is not registered")))),
             new Codec<>(
                     "needs-upgrade",
                     Outcome.NeedsUpgrade.class,

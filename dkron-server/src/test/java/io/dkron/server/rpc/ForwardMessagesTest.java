@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -93,6 +94,8 @@ class ForwardMessagesTest {
                 new Outcome.PauseSet(false),
                 new Outcome.AccessChanged(),
                 new Outcome.Done(),
+                new Outcome.Reply(Map.of("done", List.of("é"))),
+                new Outcome.NotRegistered(),
                 new Outcome.AccessRefused("why"),
                 new Outcome.Forbidden(Role.EDIT, Optional.of(JOB)),
                 new Outcome.Forbidden(Role.ADMIN, Optional.empty()),

@@ -136,7 +136,8 @@ class AccessIT {
             String[] parts = route.getKey().split(" ");
             String path = parts[1].replace("{page}", "jobs").replaceAll("\\{\\w+}", "none-such");
             for (String role : ROLES) {
-                boolean may = ROLES.indexOf(role) >= ROLES.indexOf(route.getValue());
+                String needed = route.getValue().equals("work") ? "admin" : route.getValue(); // of these roles
+                boolean may = ROLES.indexOf(role) >= ROLES.indexOf(needed);
                 if (may && SPARED.contains(route.getKey())) {
                     continue;
                 }
