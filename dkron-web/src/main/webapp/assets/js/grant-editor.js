@@ -5,7 +5,7 @@ import { field } from './form-dialog.js';
 import { icon } from './icons.js';
 import { say } from './words.js';
 
-const ROLES = ['read', 'run', 'edit', 'admin'];
+const ROLES = ['read', 'run', 'edit', 'admin', 'work'];
 
 /**
  * The tags in a text such as "team=billing env=test".
@@ -81,6 +81,7 @@ export class GrantEditor {
         for (const row of this.#rows.children) {
             const [role, scope, remove] = row.children;
             scope.disabled = role.value === 'admin';
+            scope.placeholder = say(role.value === 'work' ? 'access.grant.allApps' : 'access.grant.all');
             scope.title = scope.disabled ? say('access.grant.admin') : '';
             scope.value = scope.disabled ? '' : scope.value;
             remove.disabled = this.#rows.children.length === 1;

@@ -223,6 +223,21 @@ class Job extends Page {
         return [lines, el('div', { class: 'job-grid' }, table, this.output, el('div', { class: 'side' }, this.planned, this.notRun, this.facts))];
     }
 
+    /** For a job that runs a method of an application. */
+    async #drawMethod() {
+        const { app, method } = this.job.executor === 'worker' ? this.job.executor_config ?? {} : {};
+        if (!app || !method) {
+            this.method?.replaceChildren();
+            return;
+        }
+        const { followProgress, methodNote } = await import(`./method-progress.js`);
+        if (!this.method) {
+            this.method = el('div');
+            this.about.before(this.method, followProgress(app, () => this.job.status === 'running', (run) => run.job === this.name));
+        }
+        setChildren(this.method, JSON.stringify(this.job.executor_config), () => methodNote(this.job));
+    }
+
     #draw() {
         const { job } = this;
         setChildren(this.querySelector('h1'), job.displayname, () => bdi(job.displayname || this.name));
@@ -232,6 +247,7 @@ class Job extends Page {
             el('span', {}, say(job.disabled ? 'action.enable' : 'action.disable'))]);
         this.#drawActions();
         setChildren(this.about, JSON.stringify([job.description, job.links]), () => aboutNodes(job));
+        this.#drawMethod();
         this.#drawTabs();
         this.cells.show(job.recent ?? []);
         this.#drawSchedule();

@@ -148,6 +148,14 @@ class Run extends Page {
         this.#log.node.classList.add('tall');
         this.body.append(this.reason, this.facts, el('div', { class: 'run-panels' }, this.params, this.result, this.group, this.told, this.processors),
             el('section', { class: 'panel output', 'aria-label': say('job.output') }, this.#log.node));
+        if (this.execution.node_name.startsWith('app:') && unfinished(this.execution.state)) {
+            this.#followProgress(this.execution.node_name.slice('app:'.length));
+        }
+    }
+
+    async #followProgress(app) {
+        const { followProgress } = await import(`./method-progress.js`);
+        this.facts.after(followProgress(app, () => unfinished(this.execution.state), (run) => run.execution === this.execution.id));
     }
 
     /** Runs the job again and opens the new execution, on the same node if possible. */
@@ -297,6 +305,7 @@ function factsOf(execution) {
     const trigger = ['schedule', 'manual', 'dependent', 'retry', 'create'].includes(execution.trigger) ? say(`trigger.${execution.trigger}`) : bdi(execution.trigger ?? '');
     return [
         fact(say('run.node'), el('a', { href: nodeTimeline(execution.node_name, started, ended), title: say('runs.onNode.then', plain(execution.node_name)) }, bdi(execution.node_name))),
+        execution.worker ? fact(say('run.worker'), bdi(execution.worker)) : null,
         fact(say('run.attemptFact'), number(execution.attempt)),
         execution.first_node ? fact(say('run.firstNode'), bdi(execution.first_node)) : null,
         execution.wave ? fact(say('run.wave'), number(execution.wave)) : null,

@@ -37,6 +37,7 @@ public record NavigationEntry(Group group, Page page, String path, String icon) 
                     Page.CALENDARS,
                     "calendars",
                     "M2.5 3.5h11v10h-11zM2.5 6.5h11M5.5 2v2.5M10.5 2v2.5"),
+            new NavigationEntry(Group.RESOURCES, Page.APPS, "apps", "M8 2l6 3v6l-6 3-6-3V5zM2 5l6 3 6-3M8 8v6"),
             new NavigationEntry(Group.RESOURCES, Page.REFERENCE, "api", "M5.5 3.5 2 8l3.5 4.5M10.5 3.5 14 8l-3.5 4.5"),
             new NavigationEntry(
                     Group.ADMINISTRATION,

@@ -30,6 +30,7 @@ public record Route(Page page, String job, String run) {
         MEMBERS("members"),
         CALENDARS("calendars"),
         REPORTS("reports"),
+        APPS("apps"),
         ACCESS("access"),
         SECRETS("secrets"),
         AUDIT("audit"),
