@@ -176,7 +176,7 @@ final class Leadership {
                 sizes,
                 changes,
                 List.of(
-                        new SecretHooks(),
+                        new SecretHooks(members),
                         new PoolHooks(jobs, queue),
                         new CordonHooks(maintenance),
                         new CalendarHooks(commits, jobs, firing)));

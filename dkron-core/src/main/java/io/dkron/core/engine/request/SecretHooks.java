@@ -2,9 +2,12 @@ package io.dkron.core.engine.request;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
+import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Members;
+import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.SecretUse;
 import io.dkron.core.kind.RecordChange;
@@ -18,6 +21,12 @@ import java.util.Optional;
 
 /** Keeps jobs within the scopes of their secrets, and gives the outcomes that the API of secrets has. */
 public final class SecretHooks implements RecordHooks<Secret> {
+    private final Members members;
+
+    public SecretHooks(Members members) {
+        this.members = members;
+    }
+
     @Override
     public StoredKind<Secret> kind() {
         return StoredKinds.SECRETS;
@@ -54,8 +63,12 @@ public final class SecretHooks implements RecordHooks<Secret> {
     @Override
     public List<Problem> problems(JobDefinition job, Caller caller, Map<String, Secret> secrets) {
         List<Problem> problems = new ArrayList<>();
+        // To a plug-in named docker the same keys may mean something else.
+        boolean forPlugin = job.executor().equals(ContainerConfig.EXECUTOR)
+                && members.all().stream().noneMatch(Member::runsContainers);
         SecretUse.byKey(job.executor(), job.executorConfig())
                 .forEach((key, names) -> names.forEach(name -> fault(name, secrets.get(name), job, caller)
+                        .filter(message -> !forPlugin || secrets.containsKey(name))
                         .ifPresent(message -> problems.add(new Problem("executor_config." + key, message)))));
         return problems;
     }
