@@ -109,6 +109,7 @@ public final class Reports {
                 .ended(report.state(), started.plus(behind), report.finishedAt().plus(behind), output)
                 .with()
                 .termination(termination(report))
+                .details(report.details())
                 .processorErrors(losses(report, result))
                 .build();
         if (entry.get().definition().processors().isEmpty()) {
