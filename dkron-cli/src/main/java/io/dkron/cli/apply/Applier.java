@@ -74,6 +74,23 @@ public final class Applier {
         }
     }
 
+    /**
+     * Saves a pool, unless it is unchanged.
+     *
+     * @return whether that succeeded
+     */
+    public boolean apply(PoolChange change, Consumer<String> warnings) {
+        try {
+            if (change.kind() != Change.Kind.KEEP) {
+                api.ask(change.call()).warnings().forEach(warnings);
+            }
+            return true;
+        } catch (ApiException e) {
+            failed.accept(change.source().fault(why(e)).toString());
+            return false;
+        }
+    }
+
     private void apply(Change change) {
         String path = Call.job(change.name(), "");
         switch (change.kind()) {

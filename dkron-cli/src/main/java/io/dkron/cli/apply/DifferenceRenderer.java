@@ -4,6 +4,7 @@ import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.Terminal;
 import io.dkron.core.history.Difference;
 import io.dkron.core.json.Json;
+import io.dkron.core.queue.Pool;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Shows a change field by field: {@code -} before, {@code +} after. Immutable. */
 public final class DifferenceRenderer {
@@ -50,6 +52,19 @@ public final class DifferenceRenderer {
             lines.add("    the dates of the holidays, or the order of a list");
         }
         return lines;
+    }
+
+    /** The lines for all fields of a pool that change. */
+    public List<String> of(PoolChange change) {
+        Map<String, Object> before = change.stored().map(Pool::fields).orElse(Map.of());
+        Map<String, Object> after = change.wanted().fields();
+        return Stream.of("slots", "jobs")
+                .flatMap(name -> field(
+                        name,
+                        missingFrom(after.get(name), before.get(name)),
+                        missingFrom(before.get(name), after.get(name)))
+                        .stream())
+                .toList();
     }
 
     /** The value, or the items of it, that the other value lacks; null if there is none. */

@@ -1,6 +1,8 @@
 package io.dkron.cli.client;
 
 import io.dkron.core.json.Json;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,5 +41,21 @@ public record Answer(int status, Map<String, List<String>> headers, byte[] body)
     /** The objects in the body's array; other elements are left out. */
     public List<Map<String, Object>> objects() {
         return Json.read(body) instanceof List<?> list ? Fields.objects(list) : List.of();
+    }
+
+    /** The texts of its {@code Warning} headers. */
+    public List<String> warnings() {
+        return headers().entrySet().stream()
+                .filter(header -> header.getKey().equalsIgnoreCase("Warning"))
+                .flatMap(header -> header.getValue().stream())
+                .map(Answer::warningText)
+                .toList();
+    }
+
+    /** The text of a {@code Warning} header, which is quoted and percent-encoded. */
+    private static String warningText(String header) {
+        String text = header.replaceFirst("^[^\"]*\"(.*)\"$", "$1").replaceAll("\\\\(.)", "$1");
+        return URLDecoder.decode(
+                text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 }

@@ -24,6 +24,8 @@ import io.dkron.cli.job.ValidateCommand;
 import io.dkron.cli.notify.NotifyCommand;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.StandardOutput;
+import io.dkron.cli.queue.PoolCommand;
+import io.dkron.cli.queue.QueueCommand;
 import io.dkron.core.text.NearestName;
 import java.io.ByteArrayInputStream;
 import java.io.FileDescriptor;
@@ -73,6 +75,8 @@ public final class DkronCommand implements Callable<Integer> {
             "audit",
             "import",
             "calendar",
+            "pool",
+            "queue",
             "alerts",
             "notify",
             "report",
@@ -149,6 +153,8 @@ public final class DkronCommand implements Callable<Integer> {
         commands.put("validate", ValidateCommand.class);
         commands.put("import", ImportCommand.class);
         commands.put("calendar", CalendarCommand.class);
+        commands.put("pool", PoolCommand.class);
+        commands.put("queue", QueueCommand.class);
         commands.put("alerts", AlertsCommand.class);
         commands.put("notify", NotifyCommand.class);
         commands.put("report", ReportCommand.class);

@@ -10,8 +10,6 @@ import io.dkron.cli.job.Surroundings;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.TextTable;
 import io.dkron.core.json.Json;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,19 +63,9 @@ public final class CalendarCommand {
                     ? Json.write(Map.of("holidays", holidays))
                     : NamedInput.read(file, surroundings().in());
             Answer answer = api.ask(Call.put(PATH + "/" + Call.encoded(name), body));
-            answer.headers().entrySet().stream()
-                    .filter(header -> header.getKey().equalsIgnoreCase("Warning"))
-                    .flatMap(header -> header.getValue().stream())
-                    .forEach(warning -> err().println("warning: " + Safe.text(text(warning))));
+            answer.warnings().forEach(warning -> err().println("warning: " + Safe.text(warning)));
             out().println("calendar " + Safe.text(name) + " saved");
             return OK;
-        }
-
-        /** The text of a {@code Warning} header, which is quoted and percent-encoded. */
-        private static String text(String header) {
-            String text = header.replaceFirst("^[^\"]*\"(.*)\"$", "$1").replaceAll("\\\\(.)", "$1");
-            return URLDecoder.decode(
-                    text.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), StandardCharsets.UTF_8);
         }
     }
 

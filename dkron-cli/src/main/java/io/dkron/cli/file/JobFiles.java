@@ -14,13 +14,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Reads jobs and calendars from files and directories. */
+/** Reads jobs, calendars and pools from files and directories. */
 public final class JobFiles {
     /** The name of standard input. */
     public static final String STANDARD_INPUT = "-";
 
     /** What the files define. */
-    public record Contents(List<JobSource> jobs, List<CalendarSource> calendars) {}
+    public record Contents(List<JobSource> jobs, List<CalendarSource> calendars, List<PoolSource> pools) {}
 
     private final InputStream in;
     private final boolean recursive;
@@ -45,7 +45,7 @@ public final class JobFiles {
      * @throws JobFileException with all files that cannot be read or contain no job, and all invalid or duplicate jobs
      */
     public Contents read(List<String> names) {
-        Contents found = new Contents(new ArrayList<>(), new ArrayList<>());
+        Contents found = new Contents(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         List<Fault> faults = new ArrayList<>();
         for (String name : names) {
             for (String file : files(name, faults)) {
@@ -54,13 +54,14 @@ public final class JobFiles {
         }
         twice(found.jobs(), faults);
         duplicateCalendars(found.calendars(), faults);
+        duplicatePools(found.pools(), faults);
         if (complete && faults.isEmpty() && found.jobs().isEmpty()) {
             faults.add(fault(names.get(0), "contains no job, so --prune would delete all"));
         }
         if (!faults.isEmpty()) {
             throw new JobFileException(faults);
         }
-        return new Contents(List.copyOf(found.jobs()), List.copyOf(found.calendars()));
+        return new Contents(List.copyOf(found.jobs()), List.copyOf(found.calendars()), List.copyOf(found.pools()));
     }
 
     private void text(String file, boolean holdsJobs, List<Fault> faults, Contents found) {
@@ -69,10 +70,12 @@ public final class JobFiles {
             JobText.Read read = JobText.read(file, bytes);
             found.jobs().addAll(read.jobs());
             found.calendars().addAll(read.calendars());
+            found.pools().addAll(read.pools());
             faults.addAll(read.faults());
             if (holdsJobs
                     && read.jobs().isEmpty()
                     && read.calendars().isEmpty()
+                    && read.pools().isEmpty()
                     && read.faults().isEmpty()) {
                 faults.add(fault(file, "contains no job"));
             }
@@ -133,6 +136,16 @@ public final class JobFiles {
             Place before = first.putIfAbsent(calendar.name(), calendar.place());
             if (before != null) {
                 faults.add(calendar.fault(new Problem("name", "is the same as in " + before)));
+            }
+        }
+    }
+
+    private static void duplicatePools(List<PoolSource> pools, List<Fault> faults) {
+        Map<String, Place> first = new LinkedHashMap<>();
+        for (PoolSource each : pools) {
+            Place before = first.putIfAbsent(each.pool().name(), each.place());
+            if (before != null) {
+                faults.add(each.fault("has the same name as in " + before));
             }
         }
     }

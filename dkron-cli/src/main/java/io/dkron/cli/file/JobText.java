@@ -37,13 +37,18 @@ final class JobText {
     private JobText() {}
 
     /**
-     * All jobs, including invalid ones, all calendars, and all errors.
+     * All jobs, including invalid ones, all calendars and pools, and all errors.
      *
      * @param isJson false if the text was read as JSON, but is not JSON
      */
-    record Read(List<JobSource> jobs, List<CalendarSource> calendars, List<Fault> faults, boolean isJson) {
+    record Read(
+            List<JobSource> jobs,
+            List<CalendarSource> calendars,
+            List<PoolSource> pools,
+            List<Fault> faults,
+            boolean isJson) {
         Read(List<JobSource> jobs, List<Fault> faults) {
-            this(jobs, List.of(), faults, true);
+            this(jobs, List.of(), List.of(), faults, true);
         }
     }
 
@@ -96,6 +101,7 @@ final class JobText {
             }
         } catch (MalformedInputException e) {
             return new Read(
+                    List.of(),
                     List.of(),
                     List.of(),
                     List.of(new Fault(place, "", "", e.problems().get(0).message())),
@@ -186,6 +192,7 @@ final class JobText {
     private static final class Found {
         private final List<JobSource> jobs = new ArrayList<>();
         private final List<CalendarSource> calendars = new ArrayList<>();
+        private final List<PoolSource> pools = new ArrayList<>();
         private final List<Fault> faults = new ArrayList<>();
         private final Map<String, String> paths = new HashMap<>(); // shared between jobs to save memory
 
@@ -201,7 +208,11 @@ final class JobText {
             Map<String, Object> converted = fields.of(Json.object(value));
             JobSource job = new JobSource(place, converted, lines);
             if (CalendarSource.isCalendar(converted)) {
-                calendar(job);
+                other(() -> calendars.add(new CalendarSource(job)));
+                return;
+            }
+            if (PoolSource.isPool(converted)) {
+                other(() -> pools.add(PoolSource.of(job)));
                 return;
             }
             for (Problem problem : fields.problems()) {
@@ -213,9 +224,9 @@ final class JobText {
             jobs.add(job);
         }
 
-        private void calendar(JobSource object) {
+        private void other(Runnable reading) {
             try {
-                calendars.add(new CalendarSource(object));
+                reading.run();
             } catch (JobFileException e) {
                 faults.addAll(e.faults());
             }
@@ -234,7 +245,7 @@ final class JobText {
         }
 
         Read read() {
-            return new Read(List.copyOf(jobs), List.copyOf(calendars), List.copyOf(faults), true);
+            return new Read(List.copyOf(jobs), List.copyOf(calendars), List.copyOf(pools), List.copyOf(faults), true);
         }
     }
 }

@@ -9,6 +9,8 @@ import io.dkron.cli.apply.Checker;
 import io.dkron.cli.apply.DifferenceRenderer;
 import io.dkron.cli.apply.DuplicateFinder;
 import io.dkron.cli.apply.Planner;
+import io.dkron.cli.apply.PoolChange;
+import io.dkron.cli.apply.PoolUseChecker;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobFileException;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "apply",
         description = {
-            "Create and update jobs and calendars so that they equal those in files.",
+            "Create and update jobs, calendars and pools so that they equal those in files.",
             "Everything is checked first. If something is invalid, nothing is changed.",
             "Exits with 0 on success, 1 if something failed, 2 if the command line is wrong."
         })
@@ -69,7 +71,8 @@ public final class ApplyCommand extends ApiCommand {
         try {
             JobFiles.Contents contents = files.read(surroundings().in(), prune);
             List<CalendarChange> calendars = CalendarPlanner.plan(api, contents.calendars());
-            List<Checked> checked = new Checker(api, calendars).check(contents.jobs());
+            List<PoolChange> pools = PoolChange.plan(api, contents.pools());
+            List<Checked> checked = new PoolUseChecker(pools, new Checker(api, calendars)).check(contents.jobs());
             calendars.forEach(this::warn);
             warn(checked);
             List<Change> plan = withDisabledJobs(new Planner(api).plan(checked, labels));
@@ -80,15 +83,18 @@ public final class ApplyCommand extends ApiCommand {
                                     + "; delete one of them unless both are to run"));
             if (dryRun) {
                 calendars.forEach(this::show);
+                pools.forEach(this::show);
                 plan.forEach(this::show);
                 out().println(summary(
-                        Stream.concat(
-                                calendars.stream().map(CalendarChange::kind),
-                                plan.stream().map(Change::kind)),
+                        Stream.of(
+                                        calendars.stream().map(CalendarChange::kind),
+                                        pools.stream().map(PoolChange::kind),
+                                        plan.stream().map(Change::kind))
+                                .flatMap(kinds -> kinds),
                         "to be "));
                 return OK;
             }
-            return agreed(plan) ? apply(api, calendars, plan) : FAILED;
+            return agreed(plan) ? apply(api, calendars, pools, plan) : FAILED;
         } catch (JobFileException e) {
             e.faults().forEach(fault -> failed(Safe.text(fault.toString())));
             failed("nothing was changed");
@@ -157,7 +163,7 @@ public final class ApplyCommand extends ApiCommand {
         return false;
     }
 
-    private int apply(ApiClient api, List<CalendarChange> calendars, List<Change> plan) {
+    private int apply(ApiClient api, List<CalendarChange> calendars, List<PoolChange> pools, List<Change> plan) {
         Applier applier = new Applier(
                 api,
                 change -> done(change.name(), change.kind(), change.enables() ? " and enabled" : ""),
@@ -168,6 +174,13 @@ public final class ApplyCommand extends ApiCommand {
                 return FAILED;
             }
             done("calendar " + calendar.source().name(), calendar.kind(), "");
+        }
+        for (PoolChange pool : pools) {
+            if (!applier.apply(pool, warning -> err().println(Safe.text("dkron: warning: " + warning)))) {
+                failed("no job was changed");
+                return FAILED;
+            }
+            done("pool " + pool.wanted().name(), pool.kind(), "");
         }
         int failures = applier.apply(plan);
         if (failures > 0) {
@@ -192,6 +205,15 @@ public final class ApplyCommand extends ApiCommand {
                     change.kind(),
                     "calendar " + change.source().name() + "  ("
                             + change.source().place() + ")");
+            new DifferenceRenderer(surroundings().terminal()).of(change).forEach(out()::println);
+        }
+    }
+
+    private void show(PoolChange change) {
+        if (change.kind() != Change.Kind.KEEP) {
+            heading(
+                    change.kind(),
+                    "pool " + change.wanted().name() + "  (" + change.source().place() + ")");
             new DifferenceRenderer(surroundings().terminal()).of(change).forEach(out()::println);
         }
     }

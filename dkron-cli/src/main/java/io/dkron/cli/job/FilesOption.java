@@ -11,8 +11,9 @@ final class FilesOption {
             names = {"-f", "--file"},
             required = true,
             paramLabel = "<path>",
-            description = "a YAML or JSON file with jobs and calendars, a directory of such files, or - for standard"
-                    + " input; may be repeated")
+            description =
+                    "a YAML or JSON file with jobs, calendars and pools, a directory of such files, or - for standard"
+                            + " input; may be repeated")
     private List<String> names;
 
     @Option(

@@ -49,6 +49,9 @@ final class JobRunCommand extends ApiCommand {
             description = "maximum wait, such as 5m; the run itself continues")
     private Optional<String> timeout = Optional.empty();
 
+    @Option(names = "--queue", description = "wait for the earlier runs of the job, if they may not overlap")
+    private boolean inTurn;
+
     @Mixin
     private RunOptions options;
 
@@ -64,16 +67,55 @@ final class JobRunCommand extends ApiCommand {
             failed("the server does not support " + Feature.PARAMETERS.description() + "; upgrade it");
             return FAILED;
         }
-        String path = Call.job(name, "/run");
+        if (inTurn && !RunOptions.isSupported(api, Feature.QUEUES)) {
+            failed("the server does not support " + Feature.QUEUES.description() + "; upgrade it");
+            return FAILED;
+        }
+        String path = Call.job(name, inTurn ? "/run?queue" : "/run");
         Call call = body.isEmpty() ? Call.post(path) : Call.post(path, Json.write(body));
         Answer answer = api.ask(call.with("Prefer", "respond-async"));
         String group = answer.header("Dkron-Execution-Group").orElse("");
+        Optional<String> queued = answer.header("Dkron-Queue-Id").filter(id -> group.isEmpty());
         if (!wait) {
-            out().println(Safe.text(name) + " started, group " + group);
+            out().println(Safe.text(name + queued.map(id -> " queued, id " + id).orElse(" started, group " + group)));
             return OK;
         }
         boolean ephemeral = answer.body().length > 0 && Fields.flag(answer.object(), "ephemeral");
-        return follow(new Runs(api, name), group, longest, ephemeral);
+        Runs runs = new Runs(api, name);
+        Instant from = surroundings().clock().instant();
+        return queued.isPresent()
+                ? awaitStart(runs, queued.get(), from, longest, ephemeral)
+                : follow(runs, group, from, longest, ephemeral);
+    }
+
+    private int awaitStart(Runs runs, String id, Instant from, Optional<Duration> longest, boolean ephemeral) {
+        Optional<String> waitsFor = runs.waitsFor(id);
+        waitsFor.ifPresent(what -> out().println(Safe.text(name + " queued, id " + id + "; waits for " + what)));
+        out().flush();
+        for (Duration pause = FIRST_PAUSE; waitsFor.isPresent(); pause = longer(pause)) {
+            Duration waited = Duration.between(from, surroundings().clock().instant());
+            if (longest.filter(most -> waited.compareTo(most) >= 0).isPresent()) {
+                failed(Safe.text(
+                        name + " still waits after " + When.took(waited) + "; it stays in the queue as " + id));
+                return FAILED;
+            }
+            surroundings().pause().sleep(pause);
+            waitsFor = runs.waitsFor(id);
+        }
+        Optional<String> group = runs.groupOf(id);
+        if (group.isPresent()) {
+            return follow(runs, group.get(), from, longest, ephemeral);
+        }
+        failed(
+                runs.newest().isEmpty()
+                        ? "job " + name + " was deleted before this run was seen to start"
+                        : name + " left the queue without starting; its missed runs say why");
+        return FAILED;
+    }
+
+    private static Duration longer(Duration pause) {
+        Duration longer = pause.multipliedBy(3).dividedBy(2);
+        return longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
     }
 
     private Duration duration(String text) {
@@ -84,9 +126,8 @@ final class JobRunCommand extends ApiCommand {
                 .orElseThrow(() -> wrong("--timeout: must not be negative"));
     }
 
-    private int follow(Runs runs, String group, Optional<Duration> longest, boolean ephemeral) {
+    private int follow(Runs runs, String group, Instant from, Optional<Duration> longest, boolean ephemeral) {
         Set<String> reported = new HashSet<>();
-        Instant from = surroundings().clock().instant();
         Duration pause = FIRST_PAUSE;
         while (true) {
             boolean ended = runs.ended(group);
@@ -106,9 +147,7 @@ final class JobRunCommand extends ApiCommand {
                 return FAILED;
             }
             surroundings().pause().sleep(pause);
-            pause = pause.multipliedBy(3).dividedBy(2).compareTo(LONGEST_PAUSE) > 0
-                    ? LONGEST_PAUSE
-                    : pause.multipliedBy(3).dividedBy(2);
+            pause = longer(pause);
         }
     }
 

@@ -2,6 +2,7 @@ package io.dkron.cli.job;
 
 import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
+import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.When;
@@ -51,6 +52,28 @@ final class Runs {
             java.util.Collections.reverse(found);
             return List.copyOf(found);
         });
+    }
+
+    /** What the queued run waits for; empty once it has left the queue. */
+    Optional<String> waitsFor(String queueId) {
+        try {
+            Map<String, Object> run =
+                    api.ask(Call.get("/v1/queue/" + Call.encoded(queueId))).object();
+            return Optional.of(String.join(", ", Fields.strings(run, "waits_for")));
+        } catch (ApiException e) {
+            if (e.status() == 404) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** The group that a queued run has started as; empty if there is none. */
+    Optional<String> groupOf(String queueId) {
+        return newest().orElse(List.of()).stream()
+                .filter(run -> Fields.text(run, "queue_id").equals(queueId))
+                .map(run -> Fields.number(run, "group"))
+                .findFirst();
     }
 
     /** Whether a run group has ended, including its retries; true if the job does not exist. */

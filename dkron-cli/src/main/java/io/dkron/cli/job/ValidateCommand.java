@@ -4,6 +4,8 @@ import io.dkron.cli.apply.CalendarChange;
 import io.dkron.cli.apply.CalendarPlanner;
 import io.dkron.cli.apply.Checked;
 import io.dkron.cli.apply.Checker;
+import io.dkron.cli.apply.PoolChange;
+import io.dkron.cli.apply.PoolUseChecker;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobFileException;
@@ -19,7 +21,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "validate",
         description = {
-            "Let the server check the jobs and calendars in files, without storing them.",
+            "Let the server check the jobs, calendars and pools in files, without storing them.",
             "Exits with 0 if all are valid, with 1 otherwise."
         })
 public final class ValidateCommand extends ApiCommand {
@@ -35,8 +37,11 @@ public final class ValidateCommand extends ApiCommand {
         try {
             JobFiles.Contents contents = files.read(surroundings().in(), false);
             List<CalendarChange> calendars = CalendarPlanner.plan(api, contents.calendars());
-            List<Checked> checked = new Checker(api, calendars).check(contents.jobs());
+            List<PoolChange> pools = PoolChange.plan(api, contents.pools());
+            List<Checked> checked = new PoolUseChecker(pools, new Checker(api, calendars)).check(contents.jobs());
             calendars.forEach(this::print);
+            pools.forEach(pool -> out().println(Safe.text(
+                    pool.source().place() + ": pool " + pool.wanted().name() + ": valid")));
             checked.forEach(this::print);
             return OK;
         } catch (JobFileException e) {

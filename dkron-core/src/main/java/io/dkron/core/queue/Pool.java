@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Limits how many runs use something at the same time (protocol P28). It does not record who holds its slots: that follows
@@ -58,6 +59,15 @@ public record Pool(String name, int slots, List<String> jobs) {
     /** Whether this job may use it. */
     public boolean serves(JobDefinition job) {
         return jobs.isEmpty() || jobs.stream().anyMatch(scope -> Grant.covers(scope, job));
+    }
+
+    /** Why the job cannot take so many of its slots; empty if it can. */
+    public Optional<String> refuses(JobDefinition job, int need) {
+        if (!serves(job)) {
+            return Optional.of("the pool " + name + " is for other jobs than this one");
+        }
+        return Optional.of("needs " + need + " slots, but the pool " + name + " has " + slots)
+                .filter(any -> need > slots);
     }
 
     /** Whether the caller may put this job into it. {@link #serves} is not enough: callers choose names and metadata. */

@@ -76,16 +76,11 @@ public record PoolHooks(Jobs jobs, QueueDispatcher queue) implements RecordHooks
         if (pool == null) {
             return Optional.of("there is no pool " + name + JobWarning.hint(name, pools.keySet()));
         }
-        if (!pool.serves(job)) {
-            return Optional.of("the pool " + name + " is for other jobs than this one");
-        }
         // A caller who may not edit the job only validates it, for somebody else to save.
-        if (caller.may(Role.EDIT, job) && !pool.isAvailableTo(caller, job)) {
-            return Optional.of("the pool " + name + " is not available to " + caller.name()
-                    + ", whose grant does not lie within its scope");
-        }
-        return slots > pool.slots()
-                ? Optional.of("needs " + slots + " slots, but the pool " + name + " has " + pool.slots())
-                : Optional.empty();
+        boolean unavailable = caller.may(Role.EDIT, job) && !pool.isAvailableTo(caller, job);
+        return pool.refuses(job, slots)
+                .or(() -> Optional.of("the pool " + name + " is not available to " + caller.name()
+                                + ", whose grant does not lie within its scope")
+                        .filter(any -> unavailable));
     }
 }
