@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.Concurrency;
+import io.dkron.core.job.Expectations;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -157,6 +159,24 @@ class OverlapTest {
         queue.finish("a");
 
         assertThat(startedSeconds()).containsExactly(10L, 20L);
+    }
+
+    @Test
+    void waitingCountsForStartWithinUntilNoQueuedRunIsLate() {
+        fourFirings(job(Overlap.QUEUE).expect(new Expectations("5s", "", "", 0)));
+        assertThat(isLate()).isTrue();
+
+        queue.finish("a");
+        assertThat(bench.job("a").state().watch().alerts()).singleElement().matches(Alert::isOpen);
+        queue.finish("a");
+
+        assertThat(isLate()).isFalse();
+        bench.passInSeconds(6);
+        assertThat(isLate()).isTrue();
+    }
+
+    private boolean isLate() {
+        return bench.job("a").state().watch().isOpen(Alert.Kind.START_WITHIN);
     }
 
     @Test

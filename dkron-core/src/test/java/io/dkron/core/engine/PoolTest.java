@@ -111,6 +111,16 @@ class PoolTest {
     }
 
     @Test
+    void ofJobsThatAreDueTogetherTheHighestPriorityGetsTheFreeSlot() {
+        bench.save(using("a", "db", 1).schedule("@every 10s"));
+        bench.save(using("b", "db", 1).schedule("@every 10s").set(JobFields.PRIORITY, 51));
+
+        bench.passInSeconds(10);
+
+        assertThat(queue.running()).containsExactly("b");
+    }
+
+    @Test
     void aFullPoolDoesNotBlockTheOtherPoolsOfARunThatWaitsForIt() {
         bench.run("a");
         bench.run("g");

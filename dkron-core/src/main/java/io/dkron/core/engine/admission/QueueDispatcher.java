@@ -204,6 +204,10 @@ public final class QueueDispatcher {
 
     private void index(JobEntry entry) {
         Optional<JobQueue> waiting = queue.of(entry.name());
+        entry.setQueuedDue(waiting.flatMap(own -> own.first(Lane.IN_TURN))
+                .map(QueuedRun::run)
+                .filter(run -> !run.isRequested())
+                .map(PendingRun::dueAt));
         scheduler.offer(
                 entry,
                 waiting.flatMap(own -> own.candidate(jobs.isSuspended(entry)))

@@ -60,8 +60,8 @@ record WatchRules(JobEntry job, Instant now) {
         boolean late = watch().awaited().isPresent()
                 && startBy().filter(run.startedAt()::isAfter).isPresent();
         JobWatch judged = late ? notStarted(watch()) : watch();
-        boolean held = job.state()
-                .next()
+        boolean held = job.queuedDue()
+                .or(job.state()::next)
                 .flatMap(due -> expect().startLimit().map(due::plus))
                 .filter(limit -> isStillOver(Kind.START_WITHIN, limit))
                 .isPresent();
@@ -69,7 +69,7 @@ record WatchRules(JobEntry job, Instant now) {
                         ? judged
                         : judged.changing(
                                 Kind.START_WITHIN, alert -> alert.closedAt(now).endedWith(Optional.of(Ending.RUNNING))))
-                .awaiting(Optional.empty());
+                .awaiting(job.queuedDue().filter(any -> expect().startLimit().isPresent()));
     }
 
     /** All of a group has ended. What broke while no server looked is told now. */

@@ -32,6 +32,7 @@ public final class JobEntry {
     private NavigableMap<Long, RunGroup> groups = Collections.emptyNavigableMap(); // most jobs do not run now
     private Job job;
     private Optional<Timetable> timetable = Optional.empty();
+    private Optional<Instant> queuedDue = Optional.empty();
     private long footprint;
 
     JobEntry(Job job, KeptIds kept, BiFunction<JobDefinition, Instant, Timetable> timetables) {
@@ -60,6 +61,15 @@ public final class JobEntry {
     /** How many bytes of memory the job takes. */
     long footprint() {
         return footprint;
+    }
+
+    /** When the oldest of its firings and dependent runs in the queue was due. */
+    public Optional<Instant> queuedDue() {
+        return queuedDue;
+    }
+
+    public void setQueuedDue(Optional<Instant> due) {
+        queuedDue = due;
     }
 
     public KeptIds kept() {

@@ -5,6 +5,7 @@ import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.schedule.WorkCalendar;
@@ -71,7 +72,7 @@ public final class Jobs {
         entries.put(job.name(), entry);
         memory.changed(entry.footprint());
         link(entry);
-        due.set(job.name(), job.state().next());
+        schedule(job.name(), job.state().next());
         lookAgain(entry);
         return entry;
     }
@@ -83,7 +84,7 @@ public final class Jobs {
         entry.set(changed);
         memory.changed(entry.footprint());
         link(entry);
-        due.set(entry.name(), changed.state().next());
+        schedule(entry.name(), changed.state().next());
         lookAgain(entry);
         writes.put(changed);
     }
@@ -134,9 +135,14 @@ public final class Jobs {
         return waits ? Optional.empty() : JobEntry.nextAfter(definition, timetable, after);
     }
 
-    /** Sets when to check the job next; empty for never. */
+    /** Sets when to check the job next; empty for never. At one instant, a higher priority gets free slots first. */
     public void schedule(JobName job, Optional<Instant> at) {
-        due.set(job, at);
+        due.set(
+                job,
+                at,
+                find(job)
+                        .map(entry -> entry.definition().get(JobFields.PRIORITY))
+                        .orElse(0));
     }
 
     /** When the next job is due. */
