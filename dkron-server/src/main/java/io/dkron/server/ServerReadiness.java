@@ -5,6 +5,7 @@ import io.dkron.agent.node.LifeCycle;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.TargetSelector;
+import io.dkron.core.job.Jitter;
 import io.dkron.core.job.Job;
 import io.dkron.server.cluster.ClusterPart;
 import io.dkron.server.leader.StoreWriter;
@@ -157,7 +158,11 @@ final class ServerReadiness implements Readiness {
         boolean anyAway = members.stream().anyMatch(Member::away);
         for (CatalogJob known : model.jobs().unordered()) {
             Job job = known.job();
-            Instant next = job.state().next().orElse(Instant.MAX);
+            Instant next = job.state()
+                    .next()
+                    .filter(limit::isAfter)
+                    .map(due -> due.plus(Jitter.delay(job.definition())))
+                    .orElse(Instant.MAX);
             if (next.isBefore(limit)
                     && !(anyAway && TargetSelector.allAway(job.definition().tags(), members, region))) {
                 overdue.add(next);

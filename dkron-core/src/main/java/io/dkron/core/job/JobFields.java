@@ -414,6 +414,14 @@ public final class JobFields {
             .needs(Feature.SUSPENSIONS)
             .add();
 
+    public static final JobField<String> JITTER = field("jitter", duration(), FieldGroup.SCHEDULE, "Spread starts over")
+            .help("Scheduled runs start later by a fixed part of this time, which follows from the job's name.")
+            .example("5m")
+            .check(Jitter::check)
+            .advanced()
+            .needs(Feature.PLACEMENT)
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

@@ -107,6 +107,7 @@ public final class JobRules {
         } else if (WorkerTarget.of(job).isEmpty() && !hasExecutor.test(job.executor())) {
             doubts.add("no live member has executor " + job.executor());
         }
+        Jitter.warning(job).ifPresent(doubts::add);
         CallDoubts.of(job, doubts);
         ShellDoubts.of(job, doubts);
         SecretUse.doubts(job, doubts);

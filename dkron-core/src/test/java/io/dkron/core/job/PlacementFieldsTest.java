@@ -38,6 +38,8 @@ class PlacementFieldsTest {
             "wave":{"pause":"soon"}        | wave.pause
             "wave":{"max_failures":-1}     | wave.max_failures
             "wave":{"maxFail":1}           | wave.maxFail
+            "jitter":"25h"                 | jitter
+            "jitter":"-1s"                 | jitter
             "weight":0                     | weight
             "place":"first"                | place
             "retry_node":"any"             | retry_node

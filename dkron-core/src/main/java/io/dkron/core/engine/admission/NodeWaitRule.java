@@ -5,6 +5,7 @@ import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.job.Jitter;
 import io.dkron.core.job.Misfire;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +31,8 @@ final class NodeWaitRule {
     }
 
     /** The verdict on the job's oldest due instant; empty if it need not wait. */
-    Optional<AdmissionDecision> judge(JobEntry entry, Instant due, Instant now) {
+    Optional<AdmissionDecision> judge(JobEntry entry, Instant instant, Instant now) {
+        Instant due = instant.plus(Jitter.delay(entry.definition()));
         List<Member> away = placement.away(entry.definition());
         if (away.isEmpty() && !placement.allCordoned(entry.definition())) {
             return Optional.empty();
@@ -76,7 +78,8 @@ final class NodeWaitRule {
     /** The newest instant whose time is over, where that of the oldest is. */
     private Instant over(JobEntry entry, Instant oldest, Instant now) {
         Instant over = now.minus(longest(entry, oldest));
-        Instant end = context.beforeElection(oldest) ? earlier(over, context.electedAt()) : over;
+        Instant end = (context.beforeElection(oldest) ? earlier(over, context.electedAt()) : over)
+                .minus(Jitter.delay(entry.definition()));
         return entry.definition().expiresAt().map(e -> earlier(e, end)).orElse(end);
     }
 }

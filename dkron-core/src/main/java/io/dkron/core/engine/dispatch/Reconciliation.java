@@ -14,6 +14,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Jitter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -268,6 +269,9 @@ public final class Reconciliation {
     /** The time that a run waits for its turn does not count against the grace. */
     private boolean mayHaveWaited(Execution execution) {
         return execution.wave() > 0
+                || jobs.find(execution.job())
+                        .filter(entry -> !Jitter.delay(entry.definition()).isZero())
+                        .isPresent()
                 || execution.input().ticket().queuedAt().isPresent()
                 || members.find(execution.node())
                         .filter(member -> member.slots() > 0)

@@ -11,11 +11,14 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.execution.PendingRun;
+import io.dkron.core.job.Jitter;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.MissedFirings.Reason;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +26,9 @@ import java.util.Optional;
 /**
  * Fires what is due, unless {@link RunAdmission} lets it wait. Every due instant gets exactly one verdict: fired,
  * skipped or missed. The verdict is stored together with the {@code next} that follows it (protocol P18).
+ *
+ * <p>An instant of a job with {@link Jitter} is judged that much later, and is late only from then on. Until then it stays
+ * the job's {@code next}, so the delay needs no record.
  */
 public final class Firing {
     private final LeaderContext context;
@@ -83,12 +89,29 @@ public final class Firing {
         if (jobs.isSuspended(entry)) {
             missSuspended(entry, now);
         } else if (entry.state().next().filter(n -> !n.isAfter(now)).isPresent()) {
-            decide(entry, now);
+            decide(entry, now, now);
+        }
+    }
+
+    /**
+     * Decides on the due instants of a job that is about to be replaced. Those that wait for their nodes or for their
+     * jitter go on waiting, unless the job's times change.
+     */
+    public void beforeSave(JobEntry entry, JobDefinition saved, boolean retimed, Instant now) {
+        Duration delay = Jitter.delay(entry.definition());
+        if (!delay.isZero() && saved.disabled() && !jobs.isSuspended(entry)) {
+            miss(entry, now, Reason.CANCELLED); // who disables a job does not want it to start at once
+        } else if (retimed || !delay.equals(Jitter.delay(saved)) || (delay.isZero() && !waits(entry))) {
+            upTo(entry, now);
         }
     }
 
     /** Records the job's undecided instants up to this one as missed, whatever its misfire policy says (protocol P30). */
     public void missSuspended(JobEntry entry, Instant through) {
+        miss(entry, through, Reason.SUSPENDED);
+    }
+
+    private void miss(JobEntry entry, Instant through, Reason reason) {
         Optional<Instant> next = entry.state().next().filter(due -> !due.isAfter(through));
         if (next.isEmpty()) {
             return;
@@ -98,7 +121,7 @@ public final class Firing {
         Span missed = due.count() > 0 ? due : new Span(1, next.get(), next.get());
         JobWatch before = entry.state().watch();
         entry.set(entry.state().with().watch(before.awaiting(Optional.empty()).owing(Optional.empty())));
-        entry.missed(missed, Reason.SUSPENDED);
+        entry.missed(missed, reason);
         passed(entry, missed.last(), entry.nextAfter(through));
     }
 
@@ -111,13 +134,18 @@ public final class Firing {
     private void fire(JobEntry entry, Instant now) {
         PendingRun oldest =
                 PendingRun.scheduled(entry.job(), entry.state().next().orElseThrow());
+        Duration delay = Jitter.delay(entry.definition());
+        if (now.isBefore(oldest.dueAt().plus(delay))) {
+            jobs.schedule(entry.name(), Optional.of(oldest.dueAt().plus(delay)));
+            return;
+        }
         AdmissionDecision verdict = admission.decide(entry, oldest, now);
         if (verdict instanceof AdmissionDecision.Wait) {
             admission.submit(entry, oldest, now);
         } else if (verdict instanceof AdmissionDecision.TimedOut timedOut) {
             giveUp(entry, oldest.dueAt(), timedOut, now);
         } else {
-            decide(entry, now);
+            decide(entry, now.minus(delay), now);
         }
     }
 
@@ -130,37 +158,41 @@ public final class Firing {
             scheduled(entry, oldest, now);
         } else { // no node has failed: they are cordoned, none led while the time ran out, or this one was paused
             Span over = entry.timetable().between(oldest.minusNanos(1), timedOut.through());
-            misses.missed(entry, over, cordoned ? Reason.CORDONED : reason(oldest), now);
+            misses.missed(entry, over, cordoned ? Reason.CORDONED : reason(entry, oldest), now);
             passed(entry, over.last(), entry.nextAfter(over.last()));
         }
     }
 
-    private Reason reason(Instant due) {
-        return context.beforeElection(due) ? context.gap() : Reason.MISFIRE;
+    private Reason reason(JobEntry entry, Instant due) {
+        return context.beforeElection(context.afterRollback() ? due : due.plus(Jitter.delay(entry.definition())))
+                ? context.gap()
+                : Reason.MISFIRE;
     }
 
-    /** Decides on all due instants of the job. */
-    private void decide(JobEntry entry, Instant now) {
+    /** Decides on the job's instants up to {@code through}. Of those whose jitter is cut short, at least the newest runs. */
+    private void decide(JobEntry entry, Instant through, Instant now) {
         JobState state = entry.state();
         Instant next = state.next().orElseThrow();
         watch.firing(entry, next);
         Instant until =
-                entry.definition().expiresAt().filter(e -> e.isBefore(now)).orElse(now);
+                entry.definition().expiresAt().filter(e -> e.isBefore(through)).orElse(through);
         if (until.isBefore(next)) { // cannot happen: next is never after the expiry
             until = next;
         }
         MisfirePolicy policy = entry.definition().misfire();
-        Instant oldest = oldest(entry, now);
+        Instant delayed = now.minus(Jitter.delay(entry.definition()));
+        Misfire mode = policy.mode() == Misfire.SKIP && through.isAfter(delayed) ? Misfire.ONCE : policy.mode();
+        Instant oldest = oldest(entry, delayed);
         boolean unknown = context.afterRollback() && context.beforeElection(next); // nobody knows which of them ran
         Misfires.Verdict verdict = Misfires.judge(
                 entry.timetable(),
                 next,
                 until,
-                lateUpTo(now),
+                lateUpTo(through, now),
                 oldest,
-                unknown ? Misfire.SKIP : policy.mode(),
+                unknown ? Misfire.SKIP : mode,
                 policy.limit());
-        misses.missed(entry, verdict.missed(), reason(next), now);
+        misses.missed(entry, verdict.missed(), reason(entry, next), now);
         List<Instant> fire = verdict.fire();
         for (int i = 0; i + 1 < fire.size(); i++) { // a step each: after a crash, next says what is left to do
             passed(entry, fire.get(i), Optional.of(fire.get(i + 1)));
@@ -169,7 +201,7 @@ public final class Firing {
         }
         Instant newest = fire.isEmpty() ? verdict.missed().last() : fire.get(fire.size() - 1);
         Instant last = newest.isBefore(next) ? next : newest;
-        passed(entry, last, entry.nextAfter(last.isAfter(now) ? last : now));
+        passed(entry, last, entry.nextAfter(last.isAfter(through) ? last : through));
         if (!fire.isEmpty()) {
             scheduled(entry, newest, now);
         }
@@ -196,9 +228,12 @@ public final class Firing {
     }
 
     /** Instants up to this one are late: they fell due before this node led, or too long ago. */
-    private Instant lateUpTo(Instant now) {
-        Instant stalled = now.minus(context.settings().onTime());
-        return stalled.isAfter(context.electedAt()) ? stalled : context.electedAt();
+    private Instant lateUpTo(Instant through, Instant now) {
+        Instant stalled = through.minus(context.settings().onTime());
+        Instant elected = context.afterRollback()
+                ? context.electedAt()
+                : context.electedAt().minus(Duration.between(through, now));
+        return stalled.isAfter(elected) ? stalled : elected;
     }
 
     private void scheduled(JobEntry entry, Instant due, Instant now) {
