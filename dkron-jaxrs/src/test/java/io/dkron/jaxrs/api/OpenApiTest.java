@@ -103,6 +103,7 @@ class OpenApiTest {
                 .result(new TreeMap<>(Map.of("rows", "42")))
                 .wave(1)
                 .firstNode(Optional.of("m"))
+                .replacement("o")
                 .details(RunDetails.NONE.with(RunDetails.CONTAINER_ID, "c1"))
                 .build()
                 .told(List.of(new Notification(
