@@ -12,6 +12,7 @@ import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ChannelTester;
 import io.dkron.server.secret.SecretService;
+import io.dkron.server.service.ChainRunService;
 import io.dkron.server.service.ClientWriters;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.Consistency;
@@ -80,6 +81,11 @@ public class Producers {
     @Produces
     StoreService store() {
         return node.server().store();
+    }
+
+    @Produces
+    ChainRunService chainRuns() {
+        return node.server().store().chainRuns();
     }
 
     @Produces

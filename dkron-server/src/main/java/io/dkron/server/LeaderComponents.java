@@ -17,6 +17,7 @@ import io.dkron.core.history.ChangeRepository;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.store.ExecutionRepository;
 import io.dkron.core.store.Layout;
+import io.dkron.server.leader.ChainRunCleanup;
 import io.dkron.server.leader.Dispatcher;
 import io.dkron.server.leader.Election;
 import io.dkron.server.leader.EngineClock;
@@ -64,6 +65,7 @@ final class LeaderComponents {
     private final Dispatcher dispatcher;
     private final Notifier notifier;
     private final HistoryCleanup history;
+    private final ChainRunCleanup chainRuns;
     private final AtomicInteger outbox = new AtomicInteger();
 
     /**
@@ -117,6 +119,7 @@ final class LeaderComponents {
                 metrics,
                 parts.agent().telemetry().traces(),
                 loop::tell));
+        chainRuns = new ChainRunCleanup(guard, layout, this::leads, parts.workers(), loop::tell);
         history = new HistoryCleanup(
                 new ChangeRepository(guard, layout.keys()), settings, this::leads, parts.workers(), clock, loop::tell);
         perform(performers, layout.executions(guard), outputs);
@@ -177,6 +180,7 @@ final class LeaderComponents {
         life.start("store writer", () -> loops.begin("store-writer", writer), writer::stop);
         life.start("notifications", () -> {}, notifier::stop);
         life.start("engine", () -> loops.begin("engine", loop), () -> loop.stop(STOP_WITHIN));
+        life.repeat("chain runs", parts.later(), ChainRunCleanup.INTERVAL, chainRuns, () -> {});
         life.repeat("history", parts.later(), HistoryCleanup.EACH, history, () -> {});
     }
 

@@ -10,6 +10,7 @@ import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
+import io.dkron.core.engine.ChainRunRepository;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.placement.NodeFilter;
@@ -35,6 +36,7 @@ import io.dkron.server.rpc.MemberOutputs;
 import io.dkron.server.rpc.OperatorService;
 import io.dkron.server.rpc.PeerChannels;
 import io.dkron.server.rpc.RemoteRoute;
+import io.dkron.server.service.ChainRunService;
 import io.dkron.server.service.ClientWriters;
 import io.dkron.server.service.ClusterService;
 import io.dkron.server.service.ClusterService.LeaveAnswer;
@@ -197,7 +199,10 @@ public final class Server {
                 settings.path(Setting.DATA_DIR).orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir"))),
                 Heap.forJobs(),
                 Restores.Patience.real());
-        store = new StoreService(route, new HistoryService(guard, layout, route));
+        store = new StoreService(
+                route,
+                new HistoryService(guard, layout, route),
+                new ChainRunService(new ChainRunRepository(guard, layout.keys()), route));
         backups = BackupComponents.of(
                 parts,
                 new BackupComponents.Context(

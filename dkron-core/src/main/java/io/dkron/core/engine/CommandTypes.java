@@ -5,6 +5,7 @@ import static io.dkron.core.engine.CommandType.repeatable;
 
 import io.dkron.core.access.Account;
 import io.dkron.core.access.Role;
+import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.engine.RequestRecord.Kind;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
@@ -56,6 +57,15 @@ public final class CommandTypes {
             once(Event.Restore.class, Kind.RESTORE)
                     .changes(restore -> restore.jobs().stream().flatMap(job -> job(job.name())))
                     .sentInOwnMessage(),
+            once(Event.ResumeChainRun.class, Kind.RESUME_CHAIN_RUN)
+                    .needs(Role.RUN)
+                    .changes(resume -> Stream.of(new ChangeTarget(
+                            StoredKinds.CHAIN_RUNS.name(),
+                            resume.records().run().id())))
+                    .sentAs(
+                            "resume-chain-run",
+                            resume -> resume.records().fields(),
+                            (now, request, in) -> new Event.ResumeChainRun(now, request, ChainRunRecords.of(in))),
             once(Event.Pause.class, Kind.PAUSE)
                     .dependsOn(pause -> Stream.of(ChangeTarget.PAUSE))
                     .sentInOwnMessage(),

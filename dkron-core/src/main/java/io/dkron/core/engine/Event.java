@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.Execution;
@@ -466,6 +467,18 @@ public sealed interface Event {
 
     /** End a suspension, if there is one with this id. Answered by {@link Outcome.Done}. */
     record Resume(Instant now, Request request, String id) implements Command {}
+
+    /**
+     * Continue a chain run at what failed. Answered by {@link Outcome.Done}, {@link Outcome.NotResumable}.
+     *
+     * @param records as the server that received the request has read them
+     */
+    record ResumeChainRun(Instant now, Request request, ChainRunRecords records) implements Command {
+        @Override
+        public Set<Feature> features() {
+            return Set.of(Feature.PIPELINES);
+        }
+    }
 
     /** Refuse or accept new jobs. Answered by {@link Outcome.PauseSet}. */
     record Pause(Instant now, Request request, boolean paused) implements Command {}

@@ -201,6 +201,9 @@ public sealed interface Outcome {
     /** The job has no open alert of this kind. */
     record AlertNotFound(JobName job, String kind) implements Outcome {}
 
+    /** @param reason in whole sentences */
+    record NotResumable(String reason) implements Outcome {}
+
     record JobDisabled(JobName job) implements Outcome {}
 
     /** No live member matches the job's tags; nothing was recorded. */

@@ -82,6 +82,10 @@ public sealed interface RemainingWork {
                     targets.subList(recorded, targets.size()));
         }
 
+        public Start withInput(RunInput value) {
+            return new Start(job, uid, group, trigger, cause, scheduledAt, startedBy, value, at, targets);
+        }
+
         /** The executions for the targets, in the same order. */
         public List<Execution> executions() {
             return targets.stream().map(this::execution).toList();

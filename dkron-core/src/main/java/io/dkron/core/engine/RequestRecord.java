@@ -44,7 +44,8 @@ public record RequestRecord(
         CANCEL,
         SUSPEND,
         CANCEL_QUEUED,
-        START_QUEUED
+        START_QUEUED,
+        RESUME_CHAIN_RUN
     }
 
     /**

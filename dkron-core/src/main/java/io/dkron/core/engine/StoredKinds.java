@@ -8,6 +8,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.AccountRecords;
 import io.dkron.core.access.Role;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunJson;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.PendingJoin;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.execution.Execution;
@@ -191,6 +195,38 @@ public final class StoredKinds {
                     "_dkron/pending/",
                     LEADER_STATE,
                     Codec.of(PendingRunJson::write, PendingRunJson::read))
+            .readAtTakeover());
+
+    /** A new leader reads these with their steps. Each has a run that is queued or running, which bounds their number. */
+    public static final StoredKind<ChainRun> OPEN_CHAIN_RUNS = register(StoredKind.of(
+                    "open-chain-run",
+                    "_dkron/open-chain-runs/",
+                    LEADER_STATE,
+                    Codec.<ChainRun>of(ChainRunJson::write, ChainRunJson::readRun))
+            .namedBy(ChainRun::id)
+            .ifDamaged("its jobs do not join")
+            .readAtTakeover());
+
+    /** The record of an earlier end stays while a resumed chain run is open. */
+    public static final StoredKind<ChainRun> CHAIN_RUNS = register(StoredKind.of(
+                    "chain-run",
+                    "_dkron/chain-runs/",
+                    LEADER_STATE,
+                    Codec.<ChainRun>of(ChainRunJson::write, ChainRunJson::readRun))
+            .namedBy(ChainRun::id));
+
+    public static final StoredKind<ChainStep> CHAIN_STEPS = register(StoredKind.of(
+            "chain-step",
+            "_dkron/chain-steps/",
+            LEADER_STATE,
+            Codec.<ChainStep>of(ChainRunJson::write, ChainRunJson::readStep)));
+
+    public static final StoredKind<PendingJoin> PENDING_JOINS = register(StoredKind.of(
+                    "pending-join",
+                    "_dkron/joins/",
+                    LEADER_STATE,
+                    Codec.<PendingJoin>of(ChainRunJson::write, ChainRunJson::readJoin))
+            .ifDamaged("its job waits for all parents again")
             .readAtTakeover());
 
     public static final StoredKind<Notice> OUTBOX = register(StoredKind.of(

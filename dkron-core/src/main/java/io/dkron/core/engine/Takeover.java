@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Progress;
 import io.dkron.core.execution.Execution;
@@ -33,6 +34,7 @@ import java.util.SortedMap;
  * @param purges deleted jobs whose executions still have to be deleted, up to this number
  * @param loaded the records of all kinds that are {@linkplain StoredKind#readAtTakeover read at a takeover}
  * @param notices the outbox of notifications, by key, oldest first
+ * @param chainRuns those that have not ended
  * @param limits of the store
  * @param remaining the unfinished rest of a step that an earlier leader decided, in this order (protocol P5)
  * @param inParts whether the store holds a record of remaining work, even one that cannot be read
@@ -48,6 +50,7 @@ public record Takeover(
         Map<JobName, Long> purges,
         RecordSet loaded,
         Map<String, Notice> notices,
+        List<ChainRunRecords> chainRuns,
         Limits limits,
         List<RemainingWork> remaining,
         boolean inParts) {
@@ -62,6 +65,7 @@ public record Takeover(
         purges = Map.copyOf(purges);
         Objects.requireNonNull(loaded, "loaded");
         notices = Collections.unmodifiableMap(new LinkedHashMap<>(notices));
+        chainRuns = List.copyOf(chainRuns);
         Objects.requireNonNull(limits, "limits");
         remaining = List.copyOf(remaining);
     }

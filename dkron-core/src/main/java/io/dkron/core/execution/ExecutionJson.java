@@ -133,6 +133,9 @@ public final class ExecutionJson {
         if (!e.input().params().isEmpty()) {
             json.name("params").map(e.input().params());
         }
+        if (!e.input().chain().isEmpty()) {
+            json.text("chain_run", e.input().chain());
+        }
         if (!e.result().isEmpty()) {
             json.name("result").map(e.result());
         }

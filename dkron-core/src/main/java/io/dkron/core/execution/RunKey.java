@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  * @param jobUid uid of the job, new whenever a job is created
  * @param cause {@code due:<nanoseconds>} for a firing, after {@code term:<term>:} once the clock was set back;
  *     {@code request:<id>} for a manual run or one at the creation of
- *     the job, {@code parent:<uid>:<group>} for a dependent job
+ *     the job, {@code parent:<uid>:<group>} for a job with only a {@code parent_job}, {@code chain:<id>:<resumes>}
+ *     for other runs in a chain run
  * @param node the member that runs it
  * @param attempt from 1
  */

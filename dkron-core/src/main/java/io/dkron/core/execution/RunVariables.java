@@ -1,6 +1,7 @@
 package io.dkron.core.execution;
 
 import io.dkron.core.job.JobParameter;
+import io.dkron.core.job.UpstreamPrefix;
 import io.dkron.core.time.Rfc3339;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -38,7 +39,6 @@ public record RunVariables(
     /** Names the file for the run's result. The executor sets it, since it knows how the process sees that file. */
     public static final String RESULT = "DKRON_RESULT";
 
-    private static final String FROM = "DKRON_FROM_";
     private static final List<String> NAMES = List.of(SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT);
     private static final Pattern MENTION = Pattern.compile("\\b(?:" + String.join("|", NAMES) + ")\\b");
 
@@ -120,14 +120,14 @@ public record RunVariables(
 
     /** What the variables with a parent's result begin with: {@code DKRON_FROM_LOAD_RATES_} for {@code load-rates}. */
     public static String upstreamPrefix(String job) {
-        return FROM + upper(job) + "_";
+        return UpstreamPrefix.of(job);
     }
 
     /** Whether runs get a variable of this name. Such a variable is no setting, and no run inherits it from its node. */
     public static boolean isVariable(String name) {
         return NAMES.contains(name)
                 || name.startsWith(JobParameter.VARIABLE_PREFIX)
-                || name.startsWith(FROM) && name.indexOf('_', FROM.length()) > 0;
+                || name.startsWith(UpstreamPrefix.COMMON) && name.indexOf('_', UpstreamPrefix.COMMON.length()) > 0;
     }
 
     /** In upper case, with {@code _} for each character that the name of a shell's variable cannot have. */

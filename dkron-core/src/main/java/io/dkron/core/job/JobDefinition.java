@@ -3,12 +3,15 @@ package io.dkron.core.job;
 import io.dkron.core.schedule.DayRules;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A job as its user defined it: a value for each field of {@link JobFields}. Immutable. Comes from validated input
@@ -84,8 +87,44 @@ public final class JobDefinition {
         return get(JobFields.METADATA);
     }
 
+    /** Only {@code parent_job}; see {@link #needs} for all parents. */
     public Optional<JobName> parent() {
         return get(JobFields.PARENT_JOB);
+    }
+
+    /** All parents with their conditions: that of {@code parent_job}, then those of {@code needs}. */
+    public List<Need> needs() {
+        List<Need> listed = get(JobFields.NEEDS);
+        return parent().map(parent -> Stream.concat(Stream.of(Need.successOf(parent)), listed.stream())
+                        .toList())
+                .orElse(listed);
+    }
+
+    /** The jobs of {@link #needs}. */
+    public List<JobName> parents() {
+        return hasParents() ? needs().stream().map(Need::job).distinct().toList() : List.of();
+    }
+
+    /** Whether the job runs after others, and so has no firings of its own. */
+    public boolean hasParents() {
+        return isSet(JobFields.PARENT_JOB) || isSet(JobFields.NEEDS);
+    }
+
+    /** The path of the field that names this parent, for a problem. */
+    public String fieldOf(JobName parent) {
+        int index = get(JobFields.NEEDS).stream().map(Need::job).toList().indexOf(parent);
+        return index < 0 ? "parent_job" : "needs[" + index + "].job";
+    }
+
+    /** This job without some of its parents. */
+    public JobDefinition withoutParents(Predicate<JobName> dropped) {
+        return with().set(JobFields.PARENT_JOB, parent().filter(dropped.negate()))
+                .set(
+                        JobFields.NEEDS,
+                        get(JobFields.NEEDS).stream()
+                                .filter(need -> !dropped.test(need.job()))
+                                .toList())
+                .build();
     }
 
     public Map<String, SortedMap<String, String>> processors() {

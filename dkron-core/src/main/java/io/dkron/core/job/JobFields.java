@@ -422,6 +422,24 @@ public final class JobFields {
             .needs(Feature.PLACEMENT)
             .add();
 
+    public static final JobField<List<Need>> NEEDS = field(
+                    "needs", new NeedsType(), FieldGroup.DEPENDENCIES, "More parents")
+            .help(
+                    "Jobs that this one runs after, each with the end that it needs: success, failure, always, or an exit code such as exit:3.")
+            .example("[{\"job\":\"extract\"},{\"job\":\"rates\",\"on\":\"failure\"}]")
+            .needs(Feature.PIPELINES)
+            .add();
+
+    public static final JobField<Join> JOIN = field(
+                    "join",
+                    ScalarTypes.choice(Join.values(), Join::text, "All parents", "Any one parent"),
+                    FieldGroup.DEPENDENCIES,
+                    "Waits for")
+            .help("Whether all parents must end as needed, or the first that does starts the job.")
+            .example("any")
+            .needs(Feature.PIPELINES)
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

@@ -38,6 +38,7 @@ public final class JobRules {
                 job.parent().filter(job.name()::equals).isEmpty(),
                 "parent_job",
                 "the job can not have itself as parent");
+        NeedsType.checkParents(job, problems);
         if (job.executor().equals("shell")) {
             shell(job, problems);
         }
@@ -197,8 +198,8 @@ public final class JobRules {
     private static void days(JobDefinition job, Profile dialect, Problems problems) {
         DayRules days = job.days();
         problems.unless(
-                job.parent().isEmpty() || days.equals(DayRules.NONE),
-                "parent_job",
+                !job.hasParents() || days.equals(DayRules.NONE),
+                job.parent().isPresent() ? "parent_job" : "needs",
                 "makes the job run whenever its parent succeeds: give calendars and every_weeks to the parent");
         problems.unless(
                 days.everyWeeks() == 1 || job.startsAt().isPresent(),
@@ -223,7 +224,7 @@ public final class JobRules {
     }
 
     private static Optional<Problem> scheduleFault(JobDefinition job, Profile dialect) {
-        if (job.schedule().isEmpty() && job.parent().isPresent()) {
+        if (job.schedule().isEmpty() && job.hasParents()) {
             return Optional.empty();
         }
         return ScheduleParser.parse(job.schedule(), job.name().value(), fiveFields(dialect)).problems().stream()

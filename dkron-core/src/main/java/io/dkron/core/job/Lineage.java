@@ -1,103 +1,105 @@
 package io.dkron.core.job;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The parents of jobs that are saved together, and of the stored jobs. If several members have the same name, the last
- * one counts. Runs in linear time, however long the chains are. Immutable.
+ * one counts. Runs in linear time and without recursion, however long the chains are. Immutable.
  */
 public final class Lineage {
     private static final int MOST_NAMED = 20;
 
+    /** Cycles can overlap, so that describing all of them would take quadratic time. */
+    private static final int MOST_CYCLES = 1_000;
+
     private final List<Member> members;
     private final Map<JobName, Member> byName;
-    private final Function<JobName, Optional<JobName>> stored;
+    private final Function<JobName, List<JobName>> stored;
 
-    /** A job and its parent. */
-    public record Member(JobName name, Optional<JobName> parent) {}
+    /** A job and its parents. */
+    public record Member(JobName name, List<JobName> parents) {
+        public static Member of(JobDefinition job) {
+            return new Member(job.name(), job.parents());
+        }
+    }
 
     /**
      * @param members the jobs to save, in their order
-     * @param stored the parent of a stored job; empty if there is no parent or no such job
+     * @param stored the parents of a stored job; empty if there is no such job
      */
-    public Lineage(List<Member> members, Function<JobName, Optional<JobName>> stored) {
+    public Lineage(List<Member> members, Function<JobName, List<JobName>> stored) {
         this.members = List.copyOf(members);
         this.stored = stored;
         byName = new HashMap<>();
         members.forEach(m -> byName.put(m.name(), m));
     }
 
+    /** A cycle of parents, from one job's point of view. */
+    public record Cycle(JobName parent, String text) {}
+
     /** Whether a member has this name. */
     public boolean contains(JobName name) {
         return byName.containsKey(name);
     }
 
-    private Optional<JobName> parent(JobName name) {
+    private List<JobName> parents(JobName name) {
         Member member = byName.get(name);
-        return member == null ? stored.apply(name) : member.parent();
+        return member == null ? stored.apply(name) : member.parents();
     }
 
-    /** The members that are their own ancestors, each with its cycle as text: {@code a -> b -> a}. */
-    public Map<JobName, String> cycles() {
-        Map<JobName, String> cycles = new HashMap<>();
-        Set<JobName> seen = new HashSet<>();
-        for (Member member : members) {
-            Set<JobName> line = new LinkedHashSet<>();
-            Optional<JobName> at = Optional.of(member.name());
-            while (at.isPresent() && !seen.contains(at.get()) && line.add(at.get())) {
-                at = parent(at.get());
+    private List<JobName> names() {
+        return members.stream().map(Member::name).toList();
+    }
+
+    /**
+     * Members that are their own ancestors, each with a cycle as text: {@code a -> b -> a}. Where cycles overlap, some of
+     * their members may be left out.
+     */
+    public Map<JobName, Cycle> cycles() {
+        Map<JobName, Cycle> cycles = new HashMap<>();
+        int[] found = {0};
+        search(names(), this::parents, cycle -> {
+            if (found[0]++ < MOST_CYCLES) {
+                for (int from = 0; from < cycle.size(); from++) {
+                    if (contains(cycle.get(from)) && !cycles.containsKey(cycle.get(from))) {
+                        cycles.put(cycle.get(from), describe(cycle, from));
+                    }
+                }
             }
-            Optional<JobName> met = at.filter(line::contains);
-            seen.addAll(line);
-            if (met.isPresent()) {
-                add(line.stream().dropWhile(name -> !name.equals(met.get())).toList(), cycles);
-            }
-        }
+        });
         return cycles;
     }
 
-    private void add(List<JobName> cycle, Map<JobName, String> cycles) {
+    private static Cycle describe(List<JobName> cycle, int from) {
         int size = cycle.size();
-        for (int from = 0; from < size; from++) {
-            if (byName.containsKey(cycle.get(from))) {
-                List<JobName> first = new ArrayList<>();
-                for (int i = from; i < from + Math.min(size, MOST_NAMED); i++) {
-                    first.add(cycle.get(i % size));
-                }
-                cycles.put(cycle.get(from), text(first, size));
+        String named = IntStream.range(from, from + Math.min(size, MOST_NAMED))
+                .mapToObj(i -> cycle.get(i % size).value())
+                .collect(Collectors.joining(" -> "));
+        return new Cycle(
+                cycle.get((from + 1) % size), named + (size > MOST_NAMED ? " -> …" : "") + " -> " + cycle.get(from));
+    }
+
+    /** A cycle of parents that contains this job; empty if there is none. */
+    public static Optional<Cycle> cycle(JobName start, Function<JobName, List<JobName>> parents) {
+        List<Cycle> found = new ArrayList<>();
+        search(List.of(start), parents, cycle -> {
+            if (found.isEmpty() && cycle.get(0).equals(start)) {
+                found.add(describe(cycle, 0));
             }
-        }
-    }
-
-    private static String text(Collection<JobName> first, int size) {
-        String named = first.stream().map(JobName::value).collect(Collectors.joining(" -> "));
-        return named + (size > MOST_NAMED ? " -> …" : "") + " -> "
-                + first.iterator().next();
-    }
-
-    /** The cycle of parents that contains this job, as text; empty if there is none. */
-    public static Optional<String> cycle(JobName start, Function<JobName, Optional<JobName>> parents) {
-        Set<JobName> seen = new LinkedHashSet<>();
-        Optional<JobName> at = Optional.of(start);
-        while (at.isPresent() && seen.add(at.get())) {
-            at = parents.apply(at.get());
-        }
-        if (at.isEmpty() || !at.get().equals(start)) {
-            return Optional.empty();
-        }
-        return Optional.of(text(seen.stream().limit(MOST_NAMED).toList(), seen.size()));
+        });
+        return found.stream().findFirst();
     }
 
     /**
@@ -110,22 +112,45 @@ public final class Lineage {
             places.computeIfAbsent(members.get(i).name(), n -> new ArrayList<>(1))
                     .add(i);
         }
-        int[] order = new int[members.size()];
-        int next = 0;
-        Set<JobName> seen = new HashSet<>();
-        for (Member member : members) {
-            Deque<JobName> line = new ArrayDeque<>(); // the job and its ancestors, topmost first
-            Optional<JobName> at = Optional.of(member.name());
-            while (at.isPresent() && seen.add(at.get())) {
-                line.push(at.get());
-                at = parent(at.get());
+        return reachable(names(), this::parents).stream()
+                .flatMap(name -> places.getOrDefault(name, List.of()).stream())
+                .mapToInt(Integer::intValue)
+                .toArray();
+    }
+
+    /** These jobs and all that {@code next} leads to, each after those that it leads to. Cycles do no harm. */
+    public static Set<JobName> reachable(
+            Collection<JobName> starts, Function<JobName, ? extends Collection<JobName>> next) {
+        return search(starts, next, cycle -> {});
+    }
+
+    /** A depth-first search that returns the jobs in post-order, and shows each cycle that it closes as a view of its path. */
+    private static Set<JobName> search(
+            Collection<JobName> starts,
+            Function<JobName, ? extends Collection<JobName>> next,
+            Consumer<List<JobName>> cycles) {
+        Set<JobName> done = new LinkedHashSet<>();
+        List<JobName> path = new ArrayList<>();
+        Map<JobName, Integer> depths = new HashMap<>();
+        List<Iterator<JobName>> left = new ArrayList<>(List.of(starts.iterator()));
+        while (left.size() > 1 || left.get(0).hasNext()) {
+            Iterator<JobName> edges = left.get(left.size() - 1);
+            if (!edges.hasNext()) {
+                left.remove(left.size() - 1);
+                JobName finished = path.remove(path.size() - 1);
+                depths.remove(finished);
+                done.add(finished);
+                continue;
             }
-            for (JobName name : line) {
-                for (int place : places.getOrDefault(name, List.of())) {
-                    order[next++] = place;
-                }
+            JobName job = edges.next();
+            if (depths.containsKey(job)) {
+                cycles.accept(path.subList(depths.get(job), path.size()));
+            } else if (!done.contains(job)) {
+                depths.put(job, path.size());
+                path.add(job);
+                left.add(next.apply(job).iterator());
             }
         }
-        return order;
+        return done;
     }
 }

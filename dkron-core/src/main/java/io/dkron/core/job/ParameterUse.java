@@ -77,7 +77,7 @@ public final class ParameterUse {
     }
 
     private static boolean startsByItself(JobDefinition job) {
-        return job.parent().isPresent() || !job.schedule().equals("@manually");
+        return job.hasParents() || !job.schedule().equals("@manually");
     }
 
     private static void checkCommand(JobDefinition job, String key, Problems problems) {

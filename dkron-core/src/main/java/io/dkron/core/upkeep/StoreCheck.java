@@ -16,6 +16,7 @@ import io.dkron.core.store.StoreException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,7 +35,7 @@ public final class StoreCheck {
     private final Keys keys;
     private final Consumer<Finding> consumer;
     private final Map<JobName, Set<ExecutionId>> live = new LinkedHashMap<>();
-    private final Map<JobName, JobName> parents = new LinkedHashMap<>();
+    private final Map<JobName, List<JobName>> parents = new LinkedHashMap<>();
     private final Set<JobName> fromDkron1 = new HashSet<>();
     private final Set<JobName> purged = new HashSet<>();
     private final Set<String> awaited = new HashSet<>(); // keys of executions with notifications in the outbox
@@ -123,7 +124,7 @@ public final class StoreCheck {
                 found(entry.key(), "contains the job " + job.get().name() + ", which is ignored under this key");
                 return;
             }
-            job.get().definition().parent().ifPresent(parent -> parents.put(name.get(), parent));
+            parents.put(name.get(), job.get().definition().parents());
             live.get(name.get()).addAll(job.get().state().live());
             if (job.get().state().uid().equals("v1-" + name.get())) {
                 fromDkron1.add(name.get());
@@ -132,11 +133,10 @@ public final class StoreCheck {
                 found(keys.purge(name.get()), "the executions of this job are being deleted, but the job exists");
             }
         });
-        parents.forEach((job, parent) -> {
-            if (!live.containsKey(parent)) {
-                found(keys.job(job), "its parent job " + parent + " does not exist, so it never starts");
-            }
-        });
+        parents.forEach((job, all) -> all.stream()
+                .filter(parent -> !live.containsKey(parent))
+                .forEach(parent ->
+                        found(keys.job(job), "its parent job " + parent + " does not exist, so it never starts")));
     }
 
     private void executions() {

@@ -127,7 +127,7 @@ final class DeploymentReader {
         }
         followers.add(job.name());
         String field = paths.get(job.name()) + (job.parent().isPresent() ? "parent_job" : "needs");
-        for (JobName parent : job.parent().stream().toList()) {
+        for (JobName parent : job.parents()) {
             if (!paths.containsKey(parent)) {
                 problems.add(field, "must name a job of these declarations in full, as " + app + "-METHOD");
             } else if (followers.contains(parent)) {

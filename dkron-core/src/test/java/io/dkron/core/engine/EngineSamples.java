@@ -4,7 +4,15 @@ import io.dkron.core.access.Account;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Origin;
 import io.dkron.core.access.Role;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Concurrency;
@@ -51,6 +59,22 @@ public final class EngineSamples {
 
     private EngineSamples() {}
 
+    private static ChainRunRecords failedChainRun(Instant now) {
+        ChainRun.Origin origin = new ChainRun.Origin(
+                Trigger.MANUAL, "anna", now, new TreeMap<>(Map.of("limit", "5")), Optional.of("b1"));
+        Job job = new Job(Bench.manual("b").parent(new JobName("a")).build(), JobState.created("u2", now));
+        ParentEnd end = new ParentEnd(StepState.FAILED, List.of(3), new TreeMap<>(Map.of("ROWS", "\"7\"\n")), false);
+        List<ChainStep> steps = List.of(ChainStep.of(job, StepState.QUEUED, StepReason.NONE)
+                .withJoined(Map.of(new JobName("c"), end.withoutResult()))
+                .running(7, now)
+                .ended(end, new StepReason(StepReason.LOST, List.of(new JobName("a"))), now)
+                .withFollowersDue(true));
+        return new ChainRunRecords(
+                ChainRun.opened(ChainRunIds.of("u1", 7), new JobName("a"), origin, now)
+                        .ended(steps, now),
+                steps);
+    }
+
     /** A new command needs an example here, with a value in each of its fields. */
     public static List<Event.Command> commands() {
         return List.of(
@@ -79,6 +103,7 @@ public final class EngineSamples {
                         REQUEST,
                         new Suspension("s1", "billing-*", new MaintenanceWindow("é", NOW, Optional.of(NOW), "anna"))),
                 new Event.Resume(NOW, REQUEST, "job:" + JOB),
+                new Event.ResumeChainRun(NOW, REQUEST, failedChainRun(NOW)),
                 new Event.Pause(NOW, REQUEST, true),
                 new Event.Work(
                         NOW,

@@ -681,7 +681,7 @@ final class HistoryChecker {
         if (moves || retimed(old.definition(), now.definition())) {
             return; // both timetables may have had instants in this batch
         }
-        if (old.definition().parent().isEmpty()) {
+        if (!old.definition().hasParents()) {
             Timetable timetable = timetables.of(old.definition(), old.state().anchor());
             long due = 0;
             boolean moved = !now.state().lastDue().equals(old.state().lastDue());

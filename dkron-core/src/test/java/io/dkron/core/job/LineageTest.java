@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +20,21 @@ class LineageTest {
     @Test
     void thoseOfOneNameStayTogetherAndTheLastSaysTheParent() {
         assertThat(ordered(Map.of(), "a", "b", "a>c", "c")).containsExactly("c", "a", "a", "b");
+    }
+
+    @Test
+    void aJobComesAfterAllOfItsParents() {
+        assertThat(ordered(Map.of(), "join>left,right", "right>root", "left>root", "root"))
+                .containsExactly("root", "left", "right", "join");
+        assertThat(lineage(Map.of(), "join>left,right", "right>root", "left>root", "root")
+                        .cycles())
+                .isEmpty();
+    }
+
+    @Test
+    void aCycleThroughALaterParentNamesThatParent() {
+        assertThat(lineage(Map.of("b", "root,a"), "root", "a>root,b").cycles())
+                .isEqualTo(Map.of(new JobName("a"), new Lineage.Cycle(new JobName("b"), "a -> b -> a")));
     }
 
     @Test
@@ -49,20 +63,28 @@ class LineageTest {
         assertThat(ordered).hasSize(MANY + 1).startsWith("j" + MANY).endsWith("j0");
 
         chain.set(MANY, "j" + MANY + ">j0");
-        Map<JobName, String> cycles =
+        Map<JobName, Lineage.Cycle> cycles =
                 lineage(Map.of(), chain.toArray(String[]::new)).cycles();
         assertThat(cycles).hasSize(MANY + 1);
-        assertThat(cycles.get(new JobName("j5"))).startsWith("j5 -> j6 -> ").endsWith(" -> j24 -> … -> j5");
+        assertThat(cycles.get(new JobName("j5")).text())
+                .startsWith("j5 -> j6 -> ")
+                .endsWith(" -> j24 -> … -> j5");
     }
 
     private static Lineage lineage(Map<String, String> stored, String... members) {
         return new Lineage(
                 Arrays.stream(members)
                         .map(m -> m.split(">", 2))
-                        .map(m -> new Lineage.Member(
-                                new JobName(m[0]), m.length > 1 ? Optional.of(new JobName(m[1])) : Optional.empty()))
+                        .map(m -> new Lineage.Member(new JobName(m[0]), names(m.length > 1 ? m[1] : "")))
                         .toList(),
-                name -> Optional.ofNullable(stored.get(name.value())).map(JobName::new));
+                name -> names(stored.getOrDefault(name.value(), "")));
+    }
+
+    private static List<JobName> names(String list) {
+        return Arrays.stream(list.split(",", -1))
+                .filter(name -> !name.isEmpty())
+                .map(JobName::new)
+                .toList();
     }
 
     private static List<String> ordered(Map<String, String> stored, String... members) {
@@ -71,8 +93,9 @@ class LineageTest {
                 .toList();
     }
 
-    private static Map<String, String> named(Map<JobName, String> cycles) {
+    private static Map<String, String> named(Map<JobName, Lineage.Cycle> cycles) {
         return cycles.entrySet().stream()
-                .collect(Collectors.toMap(e -> e.getKey().value(), Map.Entry::getValue));
+                .collect(Collectors.toMap(
+                        e -> e.getKey().value(), e -> e.getValue().text()));
     }
 }

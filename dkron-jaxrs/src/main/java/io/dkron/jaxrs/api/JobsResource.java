@@ -335,7 +335,7 @@ public class JobsResource {
                     .header("Dkron-Dry-Run", "true")
                     .build();
         } else {
-            return OutcomeMapper.of(call, outcome);
+            return OutcomeMapper.of(call, outcome, parsed.definition());
         }
         return answer.header(
                         "Location",
@@ -363,7 +363,7 @@ public class JobsResource {
                                                 warnings(parsed, checked.job()),
                                                 records.all(StoredKinds.CALENDARS))
                                         .build()
-                                : OutcomeMapper.of(call, outcome)));
+                                : OutcomeMapper.of(call, outcome, parsed.definition())));
     }
 
     private List<String> warnings(JobJson.Parsed parsed, Job job) {

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 
 /** Reads the body of a request to run a job. Clients have always been free to send any body, so other content is ignored. */
 final class RunBody {
-    private static final Set<String> FIELDS = Set.of("params", "at");
+    private static final Set<String> FIELDS = Set.of("params", "at", "alone");
     private static final Instant LATEST = Instant.parse("2200-01-01T00:00:00Z");
 
     private RunBody() {}
@@ -42,6 +42,7 @@ final class RunBody {
                         .isEmpty(),
                 "at",
                 "must be in the years 1970 to 2199");
+        boolean alone = in.bool("alone", false);
         Map<String, Object> given = in.object("params").orElse(Map.of());
         SortedMap<String, String> values = new TreeMap<>();
         given.forEach((name, value) -> {
@@ -55,7 +56,7 @@ final class RunBody {
                     problems.addAll(ParameterValues.resolve(known, given).problems()));
             throw invalid(problems.list().stream().distinct().toList());
         }
-        RunInput input = RunInput.NONE.withParams(values);
+        RunInput input = RunInput.NONE.withParams(values).withAlone(alone);
         return at.map(input::withAt).orElse(input);
     }
 

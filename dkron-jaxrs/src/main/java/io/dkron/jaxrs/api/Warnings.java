@@ -20,7 +20,7 @@ final class Warnings {
     static List<String> of(JobJson.Parsed parsed, Optional<Instant> next, Offers offers) {
         List<String> warnings = of(parsed, offers);
         JobDefinition definition = parsed.definition();
-        boolean scheduled = definition.parent().isEmpty()
+        boolean scheduled = !definition.hasParents()
                 && !definition.disabled()
                 && !definition.schedule().strip().equals("@manually")
                 && !followsRuns(definition.schedule());

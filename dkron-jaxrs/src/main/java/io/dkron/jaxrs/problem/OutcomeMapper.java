@@ -2,6 +2,7 @@ package io.dkron.jaxrs.problem;
 
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.ProblemJson;
 import io.dkron.core.problem.InvalidInputException;
@@ -22,7 +23,7 @@ public final class OutcomeMapper {
             response(
                     Outcome.Invalid.class,
                     (call, o) -> ProblemAnswers.of(call, new InvalidInputException(o.problems()))),
-            response(Outcome.ParentNotFound.class, OutcomeMapper::parentNotFound),
+            response(Outcome.ParentNotFound.class, (call, o) -> parentNotFound(call, o, "parent_job")),
             response(
                     Outcome.Forbidden.class,
                     (call, o) -> ProblemAnswers.of(call, ProblemType.FORBIDDEN, forbidden(call, o))),
@@ -66,6 +67,7 @@ public final class OutcomeMapper {
                     ProblemType.NO_TARGET,
                     o -> "All nodes that match job " + o.job() + " are cordoned."),
             problem(Outcome.NoTarget.class, ProblemType.NO_TARGET, o -> "no target nodes found to run job " + o.job()),
+            problem(Outcome.NotResumable.class, ProblemType.NOT_RESUMABLE, Outcome.NotResumable::reason),
             problem(
                     Outcome.NotRunning.class,
                     ProblemType.NOT_RUNNING,
@@ -117,13 +119,20 @@ public final class OutcomeMapper {
         return response(outcome, (call, o) -> ProblemAnswers.of(call, type, detail.apply(o)));
     }
 
-    private static Response parentNotFound(Call call, Outcome.ParentNotFound refusal) {
+    /** The same for the refusal of a save, which may have to name a field of the job. */
+    public static Response of(Call call, Outcome outcome, JobDefinition saved) {
+        return outcome instanceof Outcome.ParentNotFound missing
+                ? parentNotFound(call, missing, saved.fieldOf(missing.parent()))
+                : of(call, outcome);
+    }
+
+    private static Response parentNotFound(Call call, Outcome.ParentNotFound refusal, String field) {
         return ProblemAnswers.of(
                 call,
                 ProblemType.PARENT_NOT_FOUND,
                 "specified parent job not found",
                 ProblemJson.Kind.FIELD,
-                List.of(new Problem("parent_job", "there is no job " + refusal.parent())));
+                List.of(new Problem(field, "there is no job " + refusal.parent())));
     }
 
     private static String dependents(Outcome.HasDependents refusal) {

@@ -22,6 +22,7 @@ public enum ProblemType {
     INVALID_CALENDAR("Calendar is not valid", 400),
     INVALID_DECLARATIONS("Declarations are not valid", 400),
     NOT_REGISTERED("Worker is not registered", 404),
+    NOT_RESUMABLE("Chain run cannot be resumed", 409),
     IN_USE("Jobs use it", 409),
     HAS_DEPENDENTS("Job has dependents", 409),
     VERSION_MISMATCH("Job has changed", 412),

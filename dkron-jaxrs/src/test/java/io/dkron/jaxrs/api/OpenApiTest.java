@@ -98,6 +98,7 @@ class OpenApiTest {
                 .cancelledBy("ben")
                 .processorErrors(List.of("files: cannot write"))
                 .input(RunInput.NONE
+                        .withChain("c")
                         .withParams(new TreeMap<>(Map.of("limit", "5")))
                         .withTicket(new RunTicket(new TreeMap<>(Map.of("db", 1)), Optional.of(Instant.EPOCH))))
                 .result(new TreeMap<>(Map.of("rows", "42")))

@@ -53,7 +53,7 @@ public final class BackupFile implements AutoCloseable {
             ends = Arrays.copyOf(ends, ends.length * 2);
         }
         ends[members.size()] = bytes();
-        members.add(new Lineage.Member(job.name(), job.definition().parent()));
+        members.add(Lineage.Member.of(job.definition()));
         if (unwritten.size() >= BUFFER) {
             flush();
         }

@@ -114,25 +114,22 @@ public final class Restores {
         return new StepwiseRestore(
                 (step, some, dry) ->
                         jobs.restore(step, some, dry).toCompletableFuture().join(),
-                this::parent,
+                this::parents,
                 patience,
                 new StepwiseRestore.Wanted(request, file, dryRun));
     }
 
     /** The result for jobs that an earlier request has stored. */
     public List<Outcome.Restored.Item> stored(List<Job> all) {
-        List<Lineage.Member> members = all.stream()
-                .map(job -> new Lineage.Member(job.name(), job.definition().parent()))
-                .toList();
-        return IntStream.of(new Lineage(members, this::parent).parentsFirst())
+        List<Lineage.Member> members =
+                all.stream().map(job -> Lineage.Member.of(job.definition())).toList();
+        return IntStream.of(new Lineage(members, this::parents).parentsFirst())
                 .mapToObj(place -> new Outcome.Restored.Item(members.get(place).name(), Optional.empty()))
                 .toList();
     }
 
-    /** The parent of a stored job; empty if it has none or is not stored. */
-    private Optional<JobName> parent(JobName name) {
-        return jobs.find(name)
-                .map(CatalogJob::job)
-                .flatMap(job -> job.definition().parent());
+    /** The parents of a stored job; empty if it is not stored. */
+    private List<JobName> parents(JobName name) {
+        return jobs.find(name).map(known -> known.job().definition().parents()).orElse(List.of());
     }
 }

@@ -4,7 +4,6 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Outcome.Restored.Item;
 import io.dkron.core.engine.Request;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
@@ -44,7 +43,7 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
     private static final Pattern PLACE = Pattern.compile("jobs\\[(\\d+)](.*)", Pattern.DOTALL);
 
     private final Leader leader;
-    private final Function<JobName, Optional<JobName>> stored;
+    private final Function<JobName, List<JobName>> stored;
     private final Restores.Patience patience;
     private final Wanted wanted;
     private final BackupFile file;
@@ -68,9 +67,8 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
         }
     }
 
-    /** @param stored returns the parent of a stored job; empty if it has none or is not stored */
-    StepwiseRestore(
-            Leader leader, Function<JobName, Optional<JobName>> stored, Restores.Patience patience, Wanted wanted) {
+    /** @param stored returns the parents of a stored job; empty if it is not stored */
+    StepwiseRestore(Leader leader, Function<JobName, List<JobName>> stored, Restores.Patience patience, Wanted wanted) {
         this.leader = leader;
         this.stored = stored;
         this.patience = patience;
@@ -131,13 +129,18 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
     // ------------------------------------------------------------------ checking
 
     private Optional<Outcome> check(Lineage lineage) {
-        Map<JobName, String> cycles = lineage.cycles();
+        Map<JobName, Lineage.Cycle> cycles = lineage.cycles();
         List<Fault> faults = new ArrayList<>();
         for (int place = 0; place < file.size() && !cycles.isEmpty(); place++) {
-            Optional<String> cycle =
+            Optional<Lineage.Cycle> cycle =
                     Optional.ofNullable(cycles.get(file.members().get(place).name()));
             if (cycle.isPresent()) {
-                faults.add(new Fault(place, ".parent_job", "makes a cycle: " + cycle.get()));
+                String field = jobs(new int[] {place})
+                        .get(0)
+                        .definition()
+                        .fieldOf(cycle.get().parent());
+                faults.add(new Fault(
+                        place, "." + field, "makes a cycle: " + cycle.get().text()));
             }
         }
         for (int[] step : steps(IntStream.range(0, file.size()).toArray())) {
@@ -171,12 +174,9 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
     /** The jobs of a step, without parents that are in the file too: these may be in another step. */
     private List<Job> orphans(int[] step, Lineage lineage) {
         return jobs(step).stream()
-                .map(job -> {
-                    JobDefinition definition = job.definition();
-                    return definition.parent().filter(lineage::contains).isPresent()
-                            ? job.with(definition.with().noParent().build())
-                            : job;
-                })
+                .map(job -> job.definition().hasParents()
+                        ? job.with(job.definition().withoutParents(lineage::contains))
+                        : job)
                 .toList();
     }
 

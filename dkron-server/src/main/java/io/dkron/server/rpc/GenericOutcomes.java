@@ -61,6 +61,12 @@ final class GenericOutcomes {
                     in -> new Outcome.NodesCordoned(new JobName(Json.text(in, "job"))),
                     o -> new Outcome.NoTarget(o.job())),
             new Codec<>(
+                    "not-resumable",
+                    Outcome.NotResumable.class,
+                    o -> Map.of("reason", o.reason()),
+                    in -> new Outcome.NotResumable(Json.text(in, "reason")),
+                    o -> new Outcome.Invalid(List.of(new Problem("", o.reason())))),
+            new Codec<>(
                     "record-in-use",
                     Outcome.RecordInUse.class,
                     o -> Map.of("kind", o.kind(), "name", o.name(), "jobs", o.jobs()),

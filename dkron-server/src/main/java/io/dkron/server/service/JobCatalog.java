@@ -91,7 +91,7 @@ public final class JobCatalog {
     void reset(List<Job> all) {
         children.clear();
         for (Job job : all) {
-            job.definition().parent().ifPresent(parent -> attach(parent, job.name()));
+            job.definition().parents().forEach(parent -> attach(parent, job.name()));
         }
         Map<JobName, Job> byName = new HashMap<>();
         all.forEach(job -> byName.put(job.name(), job));
@@ -111,17 +111,17 @@ public final class JobCatalog {
     /** Takes a new or changed job. */
     void put(Job job) {
         CatalogJob before = index.get(job.name());
-        Optional<JobName> old =
-                before == null ? Optional.empty() : before.job().definition().parent();
-        Optional<JobName> parent = job.definition().parent();
-        if (!old.equals(parent)) {
-            old.ifPresent(p -> detach(p, job.name()));
-            parent.ifPresent(p -> attach(p, job.name()));
+        List<JobName> old =
+                before == null ? List.of() : before.job().definition().parents();
+        List<JobName> parents = job.definition().parents();
+        if (!old.equals(parents)) {
+            old.stream().filter(p -> !parents.contains(p)).forEach(p -> detach(p, job.name()));
+            parents.forEach(p -> attach(p, job.name()));
         }
         store(job);
-        if (!old.equals(parent)) {
-            old.ifPresent(this::refresh);
-            parent.ifPresent(this::refresh);
+        if (!old.equals(parents)) {
+            old.forEach(this::refresh);
+            parents.forEach(this::refresh);
         }
         size = before == null ? size + 1 : size;
     }
@@ -134,7 +134,7 @@ public final class JobCatalog {
             footprint -= before.footprint();
             before.replaced();
             size--;
-            before.job().definition().parent().ifPresent(parent -> {
+            before.job().definition().parents().forEach(parent -> {
                 detach(parent, name);
                 refresh(parent);
             });

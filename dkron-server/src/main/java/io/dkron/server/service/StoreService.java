@@ -11,10 +11,16 @@ import java.util.concurrent.CompletionStage;
 public final class StoreService {
     private final LeaderRoute leader;
     private final HistoryService history;
+    private final ChainRunService chainRuns;
 
-    public StoreService(LeaderRoute leader, HistoryService history) {
+    public StoreService(LeaderRoute leader, HistoryService history, ChainRunService chainRuns) {
+        this.chainRuns = Objects.requireNonNull(chainRuns, "chainRuns");
         this.leader = Objects.requireNonNull(leader, "leader");
         this.history = Objects.requireNonNull(history, "history");
+    }
+
+    public ChainRunService chainRuns() {
+        return chainRuns;
     }
 
     public HistoryService history() {

@@ -126,7 +126,7 @@ class StepwiseRestoreTest {
                     asked.add(request.id());
                     return leader.restore(request, jobs);
                 },
-                name -> Optional.empty(),
+                name -> List.of(),
                 new Restores.Patience(() -> now, () -> {
                     now += Duration.ofSeconds(1).toNanos();
                     pauses++;

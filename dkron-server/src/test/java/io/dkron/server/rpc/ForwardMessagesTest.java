@@ -117,6 +117,7 @@ class ForwardMessagesTest {
                 new Outcome.JobDisabled(JOB),
                 new Outcome.NoTarget(JOB),
                 new Outcome.NodesCordoned(JOB),
+                new Outcome.NotResumable("It is running."),
                 new Outcome.NotRunning(JOB),
                 new Outcome.CapacityExceeded("why"),
                 new Outcome.NeedsUpgrade("why"),

@@ -46,7 +46,14 @@ class JobExamplesIT {
     private final Api api = bench.api();
 
     static List<JobExample> examples() {
-        return Stream.of(PAGE, "notifications.md", "brokers.md", "parameters.md", "placement.md", "queues.md")
+        return Stream.of(
+                        PAGE,
+                        "notifications.md",
+                        "brokers.md",
+                        "parameters.md",
+                        "pipelines.md",
+                        "placement.md",
+                        "queues.md")
                 .flatMap(page -> JobExample.of(page).stream())
                 .toList();
     }
@@ -62,10 +69,11 @@ class JobExamplesIT {
         check.firesAsTold();
     }
 
-    /** Checks it, saves it, and before it the parent that it needs. */
+    /** Checks it, saves it, and before it the parents that it needs. */
     private void save(JobExample example) {
-        String parent = example.job().path("parent_job").asText();
-        examples().stream().filter(e -> e.name().equals(parent)).forEach(this::save);
+        List<String> parents = new ArrayList<>(example.job().path("needs").findValuesAsText("job"));
+        parents.add(example.job().path("parent_job").asText());
+        examples().stream().filter(e -> parents.contains(e.name())).forEach(this::save);
         ObjectNode job = Api.parse(here(example.json()));
         byte[] secret = "{\"value\":\"hunter22\"}".getBytes(StandardCharsets.UTF_8);
         assertThat(api.send("PUT", "/v1/secrets/db-password", secret).status()).isEqualTo(204);

@@ -1,12 +1,14 @@
 package io.dkron.tests.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.LoginServer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -108,6 +110,33 @@ class TeamIsolationIT {
         assertThat(expect(404, save(team, "iso-second", "iso", "'parent_job':'" + HIDDEN + "'"))
                         .text())
                 .contains("parent-not-found");
+    }
+
+    @Test
+    void aChainRunShowsAndResumesOnlyWhatTheCallerMay() {
+        String team = token("iso-chains", "'grants':['edit:team=iso']");
+        String stranger = token("iso-outsider", "'grants':['run:team=nobody']");
+        expect(201, save(admin, HIDDEN + "-root", "other", ""));
+        expect(201, save(admin, "iso-follower", "iso", "'needs':[{'job':'" + HIDDEN + "-root'}]"));
+        expect(200, as(admin, "POST", "/v1/jobs/" + HIDDEN + "-root/run", "", "Prefer", "wait=60"));
+        JsonNode run = await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> as(team, "GET", "/v1/chain-runs?job=iso-follower", "")
+                                .json()
+                                .path(0),
+                        found -> found.path("finished_at").isTextual());
+        String path = "/v1/chain-runs/" + run.path("id").asText();
+
+        assertThat(run.path("jobs").findValuesAsText("state")).containsExactly("not_reached");
+        assertThat(List.of(
+                        expect(200, as(team, "GET", path, "")),
+                        expect(200, as(team, "GET", "/v1/chain-runs?job=iso-follower", "")),
+                        expect(200, as(team, "GET", "/v1/jobs/iso-follower/chain", "")),
+                        expect(403, as(team, "POST", path + "/resume", ""))))
+                .allSatisfy(answer -> assertThat(answer.text()).doesNotContain(HIDDEN));
+        expect(404, as(stranger, "GET", path, ""));
+        expect(404, as(stranger, "POST", path + "/resume", ""));
+        expect(404, save(team, "iso-second", "iso", "'needs':[{'job':'iso-follower'},{'job':'" + HIDDEN + "-root'}]"));
     }
 
     @Test

@@ -57,6 +57,7 @@ class ArrowsIT {
                                     "dispatch",
                                     "run",
                                     "admission",
+                                    "chain",
                                     "firing",
                                     "job",
                                     "request",

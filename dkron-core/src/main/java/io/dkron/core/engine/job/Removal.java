@@ -3,6 +3,7 @@ package io.dkron.core.engine.job;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.admission.PendingRuns;
+import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.notice.Outbox;
@@ -14,18 +15,14 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.store.Keys;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -39,6 +36,7 @@ public final class Removal {
     private final SizeLimits sizes;
     private final Delivery delivery;
     private final PendingRuns pending;
+    private final ChainRunner chains;
     private final Outbox outbox;
     private final Retention retention;
     private final Map<JobName, Long> purges;
@@ -53,6 +51,7 @@ public final class Removal {
             SizeLimits sizes,
             Delivery delivery,
             PendingRuns pending,
+            ChainRunner chains,
             Outbox outbox,
             Retention retention,
             Map<JobName, Long> purges) {
@@ -62,6 +61,7 @@ public final class Removal {
         this.sizes = sizes;
         this.delivery = delivery;
         this.pending = pending;
+        this.chains = chains;
         this.outbox = outbox;
         this.retention = retention;
         this.purges = new TreeMap<>(purges);
@@ -108,20 +108,11 @@ public final class Removal {
         }
     }
 
-    /** The job after all its dependents, of any depth. A chain may hold all jobs, so this is no recursion. */
+    /** The job and its dependents of any depth, each after all of its own dependents. */
     public List<JobEntry> family(JobEntry root) {
-        List<JobEntry> all = new ArrayList<>();
-        Set<JobName> met = new HashSet<>(); // jobs that others wrote into the store may form a cycle
-        Deque<JobEntry> left = new ArrayDeque<>(List.of(root));
-        while (!left.isEmpty()) { // collects each job before its dependents; the list is reversed at the end
-            JobEntry entry = left.pop();
-            if (met.add(entry.name())) {
-                all.add(entry);
-                jobs.childrenOf(entry.name()).forEach(child -> jobs.find(child).ifPresent(left::push));
-            }
-        }
-        Collections.reverse(all);
-        return all;
+        return Lineage.reachable(List.of(root.name()), jobs::childrenOf).stream()
+                .flatMap(name -> jobs.find(name).stream())
+                .toList();
     }
 
     /** Removes the job in the present step; {@code gone} is called when its executions are removed too. */
@@ -134,6 +125,7 @@ public final class Removal {
             }
         }
         pending.remove(entry.name());
+        chains.removed(entry);
         jobs.remove(entry);
         writes.delete(entry.name());
         if (entry.kept().known() && entry.kept().all().size() <= sizes.deletes() && !purges.containsKey(entry.name())) {

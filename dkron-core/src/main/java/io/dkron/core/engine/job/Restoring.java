@@ -47,19 +47,17 @@ public final class Restoring {
      */
     public List<Problem> problems(List<Job> wanted, Function<JobDefinition, List<Problem>> faults) {
         Lineage file = lineage(wanted);
-        Map<JobName, String> cycles = file.cycles();
+        Map<JobName, Lineage.Cycle> cycles = file.cycles();
         List<Problem> problems = new ArrayList<>();
         for (int i = 0; i < wanted.size(); i++) {
             JobDefinition job = wanted.get(i).definition();
             String at = "jobs[" + i + "].";
-            String field = at + "parent_job";
-            if (job.parent()
+            job.parents().stream()
                     .filter(p -> !file.contains(p) && jobs.find(p).isEmpty())
-                    .isPresent()) {
-                problems.add(new Problem(field, "specified parent job not found"));
-            }
+                    .forEach(p -> problems.add(new Problem(at + job.fieldOf(p), "specified parent job not found")));
             Optional.ofNullable(cycles.get(job.name()))
-                    .ifPresent(c -> problems.add(new Problem(field, "makes a cycle: " + c)));
+                    .ifPresent(
+                            c -> problems.add(new Problem(at + job.fieldOf(c.parent()), "makes a cycle: " + c.text())));
             Stream.concat(sizes.fault(job, codec).stream(), faults.apply(job).stream())
                     .forEach(p -> problems.add(new Problem(at + p.field(), p.message())));
         }
@@ -68,14 +66,7 @@ public final class Restoring {
 
     private Lineage lineage(List<Job> wanted) {
         return new Lineage(
-                wanted.stream()
-                        .map(j -> new Lineage.Member(j.name(), j.definition().parent()))
-                        .toList(),
-                this::stored);
-    }
-
-    private Optional<JobName> stored(JobName name) {
-        return jobs.find(name).flatMap(e -> e.definition().parent());
+                wanted.stream().map(j -> Lineage.Member.of(j.definition())).toList(), jobs::parentsOf);
     }
 
     /** Stores the jobs, each in a step of its own, parents first. The result has the same order. */

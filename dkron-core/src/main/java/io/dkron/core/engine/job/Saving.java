@@ -102,23 +102,19 @@ public final class Saving {
         if (unmet.isPresent()) {
             return unmet;
         }
-        Optional<JobName> missing = definition
-                .parent()
-                .filter(p -> !p.equals(definition.name()) && jobs.find(p).isEmpty());
+        Optional<JobName> missing = definition.parents().stream()
+                .filter(p -> !p.equals(definition.name()) && jobs.find(p).isEmpty())
+                .findFirst();
         if (missing.isPresent()) {
             return Optional.of(new Outcome.ParentNotFound(missing.get()));
         }
-        return Lineage.cycle(definition.name(), name -> parent(definition, name))
-                .map(c -> new Problem("parent_job", "makes a cycle: " + c))
+        return Lineage.cycle(
+                        definition.name(),
+                        name -> name.equals(definition.name()) ? definition.parents() : jobs.parentsOf(name))
+                .map(c -> new Problem(definition.fieldOf(c.parent()), "makes a cycle: " + c.text()))
                 .or(() -> sizes.fault(definition, codec))
                 .<Outcome>map(problem -> new Outcome.Invalid(List.of(problem)))
                 .or(() -> jobs.refuse(List.of(definition)));
-    }
-
-    private Optional<JobName> parent(JobDefinition saved, JobName name) {
-        return name.equals(saved.name())
-                ? saved.parent()
-                : jobs.find(name).flatMap(e -> e.definition().parent());
     }
 
     /** The job as it will be with this definition. */
@@ -170,7 +166,7 @@ public final class Saving {
                 || !a.startsAt().equals(b.startsAt())
                 || !a.expiresAt().equals(b.expiresAt())
                 || !a.days().equals(b.days())
-                || !a.parent().equals(b.parent())
+                || !a.parents().equals(b.parents())
                 || a.disabled() != b.disabled();
     }
 

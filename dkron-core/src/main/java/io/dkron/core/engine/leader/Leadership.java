@@ -6,16 +6,17 @@ import io.dkron.core.cluster.Progress;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.EngineSettings;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.admission.PendingRuns;
 import io.dkron.core.engine.admission.QueueDispatcher;
 import io.dkron.core.engine.admission.RunAdmission;
+import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.commit.CommitQueue;
 import io.dkron.core.engine.commit.RequestMemory;
 import io.dkron.core.engine.firing.ClockRules;
-import io.dkron.core.engine.firing.DependentStarter;
 import io.dkron.core.engine.firing.Firing;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.job.DayClosing;
@@ -30,6 +31,7 @@ import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.notice.Outbox;
 import io.dkron.core.engine.request.AccessRequests;
 import io.dkron.core.engine.request.CalendarHooks;
+import io.dkron.core.engine.request.ChainRunRequests;
 import io.dkron.core.engine.request.ChangeTargets;
 import io.dkron.core.engine.request.CordonHooks;
 import io.dkron.core.engine.request.JobRequests;
@@ -43,6 +45,7 @@ import io.dkron.core.engine.request.RunRequests;
 import io.dkron.core.engine.request.SecretHooks;
 import io.dkron.core.engine.request.SuspensionRequests;
 import io.dkron.core.engine.run.ExecutionCanceller;
+import io.dkron.core.engine.run.GroupListener;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.JobEntry;
@@ -58,9 +61,11 @@ import io.dkron.core.engine.worker.Applications;
 import io.dkron.core.engine.worker.JobDeclarer;
 import io.dkron.core.engine.worker.Workers;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobStatus;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Stored;
@@ -95,7 +100,7 @@ final class Leadership {
     private final Runs runs;
     private final Applications applications;
     private final Workers workers;
-    private final DependentStarter dependents;
+    private final ChainRunner chains;
     private final Firing firing;
     private final QueueDispatcher queue;
     private final RunAdmission admission;
@@ -146,17 +151,27 @@ final class Leadership {
                 retention,
                 notifications,
                 applications,
-                this::succeeded);
+                new GroupEvents());
         PendingRuns pending = new PendingRuns(commits);
         MissedRunReporter misses = new MissedRunReporter(commits, notifications, outbox);
         queue = new QueueDispatcher(
                 context, jobs, commits, runs, records.all(StoredKinds.POOLS), misses, () -> commits.found(QUEUES));
         commits.onJobWrite(queue::jobChanged);
         admission = new RunAdmission(context, jobs, commits, runs.placement(), pending, queue);
-        dependents = new DependentStarter(jobs, commits, admission);
+        chains = new ChainRunner(takeover, jobs, commits, sizes, admission);
+        admission.listen(chains);
         firing = new Firing(context, jobs, commits, admission, pending, misses);
         removal = new Removal(
-                layout.keys(), jobs, commits, sizes, runs.delivery(), pending, outbox, retention, takeover.purges());
+                layout.keys(),
+                jobs,
+                commits,
+                sizes,
+                runs.delivery(),
+                pending,
+                chains,
+                outbox,
+                retention,
+                takeover.purges());
         saving = new Saving(
                 layout.jobs(),
                 uids,
@@ -226,6 +241,7 @@ final class Leadership {
                         new Restoring(layout.jobs(), jobs, commits, sizes, saving),
                         removal,
                         changes),
+                new ChainRunRequests(replies, chains.resumer(), changes),
                 new RunRequests(
                         replies,
                         jobs,
@@ -256,14 +272,25 @@ final class Leadership {
         retention.prune(entry);
     }
 
-    private void succeeded(JobEntry entry, RunGroup group, Instant now) {
-        dependents.follow(entry, group, now);
-        removal.removeEphemeral(entry);
+    /** Breaks a cycle: the parts that start and end groups are constructed before those that learn of it. */
+    private final class GroupEvents implements GroupListener {
+        @Override
+        public RunInput starting(JobEntry entry, RemainingWork.Start group) {
+            return chains.starting(entry, group);
+        }
+
+        @Override
+        public void ended(JobEntry entry, RunGroup group, Instant now) {
+            chains.ended(entry, group, now);
+            if (group.status() == JobStatus.SUCCESS) {
+                removal.removeEphemeral(entry);
+            }
+        }
     }
 
     /** Goes on with what an earlier leader left unfinished. */
     void recover(Takeover takeover, ClockRules clock) {
-        new Recovery(takeover, uids, jobs, commits, runs, workers, dependents, saving, removal, outbox).run(clock);
+        new Recovery(takeover, uids, jobs, commits, runs, workers, chains, saving, removal, outbox).run(clock);
         queue.recover(takeover.records(StoredKinds.QUEUED_RUNS).values(), mayHaveStarted(takeover), clock);
         maintenance.recover(clock.now());
         admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
@@ -378,6 +405,7 @@ final class Leadership {
         firing.fire(now);
         queue.dispatch(now);
         workers.settle(now);
+        chains.advance(now);
         alerts.elapse(now);
         commits.forgetRequests(now);
     }

@@ -2,9 +2,9 @@ package io.dkron.core.engine.leader;
 
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.Takeover;
+import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.commit.CommitQueue;
 import io.dkron.core.engine.firing.ClockRules;
-import io.dkron.core.engine.firing.DependentStarter;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.job.Removal;
 import io.dkron.core.engine.job.Saving;
@@ -32,7 +32,7 @@ final class Recovery {
     private final CommitQueue commits;
     private final Runs runs;
     private final Workers workers;
-    private final DependentStarter dependents;
+    private final ChainRunner chains;
     private final Saving saving;
     private final Removal removal;
     private final Outbox outbox;
@@ -45,7 +45,7 @@ final class Recovery {
             CommitQueue commits,
             Runs runs,
             Workers workers,
-            DependentStarter dependents,
+            ChainRunner chains,
             Saving saving,
             Removal removal,
             Outbox outbox) {
@@ -55,7 +55,7 @@ final class Recovery {
         this.commits = commits;
         this.runs = runs;
         this.workers = workers;
-        this.dependents = dependents;
+        this.chains = chains;
         this.saving = saving;
         this.removal = removal;
         this.outbox = outbox;
@@ -105,7 +105,7 @@ final class Recovery {
         if (work instanceof RemainingWork.Start start) {
             runs.groups().complete(entry, start, now);
         } else if (work instanceof RemainingWork.Follow follow) {
-            dependents.follow(follow, now);
+            chains.follow(follow, now);
         } else if (work instanceof RemainingWork.Remove remove
                 && (remove.dependents() || jobs.childrenOf(entry.name()).isEmpty())) {
             removal.removeAll(removal.family(entry), ChangeLog.Recorder.NONE, () -> {});

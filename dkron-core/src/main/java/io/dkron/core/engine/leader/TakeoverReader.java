@@ -1,6 +1,7 @@
 package io.dkron.core.engine.leader;
 
 import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.engine.ChainRunRepository;
 import io.dkron.core.engine.Claim;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.RequestRecord;
@@ -109,6 +110,9 @@ final class TakeoverReader {
                 purges,
                 loaded,
                 notices,
+                loaded.of(StoredKinds.OPEN_CHAIN_RUNS).values().stream()
+                        .map(new ChainRunRepository(store, layout.keys())::records)
+                        .toList(),
                 limits,
                 remaining,
                 left.isPresent());

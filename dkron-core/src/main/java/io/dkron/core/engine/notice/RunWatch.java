@@ -5,8 +5,13 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobWatch;
+import io.dkron.core.job.Join;
+import io.dkron.core.job.Lineage;
+import io.dkron.core.job.Need;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -15,23 +20,36 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Notes in a job's record, in the present step, what its expectations depend on. {@link Alerts} looks at it next. */
 public record RunWatch(Jobs jobs, Writes writes) {
     /** Call before the firing is decided: its dependents are written in steps of their own. */
     public void firing(JobEntry entry, Instant due) {
-        Deque<JobName> below =
-                new ArrayDeque<>(entry.definition().parent().isEmpty() ? jobs.childrenOf(entry.name()) : List.of());
-        while (!below.isEmpty()) {
-            JobEntry dependent = jobs.find(below.remove()).orElseThrow();
-            if (!dependent.definition().disabled()) {
-                if (change(dependent, due, rules -> rules.owed(due))) {
+        if (!entry.definition().hasParents() && !jobs.childrenOf(entry.name()).isEmpty()) {
+            for (JobName name : Lineage.reachable(expectedAfter(entry.name()), this::expectedAfter)) {
+                if (change(jobs.find(name).orElseThrow(), due, rules -> rules.owed(due))) {
                     writes.endStep();
                 }
-                below.addAll(jobs.childrenOf(dependent.name()));
             }
         }
         due(entry, due);
+    }
+
+    /** The followers that run if this job succeeds. A job that handles its failure is not due with it. */
+    private List<JobName> expectedAfter(JobName parent) {
+        return jobs.childrenOf(parent).stream()
+                .filter(child -> {
+                    JobDefinition job = jobs.find(child).orElseThrow().definition();
+                    Predicate<Need> usual = need -> need.on().isMetBySuccess();
+                    return !job.disabled()
+                            && (job.get(JobFields.JOIN) == Join.ALL
+                                    ? job.needs().stream().allMatch(usual)
+                                    : job.needs().stream()
+                                            .filter(need -> need.job().equals(parent))
+                                            .anyMatch(usual));
+                })
+                .toList();
     }
 
     public void due(JobEntry entry, Instant due) {

@@ -13,6 +13,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.problem.Problem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -36,6 +37,8 @@ public final class Permissions {
             return save(caller, save);
         } else if (asked instanceof Event.Delete delete) {
             return delete(caller, delete);
+        } else if (asked instanceof Event.ResumeChainRun && caller.may(Role.RUN)) {
+            return Optional.empty(); // the handler knows which jobs start
         } else if ((asked instanceof Event.Suspend || asked instanceof Event.Resume) && caller.may(Role.RUN)) {
             return Optional.empty(); // the handler compares the suspension's scope with the grants
         }
@@ -65,36 +68,33 @@ public final class Permissions {
                 && caller.grantsToSave(wanted).isEmpty()) {
             return forbidden(Role.EDIT, wanted.name());
         }
-        return allowed && replaces ? parent(caller, wanted) : forbidden(needed, wanted.name());
+        return allowed && replaces ? parents(caller, wanted) : forbidden(needed, wanted.name());
     }
 
     /**
      * A new parent must be visible to the caller. A hidden and a missing one are refused at the same point, so that the
      * order of checks does not tell them apart.
      */
-    private Optional<Outcome> parent(Caller caller, JobDefinition wanted) {
-        if (caller.mayAlways(Role.READ)
-                || wanted.parent().isEmpty()
-                || wanted.parent().equals(parentOf(wanted.name()))) {
+    private Optional<Outcome> parents(Caller caller, JobDefinition wanted) {
+        List<JobName> added = new ArrayList<>(wanted.parents());
+        added.removeAll(jobs.parentsOf(wanted.name()));
+        if (caller.mayAlways(Role.READ) || added.isEmpty()) {
             return Optional.empty();
         }
-        JobName parent = wanted.parent().get();
-        if (!isVisible(caller, parent)) {
-            return Optional.of(new Outcome.ParentNotFound(parent));
+        Optional<JobName> hidden =
+                added.stream().filter(parent -> !isVisible(caller, parent)).findFirst();
+        if (hidden.isPresent()) {
+            return Optional.of(new Outcome.ParentNotFound(hidden.get()));
         }
-        Function<JobName, Optional<JobName>> parents =
-                name -> name.equals(wanted.name()) ? wanted.parent() : parentOf(name);
-        boolean hiddenCycle = Lineage.cycle(wanted.name(), parents).isPresent()
-                && Lineage.cycle(wanted.name(), parents.andThen(name -> name.filter(job -> isVisible(caller, job))))
-                        .isEmpty();
-        return hiddenCycle
-                ? Optional.of(new Outcome.Invalid(
-                        List.of(new Problem("parent_job", "makes a cycle through jobs that you may not see"))))
-                : Optional.empty();
-    }
-
-    private Optional<JobName> parentOf(JobName job) {
-        return jobs.find(job).flatMap(entry -> entry.definition().parent());
+        Function<JobName, List<JobName>> all =
+                name -> name.equals(wanted.name()) ? wanted.parents() : jobs.parentsOf(name);
+        Function<JobName, List<JobName>> visible = all.andThen(
+                names -> names.stream().filter(job -> isVisible(caller, job)).toList());
+        // The save reports the cycle that it finds among all jobs, so that one must name no hidden job.
+        return Lineage.cycle(wanted.name(), all)
+                .filter(cycle -> !Lineage.cycle(wanted.name(), visible).equals(Optional.of(cycle)))
+                .map(cycle -> new Outcome.Invalid(List.of(new Problem(
+                        wanted.fieldOf(cycle.parent()), "makes a cycle through jobs that you may not see"))));
     }
 
     private boolean isVisible(Caller caller, JobName job) {

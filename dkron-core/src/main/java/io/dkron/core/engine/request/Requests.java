@@ -38,6 +38,7 @@ public final class Requests {
     private final RecordRequests recordRequests;
     private final SuspensionRequests suspensionRequests;
     private final JobRequests jobRequests;
+    private final ChainRunRequests chainRunRequests;
     private final RunRequests runRequests;
     private final QueueRequests queueRequests;
 
@@ -53,6 +54,7 @@ public final class Requests {
             RecordRequests recordRequests,
             SuspensionRequests suspensionRequests,
             JobRequests jobRequests,
+            ChainRunRequests chainRunRequests,
             RunRequests runRequests,
             QueueRequests queueRequests) {
         this.memory = memory;
@@ -65,6 +67,7 @@ public final class Requests {
         this.recordRequests = recordRequests;
         this.suspensionRequests = suspensionRequests;
         this.jobRequests = jobRequests;
+        this.chainRunRequests = chainRunRequests;
         this.runRequests = runRequests;
         this.queueRequests = queueRequests;
     }
@@ -123,6 +126,8 @@ public final class Requests {
             runRequests.deleteExecutions(delete);
         } else if (asked instanceof Event.Restore restore) {
             replies.answer(asked, jobRequests.restore(restore, job -> missing(job, asked)));
+        } else if (asked instanceof Event.ResumeChainRun resume) {
+            replies.answer(asked, chainRunRequests.resume(resume));
         } else if (asked instanceof Event.Pause pause) {
             replies.answer(asked, jobRequests.pause(pause));
         } else if (asked instanceof Event.CancelExecutions cancel) {

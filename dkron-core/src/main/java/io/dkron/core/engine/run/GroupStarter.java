@@ -92,7 +92,7 @@ public final class GroupStarter {
     private long start(JobEntry entry, PendingRun run, List<Member> targets, boolean forced, Instant now) {
         long number = numbers.next(entry, now);
         RunGroup group = entry.open(number);
-        RemainingWork.Start manifest = new RemainingWork.Start(
+        RemainingWork.Start planned = new RemainingWork.Start(
                 entry.name(),
                 entry.state().uid(),
                 number,
@@ -103,6 +103,7 @@ public final class GroupStarter {
                 input(entry, run, number, now),
                 now,
                 plan(entry.definition(), targets, forced));
+        RemainingWork.Start manifest = planned.withInput(results.listener().starting(entry, planned));
         List<Execution> executions = manifest.executions();
         if (targets.isEmpty()) {
             none(entry, group, manifest, Reason.NO_TARGET, noTarget(entry, run.scheduledAt(), now));

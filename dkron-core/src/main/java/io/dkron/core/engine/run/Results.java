@@ -27,7 +27,7 @@ public final class Results implements ExecutionFinisher {
     private final WaveScheduler waves;
     private final Retention retention;
     private final NotificationPolicy notifications;
-    private final SuccessHandler successes;
+    private final GroupListener listener;
     private final Bookkeeping books;
 
     Results(
@@ -38,7 +38,7 @@ public final class Results implements ExecutionFinisher {
             WaveScheduler waves,
             Retention retention,
             NotificationPolicy notifications,
-            SuccessHandler successes) {
+            GroupListener listener) {
         this.jobs = jobs;
         this.writes = writes;
         this.delivery = delivery;
@@ -46,8 +46,12 @@ public final class Results implements ExecutionFinisher {
         this.waves = waves;
         this.retention = retention;
         this.notifications = notifications;
-        this.successes = successes;
+        this.listener = listener;
         books = new Bookkeeping(jobs, new RunWatch(jobs, writes));
+    }
+
+    GroupListener listener() {
+        return listener;
     }
 
     Bookkeeping books() {
@@ -134,9 +138,7 @@ public final class Results implements ExecutionFinisher {
         writes.put(entry.job());
         if (ended) {
             writes.afterCommit(new Effect.GroupEnded(entry.job(), group.number()));
-            if (status == JobStatus.SUCCESS) {
-                successes.succeeded(entry, group, now);
-            }
+            listener.ended(entry, group, now);
         }
     }
 }

@@ -43,7 +43,7 @@ public final class Runs {
     private final Reconciliation reconciliation;
     private final LostNodes lostNodes;
 
-    /** @param successes called for each group that succeeded */
+    /** @param listener learns of the start and the end of each group */
     public Runs(
             LeaderContext context,
             Jobs jobs,
@@ -55,7 +55,7 @@ public final class Runs {
             Retention retention,
             NotificationPolicy notifications,
             WorkerDispatch workers,
-            SuccessHandler successes) {
+            GroupListener listener) {
         ExecutionFinisher finisher = this::end; // whoever starts a run may have to end it, and an end may start a retry
         RunNumbers numbers = new RunNumbers();
         NodeSlots slots = new NodeSlots(members);
@@ -82,7 +82,7 @@ public final class Runs {
         waves = new WaveScheduler(jobs, timers, writes, deferred, finisher);
         RetryHandler retries =
                 new RetryHandler(context, members, placement, slots, writes, sizes, numbers, delivery, deferred);
-        results = new Results(jobs, writes, delivery, retries, waves, retention, notifications, successes);
+        results = new Results(jobs, writes, delivery, retries, waves, retention, notifications, listener);
         groups = new GroupStarter(
                 context, placement, slots, writes, sizes, numbers, retention, notifications, delivery, results);
         reports = new Reports(

@@ -214,7 +214,7 @@ public final class JobEntry {
 
     public static Optional<Instant> nextAfter(JobDefinition definition, Timetable timetable, Instant after) {
         if (definition.disabled()
-                || definition.parent().isPresent()
+                || definition.hasParents()
                 || definition.schedule().isEmpty()) {
             return Optional.empty();
         }

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -66,6 +67,11 @@ public final class Jobs {
         return Suspension.isSuspended(entry.job(), suspensions.values());
     }
 
+    /** The names of the jobs that this one follows directly; empty if there is no such job. */
+    public List<JobName> parentsOf(JobName job) {
+        return find(job).map(entry -> entry.definition().parents()).orElse(List.of());
+    }
+
     /** Takes a job into memory and schedules its next firing. */
     public JobEntry add(Job job, KeptIds kept) {
         JobEntry entry = new JobEntry(job, kept, timetables);
@@ -100,13 +106,12 @@ public final class Jobs {
 
     private void link(JobEntry entry) {
         entry.definition()
-                .parent()
-                .ifPresent(
-                        p -> children.computeIfAbsent(p, n -> new TreeSet<>()).add(entry.name()));
+                .parents()
+                .forEach(p -> children.computeIfAbsent(p, n -> new TreeSet<>()).add(entry.name()));
     }
 
     private void unlink(JobEntry entry) {
-        entry.definition().parent().ifPresent(p -> {
+        entry.definition().parents().forEach(p -> {
             TreeSet<JobName> siblings = children.get(p);
             siblings.remove(entry.name());
             if (siblings.isEmpty()) {

@@ -10,7 +10,6 @@ import io.dkron.core.time.Nanos;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -88,9 +87,11 @@ public final class RunGroup {
         return true;
     }
 
-    /** Whether an execution was cancelled: then no dependents run. */
+    /** Whether an execution was cancelled: then no dependents run. Nodes that a failed wave left out do not count. */
     public boolean cancelled() {
-        return !all(state -> state != ExecutionState.CANCELLED);
+        return executions.values().stream()
+                .anyMatch(execution -> execution.state() == ExecutionState.CANCELLED
+                        && !execution.termination().reason().equals(Optional.of(Termination.Reason.NOT_STARTED)));
     }
 
     /** From its recording to the end of its last execution; zero while it runs. */
@@ -107,9 +108,9 @@ public final class RunGroup {
         return Duration.between(start, end);
     }
 
-    /** The last attempt of each first execution, on whichever node. Cancelled and replaced executions do not count. */
+    /** The last attempt of each first execution, by the name of that one's node. Cancelled and replaced ones do not count. */
     public Collection<Execution> lastAttempts() {
-        Map<String, Execution> last = new HashMap<>();
+        Map<String, Execution> last = new TreeMap<>();
         for (Execution execution : executions.values()) {
             if (execution.state() != ExecutionState.CANCELLED
                     && execution.replacement().isEmpty()) {

@@ -26,6 +26,7 @@ public final class SizeLimits {
     private static final int EXECUTION = 8 << 10; // an execution's record without its output
     private static final int STATE = 18 << 10; // counters, 20 recent groups, 100 records of missed firings
     private static final int PARTS = 16; // parts that a batch holds at least
+    private static final int MOST_UPSTREAM = 256 << 10;
     private static final int MOST_DELETES = 1_000;
     private static final int REMEMBERED = 64 << 10; // of a deleted job, for a repeated request
 
@@ -79,6 +80,11 @@ public final class SizeLimits {
     /** How many executions are recorded with their job, and how many in each part that follows. */
     public int executions() {
         return Math.max(2, limits.operations() / PARTS);
+    }
+
+    /** Most bytes that the results of a run's parents may take together, as JSON. They become its environment. */
+    public int upstream() {
+        return Math.min(MOST_UPSTREAM, record / 4);
     }
 
     /** How many keys are deleted in one part. */

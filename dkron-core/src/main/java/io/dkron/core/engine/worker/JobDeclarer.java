@@ -155,7 +155,7 @@ public final class JobDeclarer {
 
     private Optional<String> refusal(JobDefinition declared, JobDefinition merged, Map<JobName, JobDefinition> last) {
         List<Problem> problems = new ArrayList<>(conflicts(declared));
-        for (JobName parent : declared.parent().stream().toList()) {
+        for (JobName parent : declared.parents()) {
             if (!last.containsKey(parent)) { // a foreign job may have that name
                 problems.add(new Problem("", "its parent " + parent + " could not be declared"));
             }

@@ -1,0 +1,110 @@
+package io.dkron.core.chain;
+
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.JobName;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * A run of a job and of all that follows from it. Each job's part is a {@link ChainStep}, in a record of its own.
+ *
+ * @param origin what all of its runs inherit, and what a resume starts the root with
+ * @param finishedAt empty while it is open
+ * @param resumes how often it was resumed
+ * @param resetting a resume is decided, but not all steps are reset yet (protocol P5)
+ * @param steps how many steps it had when it ended; 0 while it is open
+ */
+public record ChainRun(
+        String id,
+        JobName root,
+        Origin origin,
+        Instant startedAt,
+        Optional<Instant> finishedAt,
+        State state,
+        int resumes,
+        boolean resetting,
+        int steps) {
+    /**
+     * How the root was started.
+     *
+     * @param startedBy empty if no caller did
+     * @param at the instant that all runs work for
+     * @param params of the root
+     */
+    public record Origin(
+            Trigger trigger,
+            String startedBy,
+            Instant at,
+            SortedMap<String, String> params,
+            Optional<String> backfill) {
+        public Origin {
+            params = Collections.unmodifiableSortedMap(new TreeMap<>(params));
+        }
+    }
+
+    public enum State {
+        RUNNING,
+        SUCCESS,
+        FAILED,
+        CANCELLED,
+        /** Nothing failed, but a job that should have run did not, or its outcome is unknown. */
+        INCOMPLETE;
+
+        /** The form in JSON. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** The state of a chain run with these steps. */
+        public static State of(Collection<ChainStep> steps) {
+            if (steps.stream().anyMatch(step -> !step.state().ended())) {
+                return RUNNING;
+            } else if (steps.stream().anyMatch(step -> step.state() == StepState.FAILED)) {
+                return FAILED;
+            } else if (steps.stream().anyMatch(step -> step.state() == StepState.CANCELLED)) {
+                return CANCELLED;
+            }
+            return steps.stream().anyMatch(ChainStep::isGap) ? INCOMPLETE : SUCCESS;
+        }
+    }
+
+    public ChainRun {
+        Objects.requireNonNull(id, "id");
+        Objects.requireNonNull(root, "root");
+        Objects.requireNonNull(origin, "origin");
+        Objects.requireNonNull(startedAt, "startedAt");
+        Objects.requireNonNull(finishedAt, "finishedAt");
+        Objects.requireNonNull(state, "state");
+    }
+
+    public static ChainRun opened(String id, JobName root, Origin origin, Instant now) {
+        return new ChainRun(id, root, origin, now, Optional.empty(), State.RUNNING, 0, false, 0);
+    }
+
+    public Instant at() {
+        return origin.at();
+    }
+
+    public Optional<String> backfill() {
+        return origin.backfill();
+    }
+
+    public ChainRun ended(Collection<ChainStep> all, Instant now) {
+        return new ChainRun(id, root, origin, startedAt, Optional.of(now), State.of(all), resumes, false, all.size());
+    }
+
+    /** Open again, with its steps still to be reset. */
+    public ChainRun resumed() {
+        return new ChainRun(id, root, origin, startedAt, Optional.empty(), State.RUNNING, resumes + 1, true, 0);
+    }
+
+    public ChainRun afterReset() {
+        return new ChainRun(id, root, origin, startedAt, finishedAt, state, resumes, false, steps);
+    }
+}

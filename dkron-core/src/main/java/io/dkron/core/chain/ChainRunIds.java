@@ -1,0 +1,61 @@
+package io.dkron.core.chain;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dkron.core.job.JobName;
+import java.util.HexFormat;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/**
+ * The ids of chain runs, and the names of their records. An id begins with a hash of its root's uid and goes on with the
+ * complement of the root's group number, so that the store lists the chain runs of a root together and newest first.
+ */
+public final class ChainRunIds {
+    private static final int ROOT_LENGTH = 12;
+    private static final Pattern FORM = Pattern.compile("[0-9a-f]{12}-[0-9a-f]{16}(-1)?");
+
+    private ChainRunIds() {}
+
+    /** The id of the chain run that begins with the start of this group. */
+    public static String of(String rootUid, long group) {
+        return prefixOf(rootUid) + HexFormat.of().toHexDigits(Long.MAX_VALUE - group);
+    }
+
+    /** The id of a chain run that begins with the end of this group, which may have had another chain run before. */
+    public static String late(String rootUid, long group) {
+        return of(rootUid, group) + "-1";
+    }
+
+    /** What the ids of this root's chain runs begin with. */
+    public static String prefixOf(String rootUid) {
+        return hash(rootUid).substring(0, ROOT_LENGTH) + "-";
+    }
+
+    /** The {@link #prefixOf} the root of this chain run. */
+    public static String prefixIn(String id) {
+        return id.substring(0, ROOT_LENGTH + 1);
+    }
+
+    public static boolean isValid(String id) {
+        return FORM.matcher(id).matches();
+    }
+
+    /** What the names of all steps of the chain run begin with. */
+    public static String steps(String id) {
+        return id + "/";
+    }
+
+    public static String step(String id, JobName job) {
+        return steps(id) + job(job);
+    }
+
+    /** Stands for the job in the name of a record. Its own name may be too long for a store's key. */
+    public static String job(JobName job) {
+        return hash(job.value());
+    }
+
+    private static String hash(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString().replace("-", "");
+    }
+}

@@ -1,0 +1,203 @@
+package io.dkron.core.chain;
+
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Need;
+import io.dkron.core.json.Json;
+import io.dkron.core.json.JsonFields;
+import io.dkron.core.json.JsonNumber;
+import io.dkron.core.json.JsonOut;
+import io.dkron.core.problem.MalformedInputException;
+import io.dkron.core.problem.Problems;
+import java.io.ByteArrayOutputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The stored forms of chain runs, their steps and pending joins. Reading ignores unknown fields, and throws on damage. */
+public final class ChainRunJson {
+    private ChainRunJson() {}
+
+    public static byte[] write(ChainRun run) {
+        return object(json -> {
+            ChainRun.Origin origin = run.origin();
+            json.text("id", run.id())
+                    .text("root", run.root().value())
+                    .text("trigger", origin.trigger().text())
+                    .text("started_by", origin.startedBy())
+                    .time("at", origin.at())
+                    .name("params")
+                    .map(origin.params())
+                    .time("started_at", run.startedAt())
+                    .text("state", run.state().text())
+                    .number("resumes", run.resumes())
+                    .bool("resetting", run.resetting())
+                    .number("steps", run.steps());
+            origin.backfill().ifPresent(id -> json.text("backfill", id));
+            run.finishedAt().ifPresent(at -> json.time("finished_at", at));
+        });
+    }
+
+    public static ChainRun readRun(byte[] stored) {
+        return read(
+                Json.readObject(stored),
+                in -> new ChainRun(
+                        in.text("id", ""),
+                        new JobName(in.text("root", "")),
+                        new ChainRun.Origin(
+                                Trigger.named(in.text("trigger", "")).orElse(Trigger.MANUAL),
+                                in.text("started_by", ""),
+                                required(in, "at"),
+                                in.texts("params"),
+                                Optional.of(in.text("backfill", "")).filter(id -> !id.isEmpty())),
+                        required(in, "started_at"),
+                        in.time("finished_at"),
+                        ChainRun.State.valueOf(constant(in)),
+                        count(in, "resumes"),
+                        in.bool("resetting", false),
+                        count(in, "steps")));
+    }
+
+    public static byte[] write(ChainStep step) {
+        return object(json -> {
+            json.text("job", step.job().value()).text("uid", step.uid());
+            json.name("needs").startObject();
+            step.needs().forEach(need -> json.text(need.job().value(), need.on().text()));
+            json.endObject();
+            end(json, step.status());
+            if (!step.reason().equals(StepReason.NONE)) {
+                json.text("reason", step.reason().code())
+                        .textsOrNull("parents", step.reason().parents());
+            }
+            step.run().ifPresent(run -> {
+                json.number("group", run.group()).time("started_at", run.startedAt());
+                run.finishedAt().ifPresent(at -> json.time("finished_at", at));
+            });
+            if (!step.joined().isEmpty()) {
+                ends(json.name("joined"), step.joined());
+            }
+            if (step.followersDue()) {
+                json.bool("followers_due", true);
+            }
+        });
+    }
+
+    public static ChainStep readStep(byte[] stored) {
+        return read(
+                Json.readObject(stored),
+                in -> new ChainStep(
+                        new JobName(in.text("job", "")),
+                        in.text("uid", ""),
+                        needs(in),
+                        end(in),
+                        new StepReason(
+                                in.text("reason", ""),
+                                in.list("parents").stream()
+                                        .map(name -> new JobName((String) name))
+                                        .toList()),
+                        in.time("started_at")
+                                .map(start -> new ChainStep.Run(
+                                        in.integer("group", Long.MIN_VALUE, Long.MAX_VALUE, 0),
+                                        start,
+                                        in.time("finished_at"))),
+                        ends(in, "joined"),
+                        in.bool("followers_due", false)));
+    }
+
+    private static List<Need> needs(JsonFields in) {
+        return in.object("needs").orElse(Map.of()).entrySet().stream()
+                .map(need -> new Need(
+                        new JobName(need.getKey()),
+                        Need.Condition.parse((String) need.getValue()).orElseThrow()))
+                .toList();
+    }
+
+    public static byte[] write(PendingJoin join) {
+        return object(json -> ends(
+                json.text("job", join.job().value()).text("uid", join.uid()).name("ends"), join.ends()));
+    }
+
+    public static PendingJoin readJoin(byte[] stored) {
+        return read(
+                Json.readObject(stored),
+                in -> new PendingJoin(new JobName(in.text("job", "")), in.text("uid", ""), ends(in, "ends")));
+    }
+
+    private static void ends(JsonOut json, Map<JobName, ParentEnd> ends) {
+        json.startObject();
+        ends.forEach((job, end) -> {
+            end(json.name(job.value()).startObject(), end);
+            json.endObject();
+        });
+        json.endObject();
+    }
+
+    private static SortedMap<JobName, ParentEnd> ends(JsonFields in, String field) {
+        SortedMap<JobName, ParentEnd> ends = new TreeMap<>();
+        in.object(field)
+                .orElse(Map.of())
+                .forEach((job, end) -> ends.put(new JobName(job), read(Json.object(end), ChainRunJson::end)));
+        return ends;
+    }
+
+    private static void end(JsonOut json, ParentEnd end) {
+        json.text("state", end.state().text());
+        if (!end.exitCodes().isEmpty()) {
+            json.name("exit_codes").startArray();
+            end.exitCodes().forEach(code -> json.number(code));
+            json.endArray();
+        }
+        if (!end.result().isEmpty()) {
+            json.name("result").map(end.result());
+        }
+        if (end.oversized()) {
+            json.bool("oversized", true);
+        }
+    }
+
+    private static ParentEnd end(JsonFields in) {
+        return new ParentEnd(
+                StepState.valueOf(constant(in)),
+                in.list("exit_codes").stream()
+                        .map(code -> Integer.valueOf(((JsonNumber) code).text()))
+                        .toList(),
+                in.texts("result"),
+                in.bool("oversized", false));
+    }
+
+    private static String constant(JsonFields in) {
+        return in.text("state", "").toUpperCase(Locale.ROOT);
+    }
+
+    private static int count(JsonFields in, String field) {
+        return (int) in.integer(field, 0, Integer.MAX_VALUE, 0);
+    }
+
+    private static Instant required(JsonFields in, String field) {
+        return in.time(field).orElseThrow(() -> new IllegalArgumentException(field + " is missing"));
+    }
+
+    private static byte[] object(Consumer<JsonOut> fields) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream(256);
+        try (JsonOut json = Json.writer(out)) {
+            fields.accept(json.startObject());
+            json.endObject();
+        }
+        return out.toByteArray();
+    }
+
+    private static <T> T read(Map<String, Object> object, Function<JsonFields, T> reader) {
+        Problems problems = new Problems();
+        T value = reader.apply(new JsonFields(object, object.keySet(), "", problems));
+        if (!problems.isEmpty()) {
+            throw new MalformedInputException(problems.list());
+        }
+        return value;
+    }
+}

@@ -1,0 +1,100 @@
+package io.dkron.core.chain;
+
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Need;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * One job's part in a chain run.
+ *
+ * @param uid tells the job from a later one of the same name
+ * @param needs the job's parents when the step was decided
+ * @param status the state, with what followers need to know once the step has ended
+ * @param run empty unless the job started
+ * @param joined the ends of independent parents that it started with, for a resume
+ * @param followersDue it has ended, but not all of its followers have been judged yet (protocol P31)
+ */
+public record ChainStep(
+        JobName job,
+        String uid,
+        List<Need> needs,
+        ParentEnd status,
+        StepReason reason,
+        Optional<Run> run,
+        SortedMap<JobName, ParentEnd> joined,
+        boolean followersDue) {
+    /** The run group of a step. */
+    public record Run(long group, Instant startedAt, Optional<Instant> finishedAt) {}
+
+    public ChainStep {
+        needs = List.copyOf(needs);
+        joined = joined.isEmpty()
+                ? Collections.emptySortedMap()
+                : Collections.unmodifiableSortedMap(new TreeMap<>(joined));
+    }
+
+    /** A step that has not started. */
+    public static ChainStep of(Job job, StepState state, StepReason reason) {
+        return new ChainStep(
+                job.name(),
+                job.state().uid(),
+                job.definition().needs(),
+                ParentEnd.of(state),
+                reason,
+                Optional.empty(),
+                Collections.emptySortedMap(),
+                false);
+    }
+
+    public StepState state() {
+        return status.state();
+    }
+
+    /** The end as followers see it. A cancellation reaches all that follows, so that no clean-up starts either. */
+    public ParentEnd end() {
+        return state() == StepState.NOT_REACHED && reason.code().equals(StepReason.CANCELLED)
+                ? ParentEnd.of(StepState.CANCELLED)
+                : status;
+    }
+
+    /** Whether the job should have run, but is not known to have. A job that is switched off leaves no gap. */
+    boolean isGap() {
+        return state() == StepState.UNKNOWN
+                || (state() == StepState.SKIPPED && !reason.code().equals(StepReason.INACTIVE));
+    }
+
+    /** In that state, without a run. */
+    public ChainStep become(StepState next, StepReason why) {
+        return new ChainStep(job, uid, needs, ParentEnd.of(next), why, Optional.empty(), joined, false);
+    }
+
+    public ChainStep running(long group, Instant now) {
+        Optional<Run> started = Optional.of(new Run(group, now, Optional.empty()));
+        return new ChainStep(job, uid, needs, ParentEnd.of(StepState.RUNNING), StepReason.NONE, started, joined, false);
+    }
+
+    public ChainStep ended(ParentEnd end, StepReason why, Instant now) {
+        Optional<Run> ended = run.map(own -> new Run(own.group(), own.startedAt(), Optional.of(now)));
+        return new ChainStep(job, uid, needs, end, why, ended, joined, false);
+    }
+
+    /** For display only. */
+    public ChainStep withoutResults() {
+        return new ChainStep(job, uid, needs, ParentEnd.of(state()), reason, run, new TreeMap<>(), followersDue);
+    }
+
+    public ChainStep withJoined(Map<JobName, ParentEnd> ends) {
+        return new ChainStep(job, uid, needs, status, reason, run, new TreeMap<>(ends), followersDue);
+    }
+
+    public ChainStep withFollowersDue(boolean due) {
+        return new ChainStep(job, uid, needs, status, reason, run, joined, due);
+    }
+}

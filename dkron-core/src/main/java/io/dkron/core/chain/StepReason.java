@@ -1,0 +1,39 @@
+package io.dkron.core.chain;
+
+import io.dkron.core.job.JobName;
+import java.util.List;
+
+/**
+ * Why a step is in its state.
+ *
+ * @param code public API; one of the constants, or why the admission or the queue turned the run away
+ * @param parents the parents that it is about. They are no part of the code, since a caller may not see all of them
+ */
+public record StepReason(String code, List<JobName> parents) {
+    public static final StepReason NONE = of("");
+
+    /** The parents have not ended. */
+    public static final String PARENTS = "parents";
+
+    /** The parents ended in another way than the job needs. */
+    public static final String CONDITION = "condition";
+
+    /** The parents were cancelled, or follow a job that was. */
+    public static final String CANCELLED = "cancelled";
+
+    /** The parents have a root in common with this chain run, but take no part in it. */
+    public static final String NOT_IN_CHAIN_RUN = "not-in-chain-run";
+
+    public static final String INACTIVE = "inactive";
+    public static final String LOST = "lost";
+    public static final String DELETED = "deleted";
+    public static final String RESULTS_TOO_LARGE = "results-too-large";
+
+    public StepReason {
+        parents = List.copyOf(parents);
+    }
+
+    public static StepReason of(String code) {
+        return new StepReason(code, List.of());
+    }
+}

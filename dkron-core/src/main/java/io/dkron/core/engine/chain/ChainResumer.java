@@ -1,0 +1,69 @@
+package io.dkron.core.engine.chain;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Opens a chain run again that has ended. The leader has only open ones in memory, so the request brings its records. */
+public final class ChainResumer {
+    private static final int REMEMBERED = 1_000;
+
+    private final Jobs jobs;
+    private final Writes writes;
+    private final OpenChainRuns chains;
+
+    /** The newest resumes, with their numbers. Records that were read before one of them are out of date. */
+    private final Map<String, Integer> resumed = new LinkedHashMap<>();
+
+    ChainResumer(Jobs jobs, Writes writes, OpenChainRuns chains) {
+        this.jobs = jobs;
+        this.writes = writes;
+        this.chains = chains;
+    }
+
+    /** Whether the chain run is open, or was resumed after these records were read. */
+    public boolean isOutdated(ChainRun read) {
+        return chains.find(read.id()).isPresent()
+                || read.finishedAt().isEmpty()
+                || resumed.getOrDefault(read.id(), 0) > read.resumes();
+    }
+
+    /** The jobs that a resume starts at once; empty if there is nothing to resume. */
+    public List<JobEntry> restarts(ChainRunRecords read) {
+        return ResumePlan.of(read.steps(), jobs).restart().stream()
+                .flatMap(step -> jobs.find(step.job()).stream())
+                .toList();
+    }
+
+    /** Decides the resume in the present step. {@link ChainRunner#advance} does the rest. */
+    public void resume(ChainRunRecords read) {
+        ChainRun again = read.run().resumed();
+        chains.put(chains.load(read), again);
+        resumed.remove(again.id());
+        resumed.put(again.id(), again.resumes());
+        if (resumed.size() > REMEMBERED) {
+            resumed.remove(resumed.keySet().iterator().next());
+        }
+    }
+
+    /** Resets the steps, each in a step of the engine. After a crash in between, the next leader does it again. */
+    void reset(OpenChainRun chain) {
+        ResumePlan plan = ResumePlan.of(chain.steps(), jobs);
+        plan.reset().forEach(step -> put(chain, step, StepState.WAITING));
+        plan.restart().forEach(step -> put(chain, step, StepState.READY));
+        chains.put(chain, chain.run().afterReset());
+    }
+
+    private void put(OpenChainRun chain, ChainStep step, StepState state) {
+        chains.put(chain, step.become(state, StepReason.NONE));
+        writes.endStep();
+    }
+}

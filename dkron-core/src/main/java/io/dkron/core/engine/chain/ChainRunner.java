@@ -1,0 +1,292 @@
+package io.dkron.core.engine.chain;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.RemainingWork;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.Takeover;
+import io.dkron.core.engine.admission.QueueListener;
+import io.dkron.core.engine.admission.RunAdmission;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.run.GroupListener;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.engine.state.SizeLimits;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.JobName;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Takes chain runs from the start of their root to their end (protocol P31).
+ *
+ * <p>The followers of a success are judged in the step of the result, with a {@link RemainingWork.Follow} if it is large,
+ * which a leader without chain runs can finish too. Any other end only marks its step, and {@link #advance} goes on from the
+ * mark. Such ends occur in the middle of other work, such as a deletion, and one can cause the next down a chain of any depth.
+ */
+public final class ChainRunner implements GroupListener, QueueListener {
+    /** A group may have no node at all, and what its executions have in common does not depend on one. */
+    private static final RemainingWork.Start.Target ANY_NODE = new RemainingWork.Start.Target("any", "");
+
+    private final Jobs jobs;
+    private final Writes writes;
+    private final RunAdmission admission;
+    private final OpenChainRuns chains;
+    private final PendingJoins joins;
+    private final ParentLocator parents;
+    private final FollowerStarter followers;
+    private final ChainResumer resumer;
+    private final List<Consumer<ChainRun>> endListeners = new ArrayList<>();
+
+    public ChainRunner(Takeover takeover, Jobs jobs, Writes writes, SizeLimits sizes, RunAdmission admission) {
+        this.jobs = jobs;
+        this.writes = writes;
+        this.admission = admission;
+        chains = new OpenChainRuns(jobs, writes);
+        joins = new PendingJoins(takeover.records(StoredKinds.PENDING_JOINS).values(), writes);
+        parents = new ParentLocator(jobs);
+        followers = new FollowerStarter(chains, joins, parents, admission, writes, sizes);
+        resumer = new ChainResumer(jobs, writes, chains);
+        takeover.chainRuns().forEach(chains::load);
+    }
+
+    /** The listener is called in the step that stores the end of a chain run, and again after each resume. */
+    public void onEnd(Consumer<ChainRun> listener) {
+        endListeners.add(listener);
+    }
+
+    /** The chain runs that have not ended. */
+    public List<ChainRun> open() {
+        return chains.all().stream().map(OpenChainRun::run).toList();
+    }
+
+    public ChainResumer resumer() {
+        return resumer;
+    }
+
+    @Override
+    public RunInput starting(JobEntry entry, RemainingWork.Start group) {
+        RunInput input = group.input();
+        Optional<OpenChainRun> own = queuedIn(input, entry.name());
+        if (own.isPresent()) {
+            chains.put(own.get(), own.get().step(entry.name()).orElseThrow().running(group.group(), group.at()));
+            return input;
+        }
+        if (input.backfill().isEmpty()) {
+            joins.clear(entry.name());
+        }
+        if (!leadsChain(entry, input)) {
+            return input;
+        }
+        Execution first = group.execution(ANY_NODE);
+        OpenChainRun chain = open(ChainRunIds.of(group.uid(), group.group()), entry, first, group.at());
+        return input.withChain(chain.id());
+    }
+
+    private boolean leadsChain(JobEntry entry, RunInput input) {
+        return !input.alone() && !jobs.childrenOf(entry.name()).isEmpty();
+    }
+
+    private OpenChainRun open(String id, JobEntry root, Execution first, Instant startedAt) {
+        RunInput input = first.input();
+        ChainRun.Origin origin = new ChainRun.Origin(
+                first.trigger(), first.startedBy(), first.worksFor(), input.params(), input.backfill());
+        OpenChainRun chain = chains.open(ChainRun.opened(id, root.name(), origin, startedAt));
+        chains.put(
+                chain,
+                ChainStep.of(root.job(), StepState.RUNNING, StepReason.NONE).running(first.group(), startedAt));
+        return chain;
+    }
+
+    private Optional<OpenChainRun> queuedIn(RunInput input, JobName job) {
+        return chains.find(input.chain())
+                .filter(chain -> chain.step(job)
+                        .filter(step -> step.state() == StepState.QUEUED)
+                        .isPresent());
+    }
+
+    @Override
+    public void ended(JobEntry entry, RunGroup group, Instant now) {
+        Optional<OpenChainRun> found =
+                chains.waitingFor(entry.state().uid(), group.number()).or(() -> openLate(entry, group));
+        if (found.isEmpty()) {
+            return;
+        }
+        OpenChainRun chain = found.get();
+        ParentEnd end = GroupEnds.of(group, !jobs.childrenOf(entry.name()).isEmpty());
+        ChainStep step = chain.step(entry.name()).orElseThrow().ended(end, GroupEnds.reason(group), now);
+        if (end.state() == StepState.SUCCESS) {
+            chains.put(chain, step);
+            follow(new RemainingWork.Follow(entry.name(), step.uid(), group.number(), ""), found, now);
+        } else {
+            chains.record(chain, step);
+        }
+    }
+
+    /**
+     * A success that no chain run waits for still starts the followers: the run had counted as lost, a leader without chain runs
+     * started it, or the job got its first follower meanwhile. Other ends do not, since a lost run fails twice.
+     */
+    private Optional<OpenChainRun> openLate(JobEntry entry, RunGroup group) {
+        Execution first = group.executions().iterator().next();
+        String id =
+                leadsChain(entry, first.input()) && GroupEnds.of(group, false).state() == StepState.SUCCESS
+                        ? ChainRunIds.late(entry.state().uid(), group.number())
+                        : "";
+        return id.isEmpty() || chains.find(id).isPresent()
+                ? Optional.empty()
+                : Optional.of(open(id, entry, first, group.at()));
+    }
+
+    /** Judges the followers that an earlier leader left. */
+    public void follow(RemainingWork.Follow work, Instant now) {
+        Optional<OpenChainRun> chain = chains.all().stream()
+                .filter(each -> each.step(work.job())
+                        .filter(step -> step.state() == StepState.SUCCESS)
+                        .flatMap(ChainStep::run)
+                        .filter(run -> run.group() == work.group())
+                        .isPresent())
+                .findFirst();
+        follow(work, chain, now);
+    }
+
+    /** @param chain empty if a leader without chain runs recorded the success, so that all followers are plain ones */
+    private void follow(RemainingWork.Follow work, Optional<OpenChainRun> chain, Instant now) {
+        RemainingWork.Follow left = work;
+        for (JobName name : List.copyOf(jobs.childrenOf(work.job()))) {
+            Optional<JobEntry> child = jobs.find(name).filter(c -> name.value().compareTo(work.after()) > 0);
+            if (child.isPresent()) {
+                RemainingWork.Follow before = left;
+                writes.part(() -> before);
+                left = new RemainingWork.Follow(work.job(), work.uid(), work.group(), name.value());
+                writes.within(List.of(left), () -> {
+                    if (chain.isPresent()) {
+                        followers.judge(chain.get(), child.get(), false, now);
+                    } else {
+                        admission.submit(
+                                child.get(),
+                                PendingRun.dependent(child.get().job(), work.uid(), work.group(), now),
+                                now);
+                    }
+                });
+            }
+        }
+    }
+
+    @Override
+    public void dropped(PendingRun run, Cause cause, Instant now) {
+        queuedIn(run.input(), run.job()).ifPresent(chain -> {
+            ChainStep step = chain.step(run.job()).orElseThrow();
+            chains.record(
+                    chain,
+                    switch (cause) {
+                        case CANCELLED -> step.become(StepState.CANCELLED, StepReason.NONE);
+                        case JOB_DELETED -> step.become(StepState.CANCELLED, StepReason.of(StepReason.DELETED));
+                        case JOB_DISABLED -> step.become(StepState.SKIPPED, StepReason.of(StepReason.INACTIVE));
+                        case ROLLBACK -> step.become(StepState.UNKNOWN, FollowerStarter.reasonFor(cause));
+                        default -> step.become(StepState.SKIPPED, FollowerStarter.reasonFor(cause));
+                    });
+        });
+    }
+
+    /** The job is being deleted. Its running steps are written by {@link #advance}, since they may be too many for a part. */
+    public void removed(JobEntry entry) {
+        joins.clear(entry.name());
+        entry.groups()
+                .keySet()
+                .forEach(group -> chains.waitingFor(entry.state().uid(), group).ifPresent(chains::recheck));
+    }
+
+    /** Decides all that the ends since the last call leave open, in steps of its own, and ends the chain runs that are done. */
+    public void advance(Instant now) {
+        Optional<OpenChainRun> chain = chains.firstChanged();
+        while (chain.isPresent() && !writes.full()) { // the store's answer brings the next call
+            advance(chain.get(), now);
+            writes.endStep();
+            chain = chains.firstChanged();
+        }
+    }
+
+    private void advance(OpenChainRun chain, Instant now) {
+        Optional<ChainStep> ended = chain.firstWithFollowersDue();
+        Optional<ChainStep> ready = chain.firstReady();
+        if (chains.takeRecheck(chain)) {
+            endOrphans(chain, now);
+        } else if (chain.run().resetting()) {
+            resumer.reset(chain);
+        } else if (ended.isPresent()) {
+            judgeFollowers(chain, ended.get(), now);
+        } else if (ready.isPresent()) {
+            withJob(chain, ready.get(), entry -> followers.restart(chain, entry, ready.get(), now));
+        } else if (chain.isActive()) {
+            chains.settled(chain);
+        } else if (!chain.waiting().isEmpty()) {
+            withJob(chain, topmostWaiting(chain), entry -> followers.judge(chain, entry, true, now));
+        } else {
+            ChainRun done = chains.close(chain, now);
+            endListeners.forEach(listener -> listener.accept(done));
+        }
+    }
+
+    private void judgeFollowers(OpenChainRun chain, ChainStep ended, Instant now) {
+        for (JobName name : List.copyOf(jobs.childrenOf(ended.job()))) {
+            jobs.find(name).ifPresent(child -> followers.judge(chain, child, false, now));
+            writes.endStep();
+        }
+        chains.put(chain, ended.withFollowersDue(false));
+    }
+
+    /** Steps wait although nothing runs only if jobs were changed meanwhile. Those below this one may still be reached. */
+    private ChainStep topmostWaiting(OpenChainRun chain) {
+        JobName topmost = chain.waiting().stream()
+                .filter(job -> parents.withAncestors(job).stream()
+                        .noneMatch(
+                                above -> !above.equals(job) && chain.waiting().contains(above)))
+                .findFirst()
+                .orElseGet(() -> chain.waiting().iterator().next()); // others may have written a cycle into the store
+        return chain.step(topmost).orElseThrow();
+    }
+
+    private void withJob(OpenChainRun chain, ChainStep step, Consumer<JobEntry> action) {
+        jobs.find(step.job())
+                .ifPresentOrElse(
+                        action,
+                        () -> chains.record(
+                                chain, step.become(StepState.NOT_REACHED, StepReason.of(StepReason.DELETED))));
+    }
+
+    /** Ends the steps whose run no longer exists: its job was deleted, or a leader without chain runs saw it end. */
+    private void endOrphans(OpenChainRun chain, Instant now) {
+        for (ChainStep step : List.copyOf(chain.steps())) {
+            Optional<JobEntry> entry = ResumePlan.jobOf(step, jobs);
+            if (step.state().isActive() && entry.isEmpty()) {
+                chains.record(
+                        chain, step.ended(ParentEnd.of(StepState.CANCELLED), StepReason.of(StepReason.DELETED), now));
+            } else if (step.state().isActive() && !hasRun(chain, step, entry.get())) {
+                chains.record(chain, step.ended(ParentEnd.of(StepState.UNKNOWN), StepReason.NONE, now));
+            }
+            writes.endStep();
+        }
+    }
+
+    private boolean hasRun(OpenChainRun chain, ChainStep step, JobEntry entry) {
+        if (step.state() == StepState.QUEUED) {
+            return admission.queued(entry.name()).stream()
+                    .anyMatch(run -> run.input().chain().equals(chain.id()));
+        }
+        return step.run()
+                .map(run -> entry.groups().get(run.group()))
+                .filter(group -> !group.ended())
+                .isPresent();
+    }
+}

@@ -1,0 +1,135 @@
+package io.dkron.core.engine.chain;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.state.Jobs;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The chain runs that have not ended. Each change is written in the present step. */
+final class OpenChainRuns {
+    private record GroupKey(String jobUid, long number) {}
+
+    private final Jobs jobs;
+    private final Writes writes;
+    private final Map<String, OpenChainRun> byId = new TreeMap<>();
+
+    /** Not by the executions' input, which a leader without chain runs drops when it writes them. */
+    private final Map<GroupKey, OpenChainRun> byRunningGroup = new HashMap<>();
+
+    private final Set<OpenChainRun> changed = new LinkedHashSet<>();
+    private final Set<OpenChainRun> unchecked = new LinkedHashSet<>();
+
+    OpenChainRuns(Jobs jobs, Writes writes) {
+        this.jobs = jobs;
+        this.writes = writes;
+    }
+
+    /** Takes records into memory that are stored already. */
+    OpenChainRun load(ChainRunRecords stored) {
+        OpenChainRun chain = new OpenChainRun(stored.run());
+        byId.put(chain.id(), chain);
+        stored.steps().forEach(step -> index(chain, step));
+        recheck(chain);
+        return chain;
+    }
+
+    /** Some of its runs may be gone without an end that it knows. */
+    void recheck(OpenChainRun chain) {
+        unchecked.add(chain);
+        changed.add(chain);
+    }
+
+    /** Whether {@link #recheck} was called since this was last asked. */
+    boolean takeRecheck(OpenChainRun chain) {
+        return unchecked.remove(chain);
+    }
+
+    OpenChainRun open(ChainRun run) {
+        OpenChainRun chain = new OpenChainRun(run);
+        byId.put(run.id(), chain);
+        put(chain, run);
+        return chain;
+    }
+
+    void put(OpenChainRun chain, ChainRun run) {
+        chain.set(run);
+        writes.put(StoredKinds.OPEN_CHAIN_RUNS, run.id(), run);
+    }
+
+    /** Stores the step as it is. */
+    void put(OpenChainRun chain, ChainStep step) {
+        index(chain, step);
+        writes.put(StoredKinds.CHAIN_STEPS, ChainRunIds.step(chain.id(), step.job()), step);
+        changed.add(chain);
+    }
+
+    /** Stores a verdict. If it ends the step, the same record says that its followers are still to be judged. */
+    void record(OpenChainRun chain, ChainStep step) {
+        put(
+                chain,
+                step.withFollowersDue(
+                        step.state().ended() && !jobs.childrenOf(step.job()).isEmpty()));
+    }
+
+    private void index(OpenChainRun chain, ChainStep step) {
+        chain.step(step.job()).flatMap(OpenChainRuns::runningGroup).ifPresent(byRunningGroup::remove);
+        runningGroup(step).ifPresent(group -> byRunningGroup.put(group, chain));
+        chain.put(step);
+    }
+
+    private static Optional<GroupKey> runningGroup(ChainStep step) {
+        return step.run()
+                .filter(run -> step.state() == StepState.RUNNING)
+                .map(run -> new GroupKey(step.uid(), run.group()));
+    }
+
+    ChainRun close(OpenChainRun chain, Instant now) {
+        ChainRun ended = chain.run().ended(chain.steps(), now);
+        byId.remove(chain.id());
+        changed.remove(chain);
+        writes.put(StoredKinds.CHAIN_RUNS, chain.id(), ended);
+        writes.delete(StoredKinds.OPEN_CHAIN_RUNS, chain.id());
+        return ended;
+    }
+
+    Optional<OpenChainRun> find(String id) {
+        return Optional.ofNullable(byId.get(id));
+    }
+
+    /** The chain run that waits for the end of this group. */
+    Optional<OpenChainRun> waitingFor(String jobUid, long group) {
+        return byRunningGroup.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(byRunningGroup.get(new GroupKey(jobUid, group)));
+    }
+
+    /** A live view. */
+    Collection<OpenChainRun> all() {
+        return Collections.unmodifiableCollection(byId.values());
+    }
+
+    /** A chain run that has changed since it was last {@link #settled}. */
+    Optional<OpenChainRun> firstChanged() {
+        return changed.isEmpty()
+                ? Optional.empty()
+                : Optional.of(changed.iterator().next());
+    }
+
+    /** Nothing is left to decide until one of its runs ends. */
+    void settled(OpenChainRun chain) {
+        changed.remove(chain);
+    }
+}

@@ -1,0 +1,68 @@
+package io.dkron.core.engine.chain;
+
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.JoinRule;
+import io.dkron.core.chain.JoinRule.Position;
+import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
+import io.dkron.core.job.Need;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds where the parents of a job stand in a chain run, by the jobs as they are now. */
+record ParentLocator(Jobs jobs) {
+    /** @param stalled nothing of the chain run is active, so a parent that has not ended in it never will */
+    JoinRule rule(OpenChainRun chain, List<Need> needs, boolean stalled) {
+        Map<JobName, Position> positions = new HashMap<>();
+        for (Need need : needs) {
+            Position position = position(chain, need.job());
+            positions.put(need.job(), stalled && position == Position.PENDING ? Position.ABSENT : position);
+        }
+        return new JoinRule(needs, positions, ended(chain, needs));
+    }
+
+    /** The ends of those parents that have one in the chain run. */
+    static Map<JobName, ParentEnd> ended(OpenChainRun chain, List<Need> needs) {
+        Map<JobName, ParentEnd> ends = new HashMap<>();
+        needs.forEach(need -> chain.step(need.job())
+                .filter(step -> step.state().ended() && step.state() != StepState.DEFERRED)
+                .ifPresent(step -> ends.put(step.job(), step.end())));
+        return ends;
+    }
+
+    private Position position(OpenChainRun chain, JobName parent) {
+        Optional<StepState> state = chain.step(parent).map(ChainStep::state);
+        if (state.isEmpty()) {
+            return withoutStep(chain, parent);
+        } else if (state.get() == StepState.DEFERRED) {
+            return elsewhere(chain, Position.DEFERRED);
+        }
+        return state.get().ended() ? Position.ENDED : Position.PENDING;
+    }
+
+    private Position withoutStep(OpenChainRun chain, JobName parent) {
+        Set<JobName> above = withAncestors(parent);
+        if (above.stream().anyMatch(job -> chain.step(job).isPresent())) {
+            return Position.PENDING;
+        }
+        return Collections.disjoint(above, withAncestors(chain.run().root()))
+                ? elsewhere(chain, Position.INDEPENDENT)
+                : Position.ABSENT;
+    }
+
+    /** A backfill works for the past, so it must neither use nor supply the ends that fresh runs join. */
+    private static Position elsewhere(OpenChainRun chain, Position fresh) {
+        return chain.run().backfill().isPresent() ? Position.ABSENT : fresh;
+    }
+
+    Set<JobName> withAncestors(JobName job) {
+        return Lineage.reachable(List.of(job), jobs::parentsOf);
+    }
+}

@@ -1,0 +1,44 @@
+package io.dkron.core.engine.request;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Role;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.chain.ChainResumer;
+import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.history.Change.Subject;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Resumes chain runs. The caller needs the role that it would need to run the jobs by hand. */
+public record ChainRunRequests(Replies replies, ChainResumer resumer, ChangeLog changes) {
+    Outcome resume(Event.ResumeChainRun event) {
+        ChainRun run = event.records().run();
+        if (resumer.isOutdated(run)) {
+            return new Outcome.NotResumable("It is running, or was resumed just now. Wait for its end.");
+        }
+        if (run.steps() != event.records().steps().size()) {
+            return new Outcome.NotResumable("Some of its records were deleted. Run its first job again.");
+        }
+        List<JobEntry> restarted = resumer.restarts(event.records());
+        if (restarted.isEmpty()) {
+            return new Outcome.NotResumable(
+                    "None of its jobs failed, was cancelled or was skipped, except for disabled and deleted ones.");
+        }
+        Caller caller = event.request().caller();
+        for (JobEntry entry : restarted) {
+            if (!caller.may(Role.RUN, entry.definition())) {
+                return new Outcome.Forbidden(
+                        Role.RUN, Optional.of(entry.name()).filter(name -> caller.may(Role.READ, entry.definition())));
+            }
+        }
+        resumer.resume(event.records());
+        changes.note(
+                event, new Subject(Subject.RUN, restarted.get(0).name().value()), "resumed", "chain run " + run.id());
+        replies.done(event, Optional.empty(), OptionalLong.empty());
+        return new Outcome.Done();
+    }
+}

@@ -1,0 +1,17 @@
+package io.dkron.core.job;
+
+/** What the environment variables with a parent's result begin with. */
+public final class UpstreamPrefix {
+    public static final String COMMON = "DKRON_FROM_";
+
+    private UpstreamPrefix() {}
+
+    /** {@code DKRON_FROM_LOAD_RATES_} for {@code load-rates}. Characters that a shell's variable cannot have become {@code _}. */
+    public static String of(String job) {
+        StringBuilder prefix = new StringBuilder(COMMON);
+        job.codePoints()
+                .forEach(c ->
+                        prefix.append(c < 128 && Character.isLetterOrDigit(c) ? (char) Character.toUpperCase(c) : '_'));
+        return prefix.append('_').toString();
+    }
+}

@@ -1,0 +1,164 @@
+package io.dkron.jaxrs.api;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
+import io.dkron.core.job.Need;
+import io.dkron.core.json.JsonOut;
+import io.dkron.jaxrs.access.JobVisibility;
+import io.dkron.server.service.CatalogJob;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** A chain run as one caller sees it: without hidden jobs, and with the jobs that it has not come to yet. */
+final class ChainRunView {
+    private final ChainRun run;
+    private final Function<JobName, Optional<CatalogJob>> jobs;
+    private final JobVisibility sight;
+    private final Map<JobName, ChainStep> all = new TreeMap<>();
+    private final Map<JobName, ChainStep> visible = new TreeMap<>();
+
+    ChainRunView(
+            ChainRun run, List<ChainStep> stored, Function<JobName, Optional<CatalogJob>> jobs, JobVisibility sight) {
+        this.run = run;
+        this.jobs = jobs;
+        this.sight = sight;
+        stored.forEach(step -> all.put(step.job(), step));
+        List<JobName> open = stored.stream()
+                .filter(step -> run.finishedAt().isEmpty() && (!step.state().ended() || step.followersDue()))
+                .map(ChainStep::job)
+                .toList();
+        Lineage.reachable(
+                        open,
+                        name -> jobs.apply(name).map(CatalogJob::dependents).orElse(List.of()))
+                .stream()
+                .flatMap(name -> jobs.apply(name).stream())
+                .map(CatalogJob::job)
+                .forEach(job -> all.putIfAbsent(job.name(), ChainStep.of(job, StepState.WAITING, StepReason.NONE)));
+        all.values().stream().filter(this::isVisible).forEach(step -> visible.put(step.job(), step));
+    }
+
+    /** The grants for a deleted job are unknown, and a new job of its name may belong to another team. */
+    private boolean isVisible(ChainStep step) {
+        return sight.all()
+                || jobs.apply(step.job())
+                        .map(CatalogJob::job)
+                        .filter(job -> job.state().uid().equals(step.uid()) && sight.has(job))
+                        .isPresent();
+    }
+
+    ChainRun run() {
+        return run;
+    }
+
+    boolean isEmpty() {
+        return visible.isEmpty();
+    }
+
+    boolean includes(Job job) {
+        ChainStep step = visible.get(job.name());
+        return step != null && step.uid().equals(job.state().uid());
+    }
+
+    void write(JsonOut json) {
+        ChainRun.State state =
+                run.finishedAt().isEmpty() || sight.all() ? run.state() : ChainRun.State.of(visible.values());
+        json.startObject().text("id", run.id()).text("state", state.text());
+        if (visible.containsKey(run.root())) {
+            json.text("root", run.root().value())
+                    .text("trigger", run.origin().trigger().text());
+            run.backfill().ifPresent(id -> json.text("backfill", id));
+        }
+        json.time("at", run.at())
+                .time("started_at", run.startedAt())
+                .timeOrNull("finished_at", run.finishedAt())
+                .number("resumes", run.resumes())
+                .name("jobs")
+                .startArray();
+        Lineage.reachable(
+                        visible.keySet(),
+                        name -> parents(visible.get(name)).stream()
+                                .filter(visible::containsKey)
+                                .toList())
+                .forEach(name -> write(json, visible.get(name)));
+        json.endArray().endObject();
+    }
+
+    private static List<JobName> parents(ChainStep step) {
+        return step.needs().stream().map(Need::job).toList();
+    }
+
+    private void write(JsonOut json, ChainStep step) {
+        StepState state = step.state() == StepState.READY ? StepState.QUEUED : step.state();
+        StepReason reason =
+                state == StepState.WAITING ? new StepReason(StepReason.PARENTS, awaited(step)) : step.reason();
+        List<JobName> parents = reason.parents().stream().filter(this::mayName).toList();
+        json.startObject().text("name", step.job().value()).text("state", state.text());
+        ChainResource.needs(json, step.needs(), this::mayName);
+        if (!reason.code().isEmpty()) {
+            json.text("reason", reason.code());
+        }
+        if (!reason.parents().isEmpty()) {
+            json.name(reason.code().equals(StepReason.PARENTS) ? "waits_for" : "blocked_by")
+                    .startArray();
+            parents.forEach(parent -> json.text(parent.value()));
+            json.endArray();
+        }
+        message(state, reason.code(), names(parents)).ifPresent(text -> json.text("message", text));
+        step.run()
+                .ifPresent(own -> json.number("group", own.group())
+                        .time("started_at", own.startedAt())
+                        .timeOrNull("finished_at", own.finishedAt()));
+        json.endObject();
+    }
+
+    private boolean mayName(JobName job) {
+        return all.containsKey(job) ? visible.containsKey(job) : sight.has(job);
+    }
+
+    /** The stored reason of a waiting step dates from the end of its first parent. */
+    private List<JobName> awaited(ChainStep step) {
+        return parents(step).stream()
+                .filter(parent ->
+                        all.containsKey(parent) && !all.get(parent).state().ended())
+                .toList();
+    }
+
+    private static String names(List<JobName> jobs) {
+        return jobs.isEmpty()
+                ? "another job"
+                : jobs.stream().map(JobName::value).collect(Collectors.joining(", "));
+    }
+
+    private static Optional<String> message(StepState state, String code, String parents) {
+        if (state == StepState.QUEUED) {
+            return Optional.of("waits in the queue");
+        } else if (state == StepState.UNKNOWN) {
+            return Optional.of("its outcome was not recorded here; see the job's history");
+        } else if (state == StepState.DEFERRED) {
+            return Optional.of("waits for " + parents + ", and is decided in another chain run");
+        }
+        return Optional.of(
+                        switch (code) {
+                            case StepReason.PARENTS -> "waits for " + parents;
+                            case StepReason.CONDITION -> "its condition on " + parents + " was not met";
+                            case StepReason.CANCELLED -> "the chain was cancelled at or before " + parents;
+                            case StepReason.NOT_IN_CHAIN_RUN -> "this chain run does not include " + parents;
+                            case StepReason.INACTIVE -> "it is disabled, or outside starts_at and expires_at";
+                            case StepReason.LOST -> "its node was out of reach";
+                            case StepReason.DELETED -> "the job was deleted";
+                            case StepReason.RESULTS_TOO_LARGE -> "the results of its parents are too large together";
+                            case "overlap" -> "an earlier run of it had not ended";
+                            default -> code.replace('-', ' ');
+                        })
+                .filter(text -> !text.isEmpty());
+    }
+}

@@ -1,0 +1,160 @@
+package io.dkron.jaxrs.api;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
+import io.dkron.core.json.Json;
+import io.dkron.core.problem.Problem;
+import io.dkron.jaxrs.access.JobVisibility;
+import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.OutcomeMapper;
+import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.CatalogJob;
+import io.dkron.server.service.ChainRunService;
+import io.dkron.server.service.JobQuery;
+import io.dkron.server.service.JobService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The runs of jobs together with all that followed from them. */
+@Path("v1/chain-runs")
+@ApplicationScoped
+public class ChainRunsResource {
+    private static final int DEFAULT_LIMIT = 20;
+    private static final int MAX_LIMIT = 100;
+
+    /** Each possible root costs two reads of the store, and each chain run that is looked at one more. */
+    private static final int MAX_ROOTS = 200;
+
+    private static final int MAX_EXAMINED = 500;
+
+    @Inject
+    private ChainRunService chains;
+
+    @Inject
+    private JobService jobs;
+
+    @GET
+    @Needs(Role.READ)
+    public Response list(@Context HttpServletRequest http) {
+        Call call = Call.of(http);
+        JobVisibility sight = JobVisibility.of(call, jobs);
+        int limit = limit(call);
+        Optional<Job> job = call.query()
+                .value("job")
+                .filter(name -> !name.isEmpty())
+                .map(name -> jobs.find(new JobName(name))
+                        .map(CatalogJob::job)
+                        .filter(sight::has)
+                        .orElseThrow(() -> ApiProblem.jobNotFound(name)));
+        List<ChainRunView> views =
+                chains.of(job.map(this::withAncestors).orElseGet(() -> allRoots(sight)), limit).stream()
+                        .limit(MAX_EXAMINED)
+                        .map(run -> view(run, sight))
+                        .filter(view -> job.map(view::includes).orElse(!view.isEmpty()))
+                        .limit(limit)
+                        .toList();
+        return call.ok(Rendered.json(json -> {
+                    json.startArray();
+                    views.forEach(view -> view.write(json));
+                    json.endArray();
+                }))
+                .build();
+    }
+
+    /** Any of them can be the root, if it is run by hand. The topmost come first. */
+    private List<Job> withAncestors(Job job) {
+        List<Job> all = Lineage.reachable(
+                        List.of(job.name()),
+                        name -> jobs.find(name)
+                                .map(found -> found.job().definition().parents())
+                                .orElse(List.of()))
+                .stream()
+                .flatMap(name -> jobs.find(name).stream())
+                .map(CatalogJob::job)
+                .toList();
+        List<Job> roots = new ArrayList<>(all.subList(0, Math.min(all.size(), MAX_ROOTS)));
+        if (all.size() > MAX_ROOTS) {
+            roots.add(job);
+        }
+        return roots;
+    }
+
+    /** The visible jobs with dependents that ran last. */
+    private List<Job> allRoots(JobVisibility sight) {
+        return jobs.list(sight.within(JobQuery.ALL)).jobs().stream()
+                .filter(job -> !job.dependents().isEmpty())
+                .map(CatalogJob::job)
+                .sorted(Comparator.comparingLong((Job job) -> job.state().lastGroup())
+                        .reversed())
+                .limit(MAX_ROOTS)
+                .toList();
+    }
+
+    @GET
+    @Path("{id}")
+    @Needs(Role.READ)
+    public Response get(@Context HttpServletRequest http, @PathParam("id") String id) {
+        Call call = Call.of(http);
+        return call.ok(Rendered.json(visible(call, id)::write)).build();
+    }
+
+    @POST
+    @Path("{id}/resume")
+    @Needs(Role.RUN)
+    public CompletionStage<Response> resume(@Context HttpServletRequest http, @PathParam("id") String id) {
+        Call call = Call.of(http);
+        ChainRun run = visible(call, id).run();
+        return Failures.answered(call, chains.resume(Headers.request(call), run).thenApply(outcome -> {
+            if (!outcome.done()) {
+                return OutcomeMapper.of(call, outcome);
+            }
+            Response.ResponseBuilder response = call.answer(202, Json.write(Map.of("id", id)))
+                    .header("Location", call.prefix().link("/v1/chain-runs/" + id));
+            return (outcome instanceof Outcome.Repeated ? response.header("Idempotent-Replayed", "true") : response)
+                    .build();
+        }));
+    }
+
+    /** A chain run without a job that the caller may see does not exist for it. */
+    private ChainRunView visible(Call call, String id) {
+        return chains.find(id)
+                .map(run -> view(run, JobVisibility.of(call, jobs)))
+                .filter(view -> !view.isEmpty())
+                .orElseThrow(() -> ApiProblem.of(ProblemType.NOT_FOUND, "There is no chain run " + id + "."));
+    }
+
+    private ChainRunView view(ChainRun run, JobVisibility sight) {
+        return new ChainRunView(run, chains.steps(run), jobs::find, sight);
+    }
+
+    private static int limit(Call call) {
+        String text = call.query().value("limit").orElse(Integer.toString(DEFAULT_LIMIT));
+        int limit = text.matches("\\d{1,3}") ? Integer.parseInt(text) : 0;
+        if (limit < 1 || limit > MAX_LIMIT) {
+            throw ApiProblem.parameters(List.of(new Problem("limit", "must be a number from 1 to " + MAX_LIMIT)));
+        }
+        return limit;
+    }
+}

@@ -1,0 +1,117 @@
+package io.dkron.tests.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Api.Answer;
+import io.dkron.tests.support.SharedServer;
+import io.dkron.tests.support.Workbench;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Several parents and chain runs, through the API of one server. */
+@ResourceLock(SharedServer.ONE_AT_A_TIME)
+class ChainRunsIT {
+    @RegisterExtension
+    final Workbench bench = new Workbench();
+
+    @TempDir
+    Path folder;
+
+    private final Api api = bench.api();
+
+    /** @param needs JSON with single quotes */
+    private static ObjectNode job(String name, String command, String needs) {
+        return Api.shell(name, "", command).setAll(Api.parse("{\"needs\":" + needs.replace('\'', '"') + "}"));
+    }
+
+    private JsonNode awaitNewest(String job, Predicate<JsonNode> wanted) {
+        return await().atMost(Duration.ofSeconds(60))
+                .until(() -> api.get("/v1/chain-runs?job=" + job).json().path(0), wanted);
+    }
+
+    private static Predicate<JsonNode> is(String state) {
+        return run -> run.path("state").asText().equals(state);
+    }
+
+    @Test
+    void aChainRunSaysWhyAJobWaitsAndHandsHostileTextOnUnchanged() throws IOException {
+        String hostile = "a 'b' \"c\" $(touch " + folder + "/ran) `touch " + folder + "/ran`\n${secret:x} ${param:v} é";
+        Files.writeString(folder.resolve("result"), "v<<END\n" + hostile + "\nEND\n");
+        bench.save(Api.shell("cr-root", "@manually", "cat " + folder + "/result > \"$DKRON_RESULT\""));
+        bench.save(job("cr-slow", "until [ -e " + folder + "/go ]; do sleep 0.1; done", "[{'job':'cr-root'}]"));
+        bench.save(job("cr-join", "printf %s \"$DKRON_FROM_CR_ROOT_V\"", "[{'job':'cr-root'},{'job':'cr-slow'}]"));
+        bench.save(job("cr-last", "true", "[{'job':'cr-join','on':'always'}]"));
+        assertThat(api.job("cr-root").path("dependent_jobs"))
+                .extracting(JsonNode::asText)
+                .containsExactly("cr-slow", "cr-join");
+        assertThat(api.get("/v1/jobs/cr-join/chain").json().path("parents"))
+                .extracting(JsonNode::asText)
+                .containsExactly("cr-root", "cr-slow");
+
+        bench.start("cr-root");
+        JsonNode open =
+                awaitNewest("cr-last", run -> run.at("/jobs/1/state").asText().equals("running"));
+        String path = "/v1/chain-runs/" + open.path("id").asText();
+        assertThat(open.path("jobs").findValuesAsText("name"))
+                .containsExactly("cr-root", "cr-slow", "cr-join", "cr-last");
+        assertThat(open.at("/jobs/2/waits_for")).hasToString("[\"cr-slow\"]");
+        assertThat(open.at("/jobs/3/message").asText()).isEqualTo("waits for cr-join");
+        assertThat(api.post(path + "/resume").status()).isEqualTo(409);
+        Files.createFile(folder.resolve("go"));
+
+        assertThat(awaitNewest("cr-root", is("success")))
+                .isEqualTo(api.get(path).json());
+        JsonNode join = bench.onlyExecution("cr-join");
+        assertThat(join.path("output").asText()).isEqualTo(hostile);
+        assertThat(join.path("chain_run")).isEqualTo(open.path("id"));
+        assertThat(join.path("at")).isEqualTo(open.path("at"));
+        assertThat(folder.resolve("ran")).doesNotExist();
+    }
+
+    @Test
+    void aRunAloneStartsNoFollower() {
+        bench.save(Api.shell("cr-alone", "@manually", "true"));
+        bench.save(job("cr-after", "true", "[{'job':'cr-alone'}]"));
+        assertThat(api.post("/v1/jobs/cr-alone/run", "{\"alone\":\"yes\"}").text())
+                .contains("alone");
+        api.post("/v1/jobs/cr-alone/run", "{\"alone\":true}");
+        bench.awaitEnded("cr-alone", 1);
+        assertThat(api.executions("cr-after")).isEmpty();
+        assertThat(api.get("/v1/chain-runs?job=cr-alone").json()).isEmpty();
+    }
+
+    @Test
+    void wrongNeedsAreNamedByTheirEntries() {
+        Answer wrong = api.post(
+                "/v1/jobs",
+                job(
+                                "cr-bad",
+                                "true",
+                                "[{'job':'a-b','on':'exit:256'},{'job':'a_b'},{'job':'cr-bad'},{'job':'a-b','if':1}]")
+                        .toString());
+        assertThat(wrong.status()).isEqualTo(400);
+        assertThat(wrong.json().path("errors").findValuesAsText("field"))
+                .containsExactlyInAnyOrder(
+                        "needs[0].on", "needs[1].job", "needs[2].job", "needs[3].job", "needs[3].if");
+        assertThat(wrong.text()).contains("DKRON_FROM_A_B_");
+
+        Answer missing = api.post(
+                "/v1/jobs", job("cr-bad", "true", "[{'job':'cr-nobody'}]").toString());
+        assertThat(missing.text()).contains("parent-not-found", "needs[0].job");
+        assertThat(api.get("/v1/jobs/cr-bad").status()).isEqualTo(404);
+        assertThat(api.get("/v1/chain-runs?job=cr-bad").status()).isEqualTo(404);
+        assertThat(api.get("/v1/chain-runs?limit=0").status()).isEqualTo(400);
+        assertThat(api.get("/v1/chain-runs/no-id").status()).isEqualTo(404);
+    }
+}
