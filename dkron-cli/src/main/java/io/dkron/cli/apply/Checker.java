@@ -7,6 +7,7 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.Fault;
 import io.dkron.cli.file.JobFileException;
+import io.dkron.cli.file.JobParents;
 import io.dkron.cli.file.JobSource;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.json.Json;
@@ -27,8 +28,8 @@ import java.util.stream.Collectors;
  * Lets the server check jobs before anything is changed. An unknown field is an error here, although the server would
  * accept the job: in a file that a person wrote, it is probably a mistake.
  *
- * <p>A job whose parent is in the files is checked without the parent, since that may not be stored yet, or may be
- * stored with another parent. {@link JobOrder} checks for cycles. Likewise, a job is checked without its calendars if
+ * <p>A job is checked without those parents that are in the files, since these may not be stored yet, or may be
+ * stored with other parents. {@link JobOrder} checks for cycles. Likewise, a job is checked without its calendars if
  * some of them are only in the files.
  */
 public final class Checker {
@@ -61,8 +62,10 @@ public final class Checker {
         Set<String> names = jobs.stream().map(JobSource::name).collect(Collectors.toSet());
         List<Checked> checked = new ArrayList<>();
         for (JobSource job : jobs) {
-            boolean follows = job.parent().filter(names::contains).isPresent();
-            check(job, follows, false).ifPresent(checked::add);
+            Set<String> inFiles = job.parents().stream().filter(names::contains).collect(Collectors.toSet());
+            if (inFiles.isEmpty() || hasValidNeeds(job)) {
+                check(job, inFiles, false).ifPresent(checked::add);
+            }
         }
         if (!faults.isEmpty()) {
             throw new JobFileException(faults);
@@ -70,8 +73,32 @@ public final class Checker {
         return checked;
     }
 
-    private Optional<Checked> check(JobSource job, boolean follows, boolean withoutCalendars) {
-        Map<String, Object> sent = follows ? alone(job) : job.fields();
+    /** The server checks the entries themselves before it looks for the jobs that they name. */
+    private boolean hasValidNeeds(JobSource job) {
+        if (job.fields().getOrDefault("needs", Json.NULL) == Json.NULL) {
+            return true;
+        }
+        try {
+            api.ask(Call.post("/v1/jobs/validate?count=1&strict", job.json()));
+            return true;
+        } catch (ApiException e) {
+            if (!refuses(e)) {
+                throw e;
+            }
+            boolean valid = e.type().equals("parent-not-found")
+                    || e.problems().stream()
+                            .allMatch(problem ->
+                                    problem.message().startsWith("makes a cycle") || namesNewCalendar(problem));
+            if (!valid) {
+                faults.addAll(faults(job, e));
+            }
+            return valid;
+        }
+    }
+
+    private Optional<Checked> check(JobSource job, Set<String> parentsInFiles, boolean withoutCalendars) {
+        boolean follows = !parentsInFiles.isEmpty();
+        Map<String, Object> sent = follows ? without(job, parentsInFiles) : job.fields();
         if (withoutCalendars) {
             sent.keySet().removeAll(CALENDAR_FIELDS);
         }
@@ -85,7 +112,7 @@ public final class Checker {
             if (!withoutCalendars
                     && !e.problems().isEmpty()
                     && e.problems().stream().allMatch(this::namesNewCalendar)) {
-                return check(job, follows, true);
+                return check(job, parentsInFiles, true);
             }
             faults.addAll(faults(job, e));
             return Optional.empty();
@@ -98,7 +125,7 @@ public final class Checker {
                 .forEach(field -> faults.add(job.fault(new Problem(field, unknown(field)))));
         Definition definition = Definition.of(Fields.object(body, "job"));
         if (follows) {
-            definition = definition.with("parent_job", job.parent().orElseThrow());
+            definition = withParents(definition, job);
             definition = hasSchedule(job.fields()) ? definition : definition.with("schedule", "");
         }
         if (withoutCalendars) {
@@ -131,10 +158,25 @@ public final class Checker {
         return definition;
     }
 
-    /** The job without its parent, and with a schedule, which it needs then. */
-    private static Map<String, Object> alone(JobSource job) {
+    private static Definition withParents(Definition checked, JobSource job) {
+        List<Map<String, Object>> needs = JobParents.needs(job.fields());
+        Definition definition = needs.isEmpty() ? checked : checked.with("needs", needs);
+        return JobParents.of(job.fields()).containsValue("parent_job")
+                ? definition.with("parent_job", job.parents().get(0))
+                : definition;
+    }
+
+    /** The job without these parents, and with a schedule, which it may need then. */
+    private static Map<String, Object> without(JobSource job, Set<String> parents) {
         Map<String, Object> fields = new LinkedHashMap<>(job.fields());
-        fields.remove("parent_job");
+        if (fields.get("parent_job") instanceof String parent && parents.contains(parent.strip())) {
+            fields.remove("parent_job");
+        }
+        fields.computeIfPresent(
+                "needs",
+                (field, all) -> JobParents.needs(job.fields()).stream()
+                        .filter(need -> !parents.contains((String) need.get("job")))
+                        .toList());
         if (!hasSchedule(fields)) {
             fields.put("schedule", "@manually");
         }
@@ -152,9 +194,16 @@ public final class Checker {
     }
 
     private List<Fault> faults(JobSource job, ApiException e) {
+        if (e.type().equals("parent-not-found") && !e.problems().isEmpty()) { // its index may be that of a shorter list
+            String message = e.problems().get(0).message();
+            return List.of(job.parentFault(message.substring(message.lastIndexOf(' ') + 1), message));
+        }
         if (e.problems().isEmpty()) {
             String field = e.type().equals("parent-not-found") ? "parent_job" : "";
-            String parent = job.parent().map(name -> " (\"" + name + "\")").orElse("");
+            String parent = job.parents().stream()
+                    .findFirst()
+                    .map(name -> " (\"" + name + "\")")
+                    .orElse("");
             return List.of(job.fault(new Problem(field, e.detail() + (field.isEmpty() ? "" : parent))));
         }
         return e.problems().stream()

@@ -1,18 +1,13 @@
 package io.dkron.cli.apply;
 
-import io.dkron.cli.file.Fault;
 import io.dkron.cli.file.JobFileException;
-import io.dkron.cli.file.JobSource;
-import io.dkron.core.problem.Problem;
-import java.util.ArrayList;
-import java.util.Collections;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Orders jobs so that parents come before their dependents. Parents are taken from the files, or for other jobs from
@@ -20,12 +15,10 @@ import java.util.function.Function;
  */
 final class JobOrder {
     private final Map<String, Checked> files = new LinkedHashMap<>();
-    private final Function<String, Optional<String>> stored;
-    private final Set<String> done = new LinkedHashSet<>();
-    private final List<Fault> faults = new ArrayList<>();
+    private final Function<String, List<String>> stored;
 
-    /** @param stored returns the parent of a stored job that is in none of the files */
-    JobOrder(List<Checked> jobs, Function<String, Optional<String>> stored) {
+    /** @param stored returns the parents of a stored job that is in none of the files */
+    JobOrder(List<Checked> jobs, Function<String, List<String>> stored) {
         jobs.forEach(job -> files.put(job.source().name(), job));
         this.stored = stored;
     }
@@ -36,33 +29,28 @@ final class JobOrder {
      * @throws JobFileException if the parents form a cycle
      */
     List<Checked> ordered() {
-        files.keySet().forEach(this::visit);
-        if (!faults.isEmpty()) {
-            throw new JobFileException(faults);
-        }
-        return done.stream().filter(files::containsKey).map(files::get).toList();
-    }
-
-    private void visit(String name) {
-        Set<String> chain = new LinkedHashSet<>();
-        Optional<String> at = Optional.of(name);
-        while (at.isPresent() && !done.contains(at.get())) {
-            if (!chain.add(at.get())) {
-                JobSource source = files.get(name).source();
-                List<String> circle = new ArrayList<>(chain);
-                circle.add(at.get());
-                faults.add(source.fault(
-                        new Problem("parent_job", "the parents form a cycle: " + String.join(", ", circle))));
-                break;
+        List<Checked> jobs = List.copyOf(files.values());
+        Lineage lineage = new Lineage(
+                jobs.stream()
+                        .map(job -> new Lineage.Member(
+                                new JobName(job.source().name()),
+                                names(job.source().parents())))
+                        .toList(),
+                name -> names(stored.apply(name.value())));
+        Map<JobName, Lineage.Cycle> cycles = lineage.cycles();
+        for (Checked job : jobs) {
+            Lineage.Cycle cycle = cycles.get(new JobName(job.source().name()));
+            if (cycle != null) {
+                throw new JobFileException(List.of(job.source()
+                        .parentFault(
+                                cycle.parent().value(),
+                                "the parents form a cycle: " + cycle.text().replace(" -> ", ", "))));
             }
-            at = parent(at.get());
         }
-        List<String> fromTheRoot = new ArrayList<>(chain);
-        Collections.reverse(fromTheRoot);
-        done.addAll(fromTheRoot);
+        return IntStream.of(lineage.parentsFirst()).mapToObj(jobs::get).toList();
     }
 
-    private Optional<String> parent(String name) {
-        return files.containsKey(name) ? files.get(name).source().parent() : stored.apply(name);
+    private static List<JobName> names(List<String> names) {
+        return names.stream().map(JobName::new).toList();
     }
 }

@@ -6,8 +6,8 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.Fault;
 import io.dkron.cli.file.JobFileException;
+import io.dkron.cli.file.JobParents;
 import io.dkron.cli.file.JobSource;
-import io.dkron.core.problem.Problem;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,14 +24,13 @@ public final class Planner {
     private final Map<String, Optional<Stored>> read = new HashMap<>();
 
     /** A job on the server. */
-    private record Stored(
-            Definition definition, Optional<String> etag, Optional<String> parent, List<String> dependents) {
+    private record Stored(Definition definition, Optional<String> etag, List<String> parents, List<String> dependents) {
         static Stored of(Answer answer) {
             Map<String, Object> job = answer.object();
             return new Stored(
                     Definition.of(job),
                     answer.header("ETag"),
-                    Optional.of(Fields.text(job, "parent_job")).filter(name -> !name.isEmpty()),
+                    JobParents.names(job),
                     Fields.strings(job, "dependent_jobs"));
         }
     }
@@ -49,7 +48,8 @@ public final class Planner {
      * @throws JobFileException if the parents form a cycle, or if a job's parent would be deleted
      */
     public List<Change> plan(List<Checked> jobs, Map<String, String> pruned) {
-        List<Checked> ordered = new JobOrder(jobs, name -> stored(name).flatMap(Stored::parent)).ordered();
+        List<Checked> ordered =
+                new JobOrder(jobs, name -> stored(name).map(Stored::parents).orElse(List.of())).ordered();
         List<Change> changes = new ArrayList<>();
         for (Checked job : ordered) {
             Optional<Stored> now = stored(job.source().name());
@@ -92,11 +92,11 @@ public final class Planner {
         List<Fault> faults = new ArrayList<>();
         for (Checked job : files.values()) {
             JobSource source = job.source();
-            source.parent()
+            source.parents().stream()
                     .filter(going::contains)
-                    .ifPresent(parent -> faults.add(source.fault(new Problem(
-                            "parent_job",
-                            parent + " would be deleted by --prune; add it to the files, or choose another parent"))));
+                    .forEach(parent -> faults.add(source.parentFault(
+                            parent,
+                            parent + " would be deleted by --prune; add it to the files, or choose another parent")));
         }
         if (!faults.isEmpty()) {
             throw new JobFileException(faults);

@@ -17,6 +17,7 @@ import io.dkron.cli.days.ReportCommand;
 import io.dkron.cli.importing.ImportCommand;
 import io.dkron.cli.job.ApiCommand;
 import io.dkron.cli.job.ApplyCommand;
+import io.dkron.cli.job.ChainCommand;
 import io.dkron.cli.job.Commands;
 import io.dkron.cli.job.JobCommand;
 import io.dkron.cli.job.Surroundings;
@@ -62,6 +63,7 @@ public final class DkronCommand implements Callable<Integer> {
             "job",
             "status",
             "node",
+            "chain",
             "suspend",
             "resume",
             "apply",
@@ -146,6 +148,7 @@ public final class DkronCommand implements Callable<Integer> {
         Map<String, Class<?>> commands = new LinkedHashMap<>();
         commands.put("job", JobCommand.class);
         commands.put("status", StatusCommand.class);
+        commands.put("chain", ChainCommand.class);
         commands.put("node", NodeCommand.class);
         commands.put("suspend", SuspensionCommands.Suspend.class);
         commands.put("resume", SuspensionCommands.Resume.class);

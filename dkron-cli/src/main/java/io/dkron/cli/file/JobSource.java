@@ -2,14 +2,14 @@ package io.dkron.cli.file;
 
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** A job in a file. Stored in a compact form, since there may be tens of thousands. Immutable. */
 public final class JobSource {
     private final Place place;
     private final String name;
-    private final Optional<String> parent;
+    private final List<String> parents;
     private final byte[] json;
     private final Map<String, Integer> lines;
 
@@ -21,9 +21,7 @@ public final class JobSource {
     JobSource(Place place, Map<String, Object> fields, Map<String, Integer> lines) {
         this.place = place;
         this.name = fields.get("name") instanceof String text ? text : "";
-        this.parent = fields.get("parent_job") instanceof String text && !text.isBlank()
-                ? Optional.of(text.strip())
-                : Optional.empty();
+        this.parents = JobParents.names(fields);
         this.json = Json.write(fields);
         this.lines = Map.copyOf(lines);
     }
@@ -37,9 +35,14 @@ public final class JobSource {
         return name;
     }
 
-    /** The name of the parent job. */
-    public Optional<String> parent() {
-        return parent;
+    /** The names in {@code parent_job} and {@code needs}. */
+    public List<String> parents() {
+        return parents;
+    }
+
+    /** A problem with this parent, at the field that names it. */
+    public Fault parentFault(String parent, String message) {
+        return fault(new Problem(JobParents.of(fields()).getOrDefault(parent, "parent_job"), message));
     }
 
     /** The job as JSON. */
@@ -65,6 +68,9 @@ public final class JobSource {
         Integer line = lines.get(field);
         for (int dot = field.lastIndexOf('.'); line == null && dot > 0; dot = field.lastIndexOf('.', dot - 1)) {
             line = lines.get(field.substring(0, dot));
+        }
+        if (line == null && field.contains("[")) {
+            line = lines.get(field.substring(0, field.indexOf('[')));
         }
         return new Fault(line == null ? place : place.line(line), name(), field, problem.message());
     }

@@ -6,6 +6,7 @@ import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
+import io.dkron.cli.file.JobParents;
 import io.dkron.cli.print.Safe;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +64,7 @@ final class JobGetCommand extends ApiCommand {
         lines.put("Owner", (Fields.text(job, "owner") + " " + Fields.text(job, "owner_email")).strip());
         lines.put("Schedule", schedule(job, schedule));
         lines.put("Next", next(job, schedule, text));
-        lines.put("Follows", Fields.text(job, "parent_job"));
+        lines.put("Follows", JobParents.describe(job));
         lines.put("Followed by", String.join(", ", Fields.strings(job, "dependent_jobs")));
         lines.put("Status", text.status(job) + "  " + text.recent(job));
         lines.put(
@@ -114,7 +115,7 @@ final class JobGetCommand extends ApiCommand {
         Map<String, Object> said = Definition.of(job).brief();
         List.of("name", "displayname", "owner", "owner_email", "schedule", "timezone", "parent_job", "disabled")
                 .forEach(said::remove);
-        List.of("tags", "metadata", "executor", "executor_config", "description", "links", "params")
+        List.of("tags", "metadata", "executor", "executor_config", "description", "links", "needs", "join", "params")
                 .forEach(said::remove);
         said.forEach((field, value) -> lines.put(field, String.valueOf(value)));
     }

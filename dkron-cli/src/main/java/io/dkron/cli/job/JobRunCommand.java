@@ -52,6 +52,11 @@ final class JobRunCommand extends ApiCommand {
     @Option(names = "--queue", description = "wait for the earlier runs of the job, if they may not overlap")
     private boolean inTurn;
 
+    @Option(
+            names = "--chain",
+            description = "wait for all jobs that follow too; exit with 0 if none fails or is skipped")
+    private boolean chain;
+
     @Mixin
     private RunOptions options;
 
@@ -63,8 +68,12 @@ final class JobRunCommand extends ApiCommand {
     protected int run(ApiClient api) {
         Optional<Duration> longest = timeout.map(this::duration);
         Map<String, Object> body = options.body(this::wrong);
-        if (!body.isEmpty() && !RunOptions.isSupported(api, Feature.PARAMETERS)) {
-            failed("the server does not support " + Feature.PARAMETERS.description() + "; upgrade it");
+        if (chain && (options.alone() || !wait)) {
+            throw wrong("--chain: cannot be combined with --alone or --no-wait");
+        }
+        Feature needed = chain || options.alone() ? Feature.PIPELINES : Feature.PARAMETERS;
+        if ((chain || !body.isEmpty()) && !RunOptions.isSupported(api, needed)) {
+            failed("the server does not support " + needed.description() + "; upgrade it");
             return FAILED;
         }
         if (inTurn && !RunOptions.isSupported(api, Feature.QUEUES)) {
@@ -83,12 +92,35 @@ final class JobRunCommand extends ApiCommand {
         boolean ephemeral = answer.body().length > 0 && Fields.flag(answer.object(), "ephemeral");
         Runs runs = new Runs(api, name);
         Instant from = surroundings().clock().instant();
-        return queued.isPresent()
-                ? awaitStart(runs, queued.get(), from, longest, ephemeral)
-                : follow(runs, group, from, longest, ephemeral);
+        Optional<String> started =
+                queued.isPresent() ? awaitStart(runs, queued.get(), from, longest) : Optional.of(group);
+        if (started.isEmpty()) {
+            return FAILED;
+        }
+        int exit = follow(runs, started.get(), from, longest, ephemeral);
+        boolean hasFollowers = chain
+                && api.find(Call.get(Call.job(name, "")))
+                        .filter(job ->
+                                !Fields.strings(job.object(), "dependent_jobs").isEmpty())
+                        .isPresent();
+        return hasFollowers ? followChain(api, runs, started.get(), longest.map(from::plus)) : exit;
     }
 
-    private int awaitStart(Runs runs, String id, Instant from, Optional<Duration> longest, boolean ephemeral) {
+    private int followChain(ApiClient api, Runs runs, String group, Optional<Instant> deadline) {
+        Optional<String> id = runs.ofGroup(group).orElse(List.of()).stream()
+                .map(run -> Fields.text(run, "chain_run"))
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+        if (id.isEmpty()) {
+            failed("run group " + group + " has no chain run: the job was changed, or the leader needs an upgrade");
+            return FAILED;
+        }
+        String state = new ChainRunFollower(api, surroundings(), out()).follow(id.get(), deadline);
+        return state.equals("success") ? OK : FAILED;
+    }
+
+    /** The group that the queued run starts as; empty if it does not, which has been reported then. */
+    private Optional<String> awaitStart(Runs runs, String id, Instant from, Optional<Duration> longest) {
         Optional<String> waitsFor = runs.waitsFor(id);
         waitsFor.ifPresent(what -> out().println(Safe.text(name + " queued, id " + id + "; waits for " + what)));
         out().flush();
@@ -97,20 +129,20 @@ final class JobRunCommand extends ApiCommand {
             if (longest.filter(most -> waited.compareTo(most) >= 0).isPresent()) {
                 failed(Safe.text(
                         name + " still waits after " + When.took(waited) + "; it stays in the queue as " + id));
-                return FAILED;
+                return Optional.empty();
             }
             surroundings().pause().sleep(pause);
             waitsFor = runs.waitsFor(id);
         }
         Optional<String> group = runs.groupOf(id);
         if (group.isPresent()) {
-            return follow(runs, group.get(), from, longest, ephemeral);
+            return group;
         }
         failed(
                 runs.newest().isEmpty()
                         ? "job " + name + " was deleted before this run was seen to start"
                         : name + " left the queue without starting; its missed runs say why");
-        return FAILED;
+        return Optional.empty();
     }
 
     private static Duration longer(Duration pause) {

@@ -1,6 +1,7 @@
 package io.dkron.cli.job;
 
 import io.dkron.cli.client.Fields;
+import io.dkron.cli.file.JobParents;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.When;
 import java.time.LocalDate;
@@ -53,9 +54,9 @@ final class JobText {
                 .collect(Collectors.joining());
     }
 
-    /** The next firing; for a dependent job, its parent. */
+    /** The next firing; for a dependent job, its parents. */
     String next(Map<String, Object> job) {
-        String parent = Fields.text(job, "parent_job");
+        String parent = JobParents.describe(job);
         return Fields.time(job, "next").map(when::both).orElse(parent.isEmpty() ? "-" : "after " + Safe.text(parent));
     }
 

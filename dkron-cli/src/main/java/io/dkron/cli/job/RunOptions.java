@@ -27,6 +27,13 @@ final class RunOptions {
             description = "instant that the run works for, such as 2026-01-02T03:00:00Z; it still starts now")
     private Optional<String> at = Optional.empty();
 
+    @Option(names = "--alone", description = "start none of the jobs that follow this one")
+    private boolean alone;
+
+    boolean alone() {
+        return alone;
+    }
+
     /**
      * The fields of the request's body.
      *
@@ -48,6 +55,9 @@ final class RunOptions {
             body.put("params", values);
         }
         at.ifPresent(time -> body.put("at", time));
+        if (alone) {
+            body.put("alone", true);
+        }
         return body;
     }
 

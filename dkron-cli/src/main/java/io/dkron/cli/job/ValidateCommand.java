@@ -10,6 +10,7 @@ import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobFileException;
 import io.dkron.cli.file.JobFiles;
+import io.dkron.cli.file.JobParents;
 import io.dkron.cli.print.Safe;
 import io.dkron.core.json.Json;
 import java.util.List;
@@ -62,8 +63,8 @@ public final class ValidateCommand extends ApiCommand {
     }
 
     private String schedule(Checked job) {
-        if (job.source().parent().isPresent()) {
-            return ", after " + job.source().parent().get();
+        if (!job.source().parents().isEmpty()) {
+            return ", after " + JobParents.describe(job.source().fields());
         }
         Map<String, Object> schedule = Json.object(Json.read(job.schedule()));
         if (schedule.isEmpty()) {

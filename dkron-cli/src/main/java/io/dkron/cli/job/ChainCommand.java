@@ -1,0 +1,167 @@
+package io.dkron.cli.job;
+
+import io.dkron.agent.yaml.YamlWriter;
+import io.dkron.cli.client.Answer;
+import io.dkron.cli.client.ApiClient;
+import io.dkron.cli.client.Call;
+import io.dkron.cli.client.Fields;
+import io.dkron.cli.print.Safe;
+import io.dkron.cli.print.TextTable;
+import io.dkron.core.json.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code dkron chain} and its subcommands. */
+@Command(
+        name = "chain",
+        description = "List, show and resume chain runs: a job's run with all that follows from it.",
+        subcommands = {ChainCommand.ListRuns.class, ChainCommand.Get.class, ChainCommand.Resume.class})
+public final class ChainCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+        return ApiCommand.OK;
+    }
+
+    private static List<String> row(String... cells) {
+        return Stream.of(cells).map(Safe::text).toList();
+    }
+
+    /** {@code dkron chain list}. */
+    @Command(name = "list", description = "List the chain runs that a job takes part in, newest first.")
+    static final class ListRuns extends ApiCommand {
+        @Parameters(arity = "0..1", paramLabel = "<job>", description = "default: all jobs")
+        private String job = "";
+
+        @Option(
+                names = {"-n", "--limit"},
+                paramLabel = "<number>",
+                description = "maximum number (default 20)")
+        private int limit = 20;
+
+        @Mixin
+        private OutputOption output;
+
+        ListRuns(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        protected int run(ApiClient api) {
+            Answer answer = api.ask(Call.get("/v1/chain-runs?limit=" + limit + "&job=" + Call.encoded(job)));
+            switch (output.form()) {
+                case json -> json(answer.body());
+                case yaml -> out().print(YamlWriter.write(Json.read(answer.body())));
+                case name -> answer.objects().forEach(run -> out().println(Safe.text(Fields.text(run, "id"))));
+                case table -> table(answer.objects());
+            }
+            out().flush();
+            return OK;
+        }
+
+        private void table(List<Map<String, Object>> runs) {
+            if (runs.isEmpty()) {
+                err().println("no chain runs");
+                return;
+            }
+            List<List<String>> rows = new ArrayList<>();
+            rows.add(row("STARTED", "ROOT", "STATE", "DURATION", "FAILED", "CHAIN RUN"));
+            runs.forEach(run -> rows.add(row(
+                    Fields.time(run, "started_at").map(when()::both).orElse("-"),
+                    Fields.text(run, "root"),
+                    Fields.text(run, "state"),
+                    ChainRunFollower.took(run).orElse("-"),
+                    ChainRunFollower.jobs(run).stream()
+                            .filter(each -> Fields.text(each, "state").equals("failed"))
+                            .map(each -> Fields.text(each, "name"))
+                            .collect(Collectors.joining(", ")),
+                    Fields.text(run, "id"))));
+            out().println(TextTable.of(rows));
+        }
+    }
+
+    /** {@code dkron chain get}. */
+    @Command(name = "get", description = "Show the state of each job in a chain run, and why it waits.")
+    static final class Get extends ApiCommand {
+        @Parameters(paramLabel = "<id>")
+        private String id;
+
+        @Mixin
+        private OutputOption output;
+
+        Get(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        protected int run(ApiClient api) {
+            Answer answer = api.ask(Call.get(ChainRunFollower.path(id)));
+            List<Map<String, Object>> jobs = ChainRunFollower.jobs(answer.object());
+            switch (output.form()) {
+                case json -> json(answer.body());
+                case yaml -> out().print(YamlWriter.write(Json.read(answer.body())));
+                case name -> jobs.forEach(job -> out().println(Safe.text(Fields.text(job, "name"))));
+                case table -> table(answer.object(), jobs);
+            }
+            out().flush();
+            return OK;
+        }
+
+        private void table(Map<String, Object> run, List<Map<String, Object>> jobs) {
+            out().println(Safe.text("chain run " + id + ": " + Fields.text(run, "state") + ", for "
+                    + Fields.time(run, "at").map(when()::zoned).orElse("-")));
+            List<List<String>> rows = new ArrayList<>();
+            rows.add(row("JOB", "STATE", "DURATION", "WHY"));
+            jobs.forEach(job -> rows.add(row(
+                    Fields.text(job, "name"),
+                    ChainRunFollower.state(job),
+                    ChainRunFollower.took(job).orElse("-"),
+                    Fields.text(job, "message"))));
+            out().println(TextTable.of(rows));
+        }
+    }
+
+    /** {@code dkron chain resume}. */
+    @Command(
+            name = "resume",
+            description = {
+                "Continue a chain run at what failed, with the earlier results, and wait for its end.",
+                "Exits with 0 if it then succeeds, with 1 otherwise."
+            })
+    static final class Resume extends ApiCommand {
+        @Parameters(paramLabel = "<id>")
+        private String id;
+
+        @Option(names = "--no-wait", description = "return once the resume is recorded")
+        private boolean noWait;
+
+        Resume(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        protected int run(ApiClient api) {
+            api.ask(Call.post(ChainRunFollower.path(id) + "/resume"));
+            if (noWait) {
+                out().println("chain run " + Safe.text(id) + " resumed");
+                return OK;
+            }
+            String state = new ChainRunFollower(api, surroundings(), out()).follow(id, Optional.empty());
+            return state.equals("success") ? OK : FAILED;
+        }
+    }
+}

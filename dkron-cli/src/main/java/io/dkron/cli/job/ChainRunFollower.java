@@ -1,0 +1,90 @@
+package io.dkron.cli.job;
+
+import io.dkron.cli.client.ApiClient;
+import io.dkron.cli.client.Call;
+import io.dkron.cli.client.Fields;
+import io.dkron.cli.print.Safe;
+import io.dkron.cli.print.When;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Waits for the end of a chain run, and prints each of its jobs as it ends. */
+record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter out) {
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
+    private static final Set<String> UNFINISHED = Set.of("waiting", "queued", "running");
+
+    static String path(String id) {
+        return "/v1/chain-runs/" + Call.encoded(id);
+    }
+
+    /**
+     * @param deadline when to stop waiting
+     * @return the state of the chain run; {@code running} if the deadline came first
+     */
+    String follow(String id, Optional<Instant> deadline) {
+        Set<String> printed = new HashSet<>();
+        Duration pause = FIRST_PAUSE;
+        while (true) {
+            Map<String, Object> run = api.ask(Call.get(path(id))).object();
+            jobs(run).stream()
+                    .filter(job -> !UNFINISHED.contains(Fields.text(job, "state")))
+                    .filter(job -> printed.add(Fields.text(job, "name") + " " + outcome(job)))
+                    .forEach(this::print);
+            String state = Fields.text(run, "state");
+            if (!state.equals("running")
+                    || deadline.filter(surroundings.clock().instant()::isAfter).isPresent()) {
+                summarize(id, state);
+                return state;
+            }
+            out.flush();
+            surroundings.pause().sleep(pause);
+            pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(3).dividedBy(2) : pause;
+        }
+    }
+
+    private void print(Map<String, Object> job) {
+        String line = Safe.text(Fields.text(job, "name") + ": " + outcome(job));
+        out.println(
+                switch (Fields.text(job, "state")) {
+                    case "success" -> surroundings.terminal().green(line);
+                    case "failed" -> surroundings.terminal().red(line);
+                    default -> line;
+                });
+    }
+
+    private void summarize(String id, String state) {
+        out.println(Safe.text("chain run " + id + ": " + (state.equals("running") ? "still running" : state)));
+        if (!state.equals("running") && !state.equals("success")) {
+            out.println("  continue with: dkron chain resume " + Safe.text(id));
+        }
+    }
+
+    static List<Map<String, Object>> jobs(Map<String, Object> run) {
+        return Fields.objects(Fields.list(run, "jobs"));
+    }
+
+    /** Such as {@code success, 2s} or {@code not reached (its condition on load was not met)}. */
+    private static String outcome(Map<String, Object> job) {
+        String message = Fields.text(job, "message");
+        return state(job)
+                + took(job).map(time -> ", " + time).orElse("")
+                + (message.isEmpty() ? "" : " (" + message + ")");
+    }
+
+    static String state(Map<String, Object> job) {
+        return Fields.text(job, "state").replace('_', ' ');
+    }
+
+    /** Of a chain run or one of its jobs; empty unless it has started and ended. */
+    static Optional<String> took(Map<String, Object> run) {
+        return Fields.time(run, "started_at")
+                .flatMap(start -> Fields.time(run, "finished_at").map(end -> When.took(Duration.between(start, end))));
+    }
+}
