@@ -3,8 +3,9 @@
 import { instant } from './time.js';
 
 /**
+ * @typedef {{job: string, on?: string}} Need
  * @typedef {{name: string, dependents?: Dependent[]}} Dependent
- * @typedef {{name: string, status: string, disabled: boolean, parent_job?: string, last_run?: string}} ChainJob
+ * @typedef {{name: string, status: string, disabled: boolean, parent_job?: string, last_run?: string, needs?: Need[], join?: string}} ChainJob
  * @typedef {{job: string, parents: string[], dependents: Dependent[], jobs: ChainJob[]}} Chain
  *
  * @typedef {object} Step
@@ -68,5 +69,15 @@ function step({ name, status, disabled, last_run: time }, parent) {
 
 /** The names of all direct and indirect dependents, nearest first. @param {Chain} chain */
 export function followers(chain) {
-    return chainSteps(chain, Infinity).steps.slice(chain.parents.length + 1).map(({ name }) => name);
+    const above = new Set([...chain.parents, chain.job]);
+    return chain.jobs.map(({ name }) => name).filter((name) => !above.has(name));
+}
+
+/**
+ * All parents of a job: that of parent_job, then those of needs.
+ * @param {{parent_job?: unknown, needs?: unknown}} job
+ * @returns {Need[]}
+ */
+export function needsOf({ parent_job: parent, needs }) {
+    return [...(parent ? [{ job: String(parent) }] : []), ...(Array.isArray(needs) ? needs.filter((need) => need?.job) : [])];
 }

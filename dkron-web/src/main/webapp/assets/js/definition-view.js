@@ -2,6 +2,7 @@
 
 import { jobPage } from './address.js';
 import { masked, textOf } from './definition.js';
+import { parentLinks } from './chain-view.js';
 import { bdi, el, longText, timeNode } from './dom.js';
 import { exportJob } from './export.js';
 import { icon } from './icons.js';
@@ -50,7 +51,7 @@ export function definitionView(whole, schedule, secretKeys) {
         ]),
         group('when', [
             job.schedule ? ['schedule', [bdi(job.schedule, { class: 'mono' }), schedule?.description && schedule.description !== job.schedule ? el('span', { class: 'muted below' }, bdi(schedule.description)) : null]] : null,
-            job.parent_job ? ['parent', [say('definition.after'), ' ', el('a', { href: jobPage(job.parent_job) }, bdi(job.parent_job))]] : null,
+            job.parent_job || job.needs ? ['parent', [job.needs ? null : `${say('definition.after')} `, parentLinks(job)]] : null,
             job.schedule ? ['timezone', job.timezone ? bdi(job.timezone) : muted('definition.serverZone')] : null,
             time(job, 'starts_at', 'startsAt'), time(job, 'expires_at', 'expiresAt'),
             ['concurrency', say(job.concurrency === 'forbid' ? 'definition.forbid' : 'definition.allow')],

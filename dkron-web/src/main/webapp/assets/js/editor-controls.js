@@ -178,7 +178,7 @@ function schedule({ draft, path, about, schema }) {
         el('button', { type: 'button', class: 'preset', title: preset, on: { click: () => choose(preset) } }, say(`editor.preset.${preset.replaceAll(' ', '_')}`)))), preview);
     field.node.classList.add('group-schedule');
     return { field, checked: (/** @type {CheckResult} */ result) =>
-        setChildren(preview, JSON.stringify([result.schedule, result.failure?.message, ...['parent_job', 'disabled', 'schedule'].map((name) => draft.get([name]))]),
+        setChildren(preview, JSON.stringify([result.schedule, result.failure?.message, ...['parent_job', 'needs', 'disabled', 'schedule'].map((name) => draft.get([name]))]),
             () => schedulePreview(draft.job, result.schedule, result.failure)) };
 }
 

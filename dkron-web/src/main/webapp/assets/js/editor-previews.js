@@ -1,5 +1,6 @@
 // What the server's check says about the draft: its upcoming runs and the matching nodes.
 
+import { needsOf } from './chain-model.js';
 import { bdi, el, timeNode } from './dom.js';
 import { dateWords, instant, knownZone, stamp, viewerZone } from './time.js';
 import { number, say, sayCount } from './words.js';
@@ -18,8 +19,8 @@ const MAX_NAMES = 12;
  * @returns {Node[]}
  */
 export function schedulePreview(job, schedule, failure) {
-    if (job.parent_job) {
-        return [el('p', {}, say('editor.preview.parent'), ' ', bdi(job.parent_job, { class: 'strong' }))];
+    if (needsOf(job).length > 0) {
+        return [el('p', {}, say(job.needs ? 'editor.preview.parents' : 'editor.preview.parent'), ' ', bdi(needsOf(job).map((need) => need.job).join(', '), { class: 'strong' }))];
     }
     if (failure) {
         return [el('p', { class: 'strong' }, say('editor.preview.failed')), el('p', { class: 'muted' }, bdi(failure.message))];

@@ -5,7 +5,7 @@ import { actionButton, cancelRuns, deleteJob, runJob, toggleJob } from './action
 import { editPage, jobApi, jobPage, newPage, readPath, runPage } from './address.js';
 import { get } from './api.js';
 import { Cells } from './cells.js';
-import { chainView } from './chain-view.js';
+import { chainView, parentLinks } from './chain-view.js';
 import { setRefusal } from './cluster.js';
 import { agoNode, countIn } from './counting.js';
 import { masked } from './definition.js';
@@ -61,13 +61,15 @@ class Job extends Page {
     #readAddress() {
         const given = new URLSearchParams(location.search);
         this.group = given.get('group');
+        this.chainRunId = given.get('chain');
         this.tab = TABS.includes(given.get('tab')) ? given.get('tab') : TABS[0];
         this.rangeText = given.get('range') ?? '';
     }
 
     #address(changed) {
-        const { tab, rangeText, group } = { tab: this.tab, rangeText: this.rangeText, group: this.group, ...changed };
-        const query = new URLSearchParams(Object.entries({ tab: tab === TABS[0] ? '' : tab, range: rangeText, group: group ?? '' }).filter(([, value]) => value));
+        const { tab, rangeText, group, chainRunId } = { tab: this.tab, rangeText: this.rangeText, group: this.group, chainRunId: this.chainRunId, ...changed };
+        const query = new URLSearchParams(Object.entries({ tab: tab === TABS[0] ? '' : tab, range: rangeText, group: group ?? '',
+            chain: tab === 'chain' ? chainRunId : '' }).filter(([, value]) => value));
         return [jobPage(this.name), query.toString()].filter(Boolean).join('?');
     }
 
@@ -87,12 +89,21 @@ class Job extends Page {
             get(`${jobApi(this.name, 'executions')}?_end=${HISTORY}&output_size_limit=0`, { signal }),
             get(`${jobApi(this.name, 'schedule')}?count=${FIRINGS}`, { signal }),
             get(`${jobApi(this.name, 'missed')}?_end=${MISSED}`, { signal }),
-            this.tab === 'chain' ? get(jobApi(this.name, 'chain'), { signal }) : this.chain ?? null,
+            this.tab === 'chain' ? this.#readChain(signal) : this.chain ?? null,
             this.tab === 'changes' ? get(`${jobApi(this.name, 'revisions')}?_end=${REVISIONS}`, { signal }) : this.revisions ?? null,
             this.isSecret ?? Promise.all(['/v1/executors', '/v1/processors'].map((url) => installed(url, signal))).then((offers) => secretKeysOf(offers.flat())),
             loadJobFields(signal),
         ]);
         return { job, executions, schedule, missed, chain, revisions, isSecret };
+    }
+
+    async #readChain(signal) {
+        this.chainRuns ??= await import(`./chain-runs.js`); // backticks: not preloaded
+        const [chain, runs] = await Promise.all([get(jobApi(this.name, 'chain'), { signal }), this.chainRuns.readChainRuns(this.name, this.chainRunId, signal)]);
+        if (runs.runs.some(({ state }) => state === 'running')) {
+            this.reloadSoon(2000); // no event tells of a job that is skipped or leaves the queue
+        }
+        return { ...chain, ...runs };
     }
 
     gone(failure) {
@@ -187,7 +198,7 @@ class Job extends Page {
             history: el('div', {}, this.#buildHistory()),
             definition: el('div', { class: 'definition' }),
             changes: el('section', { class: 'panel', 'aria-labelledby': 'h-changes' }),
-            chain: el('section', { class: 'panel chain', 'aria-labelledby': 'h-chain' }),
+            chain: el('div', { class: 'chain-panes' }),
         };
         this.about = el('div', { class: 'job-about' });
         this.body.append(this.about, this.tabs, ...Object.values(this.panes));
@@ -287,10 +298,25 @@ class Job extends Page {
         } else if (this.tab === 'changes' && this.revisions) {
             setChildren(this.panes.changes, JSON.stringify(this.revisions), () => revisionsView(job, this.revisions, () => this.reload()));
         } else if (this.tab === 'chain' && this.chain) {
-            const focused = this.panes.chain.querySelector('a:focus')?.dataset.job;
-            setChildren(this.panes.chain, JSON.stringify(this.chain), () => chainNodes(this.chain));
-            this.panes.chain.querySelector(`a[data-job="${CSS.escape(focused ?? '')}"]`)?.focus({ preventScroll: true });
+            this.#drawChain();
         }
+    }
+
+    /** Each panel keeps its focus and its scroll position when it is drawn again. */
+    #drawChain() {
+        const { chain, chainRuns, panes: { chain: pane } } = this;
+        const host = {
+            job: this.name, reload: () => this.reload(),
+            address: (chainRunId) => this.#address({ chainRunId }), select: (chainRunId) => this.#go({ tab: 'chain', chainRunId }),
+        };
+        const within = (panel, selector) => pane.querySelector(`[aria-labelledby="${panel?.getAttribute('aria-labelledby')}"] ${selector}`);
+        const focused = pane.querySelector(':focus');
+        const [panel, key] = [focused?.closest('section'), focused?.dataset.focus ? 'focus' : 'job'];
+        const scrolled = [...pane.querySelectorAll('[data-scroll]')].map((frame) => [frame.closest('section'), frame.scrollLeft, frame.scrollTop]);
+        setChildren(pane, JSON.stringify(chain), () => [chainRuns.chainRunPanels(chain, host),
+            el('section', { class: 'panel chain', 'aria-labelledby': 'h-chain' }, chainNodes(chain, chainRuns))]);
+        scrolled.forEach(([section, left, top]) => within(section, '[data-scroll]')?.scrollTo(left, top));
+        within(panel, `[data-${key}="${CSS.escape(focused?.dataset[key] ?? '')}"]`)?.focus({ preventScroll: true });
     }
 
     #drawMissed() {
@@ -305,11 +331,11 @@ class Job extends Page {
 
     #drawSchedule() {
         const { job, schedule } = this;
-        setChildren(this.planned, JSON.stringify([job.schedule, job.disabled, schedule]), () => [
+        setChildren(this.planned, JSON.stringify([job.schedule, job.parent_job, job.needs, job.join, job.disabled, schedule]), () => [
             el('div', { class: 'panel-head' }, el('h2', { id: 'h-schedule' }, say('job.schedule'))),
             schedule.description && schedule.description !== job.schedule
                 ? el('p', { class: 'schedule-words strong' }, bdi(schedule.description)) : null,
-            el('p', {}, job.schedule ? bdi(job.schedule, { class: 'mono' }) : [say('schedule.after'), ' ', el('a', { href: jobPage(job.parent_job) }, bdi(job.parent_job))],
+            el('p', {}, job.schedule ? bdi(job.schedule, { class: 'mono' }) : [say('schedule.after'), ' ', parentLinks(job)],
                 job.timezone ? el('span', { class: 'muted' }, ' \u00b7 ', bdi(job.timezone)) : null),
             el('h3', { class: 'firings-title muted' }, say('job.next.title')), firings(job, schedule),
         ].filter(Boolean));
@@ -476,7 +502,7 @@ class Job extends Page {
             pairs(job.tags).length ? fact(say('fact.tags'), pairs(job.tags)) : null,
             fact(say('fact.nodes'), el('button', { type: 'button', class: 'link', on: { click: showNodes } }, say('nodes.show'))),
             pairs(job.metadata).length ? fact(say('fact.metadata'), metadataLinks(job.metadata)) : null,
-            job.parent_job && job.schedule ? fact(say('fact.parent'), el('a', { href: jobPage(job.parent_job) }, bdi(job.parent_job))) : null,
+            (job.parent_job || job.needs) && job.schedule ? fact(say('fact.parent'), parentLinks(job)) : null,
             job.dependent_jobs?.length ? fact(say('fact.dependents'), job.dependent_jobs.map((name) => el('a', { class: 'pair', href: jobPage(name) }, bdi(name)))) : null,
             fact(say('fact.lastSuccess'), when(job.last_success)),
             fact(say('fact.lastError'), when(job.last_error)),
@@ -524,13 +550,13 @@ function missedRow(record, zone) {
             timeNode(first, zone), first === last ? null : [' \u2013 ', timeNode(last, zone)])));
 }
 
-function chainNodes(chain) {
+function chainNodes(chain, { structureGraph }) {
     const head = el('div', { class: 'panel-head' }, el('h2', { id: 'h-chain' }, say('job.tab.chain')));
     if (chain.parents.length === 0 && chain.dependents.length === 0) {
         const line = `curl -X PATCH ${location.origin}${prefixed('/v1/jobs/OTHER')} -d '{"parent_job":"${plain(chain.job)}"}'`;
         return [head, el('div', { class: 'hint' }, el('p', { class: 'muted' }, say('chain.alone')), el('div', { class: 'curl' }, el('code', { tabindex: '0' }, line)))];
     }
-    return [head, chainView(chain)];
+    return [head, chain.jobs.some(({ needs }) => needs) ? structureGraph(chain) : chainView(chain)];
 }
 
 customElements.define('dk-job', Job);

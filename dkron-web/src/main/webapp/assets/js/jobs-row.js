@@ -4,6 +4,7 @@ import { about, actionButton, deleteJob, runJob, toggleJob } from './actions.js'
 import { jobPage, listPage, readList } from './address.js';
 import { Cells } from './cells.js';
 import { setRefusal } from './cluster.js';
+import { needsOf } from './chain-model.js';
 import { bdi, el, setChildren, setText } from './dom.js';
 import { icon } from './icons.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
@@ -62,7 +63,7 @@ export class JobRow {
         setChildren(this.link, `${job.displayname}`, () => (job.displayname
             ? [bdi(job.displayname), el('span', { class: 'muted mono below' }, bdi(this.name))] : bdi(this.name)));
         setChip(this.chip, shownStatus(job));
-        setChildren(this.schedule, JSON.stringify([job.schedule, job.parent_job, job.timezone]), () => scheduleOf(job));
+        setChildren(this.schedule, JSON.stringify([job.schedule, job.parent_job, job.needs, job.timezone]), () => scheduleOf(job));
         this.cells.show(job.recent ?? []);
         setChildren(this.owner, String(job.owner), () => (job.owner ? this.#ownerLink(job.owner) : []));
         this.node.classList.toggle('off', job.disabled);
@@ -107,8 +108,8 @@ export class JobRow {
 }
 
 function scheduleOf(job) {
-    if (job.parent_job && !job.schedule) {
-        return [el('span', { class: 'muted' }, say('schedule.after'), ' '), bdi(job.parent_job)];
+    if (needsOf(job).length > 0 && !job.schedule) {
+        return [el('span', { class: 'muted' }, say('schedule.after'), ' '), bdi(needsOf(job).map((need) => need.job).join(', '))];
     }
     return [bdi(job.schedule, { class: 'mono' }), job.timezone ? el('span', { class: 'muted below' }, bdi(job.timezone)) : []];
 }

@@ -310,6 +310,7 @@ function factsOf(execution) {
         execution.first_node ? fact(say('run.firstNode'), bdi(execution.first_node)) : null,
         execution.wave ? fact(say('run.wave'), number(execution.wave)) : null,
         fact(say('run.trigger'), trigger),
+        execution.chain_run ? fact(say('chain.run'), el('a', { href: `${jobPage(execution.job_name)}?tab=chain&chain=${encodeURIComponent(execution.chain_run)}` }, say('chain.run.show'))) : null,
         execution.started_by ? fact(say('run.startedBy'), bdi(execution.started_by)) : null,
         execution.cancelled_by ? fact(say('run.cancelledBy'), bdi(execution.cancelled_by)) : null,
         execution.at && instant(execution.at) !== due ? fact(say('run.at'), timeNode(instant(execution.at))) : null,

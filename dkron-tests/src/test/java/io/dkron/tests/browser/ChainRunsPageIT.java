@@ -1,0 +1,88 @@
+package io.dkron.tests.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Node;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** The drawing of a chain run, the grid of chain runs, and several parents in the editor. */
+@ResourceLock(Chromium.ONE_AT_A_TIME)
+@ResourceLock(Site.USED)
+class ChainRunsPageIT {
+    private final Node server = Site.get().follower();
+    private final Api api = server.api();
+    private final Jobs jobs = new Jobs(api);
+    private final Visitor visitor = new Visitor(server.url());
+
+    @AfterEach
+    void close() {
+        visitor.close();
+        jobs.close();
+    }
+
+    /** @param needs JSON with single quotes */
+    private void save(String name, String command, String needs) {
+        ObjectNode job = Api.shell(name, "", command);
+        jobs.save(job.setAll(Api.parse("{\"needs\":" + needs.replace('\'', '"') + "}")));
+    }
+
+    @Test
+    void aChainRunIsDrawnLiveAndResumed(@TempDir Path files) throws IOException {
+        jobs.manual("flow-root", "true");
+        save(
+                "flow-slow",
+                "until [ -e " + files + "/go ]; do sleep 0.1; done; test -e " + files + "/mended",
+                "[{'job':'flow-root'}]");
+        save("flow-join", "true", "[{'job':'flow-root'},{'job':'flow-slow'}]");
+        save("flow-last", "true", "[{'job':'flow-join','on':'always'}]");
+        visitor.open("/ui/jobs/flow-join?tab=chain");
+        assertThat(visitor.at(".chain .flow-node")).hasCount(4);
+        assertThat(visitor.at(".chain .flow text")).hasText("always");
+
+        jobs.run("flow-root");
+        String chips = ".chain-run .flow-node .chip";
+        assertThat(visitor.at(chips)).hasText(new String[] {"success", "running", "waiting", "waiting"});
+        assertThat(visitor.at(".chain-run .flow-node.self")).containsText("waits for flow-slow");
+        Files.createFile(files.resolve("go"));
+        assertThat(visitor.at(chips)).hasText(new String[] {"success", "failed", "not reached", "success"});
+        visitor.findsItAccessible();
+
+        Files.createFile(files.resolve("mended"));
+        jobs.run("flow-root");
+        assertThat(visitor.at(".chain-grid .grid-cell.is-success")).hasCount(6);
+        visitor.at(".chain-grid thead a").last().click();
+        visitor.at(".chain-run button:text-is('Resume')").click();
+        visitor.at("dialog button:text-is('Resume')").click();
+        assertThat(visitor.at(".chain-grid .grid-cell.is-success")).hasCount(8);
+        visitor.page.reload();
+        assertThat(visitor.at(".chain-run .panel-head")).containsText("resumed once");
+        visitor.heardNoComplaint();
+    }
+
+    @Test
+    void theEditorChangesAConditionAndKeepsTheOtherParents() {
+        jobs.manual("flow-a", "true");
+        jobs.manual("flow-b", "true");
+        save("flow-edited", "true", "[{'job':'flow-a'},{'job':'flow-b','on':'always'}]");
+        visitor.open("/ui/jobs/flow-edited/edit#dependencies");
+        visitor.at("[data-field=needs] input").nth(3).fill("exit:3");
+        visitor.at("[data-field=join] select").selectOption("any");
+        visitor.at("button:text-is('Save')").click();
+
+        assertThat(visitor.at(".planned")).containsText("after flow-a or flow-b (exit:3)");
+        JsonNode saved = api.job("flow-edited");
+        Assertions.assertThat(saved.path("needs"))
+                .hasToString("[{\"job\":\"flow-a\"},{\"job\":\"flow-b\",\"on\":\"exit:3\"}]");
+        visitor.heardNoComplaint();
+    }
+}

@@ -1,0 +1,130 @@
+// The chain runs of a job: one of them drawn, and a grid of jobs by chain runs.
+
+import { may } from './account.js';
+import { doing } from './actions.js';
+import { jobPage } from './address.js';
+import { get, request } from './api.js';
+import { chainGraph } from './chain-graph.js';
+import { needsOf } from './chain-model.js';
+import { confirmAction } from './dialog.js';
+import { bdi, el, timeNode } from './dom.js';
+import { chip, lookOf, statusIcon, statusWord } from './status.js';
+import { plain } from './text.js';
+import { instant, span, stamp } from './time.js';
+import { say, sayCount } from './words.js';
+
+/**
+ * @typedef {{name: string, state: string, needs: import('./chain-layout.js').Need[], message?: string, group?: string,
+ *     started_at?: string, finished_at?: string|null}} Step
+ * @typedef {{id: string, state: string, at: string, started_at: string, finished_at: string|null, resumes: number, jobs: Step[]}} ChainRun
+ * @typedef {{runs: ChainRun[], shown: ChainRun|null}} ChainRuns
+ * @typedef {{job: string, address: (id: string) => string, select: (id: string) => void, reload: () => void}} Host
+ */
+
+const RUNS = 20;
+const MAX_ROWS = 200;
+
+/**
+ * @param {string} job
+ * @param {string|null} id of the chain run to draw; the newest if null. None is drawn if it no longer exists
+ * @param {AbortSignal} signal
+ * @returns {Promise<ChainRuns>}
+ */
+export async function readChainRuns(job, id, signal) {
+    /** @type {ChainRun[]} */
+    const runs = await get(`/v1/chain-runs?job=${encodeURIComponent(job)}&limit=${RUNS}`, { signal });
+    const listed = id ? runs.find((run) => run.id === id) : runs[0] ?? null;
+    const shown = listed !== undefined ? listed : await get(`/v1/chain-runs/${encodeURIComponent(String(id))}`, { signal })
+        .catch((failure) => (failure.status === 404 ? null : Promise.reject(failure)));
+    return { runs, shown };
+}
+
+/** @param {ChainRuns} data @param {Host} host */
+export function chainRunPanels({ runs, shown }, host) {
+    return runs.length === 0 && !shown ? [] : [runPanel(shown, host), runs.length > 0 ? gridPanel(runs, shown, host) : []];
+}
+
+/** The jobs before and after the page's job, with the status of their last runs. @param {import('./chain-model.js').Chain} chain */
+export function structureGraph(chain) {
+    const cards = chain.jobs.map((job) => ({
+        name: job.name, status: job.disabled ? 'disabled' : job.status, needs: needsOf(job), detail: job.join === 'any' ? say('chain.any') : '',
+    }));
+    return [chainGraph(cards, chain.job, say('chain.structure', plain(chain.job))), el('p', { class: 'muted small-print' }, say('chain.legend.needs'))];
+}
+
+/** @param {ChainRun|null} run @param {Host} host */
+function runPanel(run, host) {
+    const title = el('h2', { id: 'h-chain-run' }, say('chain.run'));
+    const panel = (/** @type {unknown[]} */ ...children) => el('section', { class: 'panel chain-run', 'aria-labelledby': 'h-chain-run' }, children);
+    if (!run) {
+        return panel(el('div', { class: 'panel-head' }, title), el('p', { class: 'muted small-print' }, say('chain.run.gone')));
+    }
+    const cards = run.jobs.map((step) => ({ name: step.name, needs: step.needs, status: step.state, group: step.group, detail: step.message ?? took(step) }));
+    return panel(el('div', { class: 'panel-head' }, title, chip(run.state),
+        el('span', { class: 'muted' }, say('chain.run.for'), ' ', timeNode(instant(run.at)),
+            [took(run), run.resumes > 0 ? sayCount('chain.run.resumes', run.resumes) : ''].filter(Boolean).map((text) => ` \u00b7 ${text}`)),
+        may('run') && run.state !== 'running' && run.state !== 'success' ? resumeButton(run, host) : null),
+    chainGraph(cards, host.job, say('chain.run')));
+}
+
+/** @param {{started_at?: string, finished_at?: string|null}} run */
+function took(run) {
+    const [start, end] = [instant(run.started_at), instant(run.finished_at)];
+    return start === null || end === null ? '' : span(end - start);
+}
+
+/** @param {ChainRun} run @param {Host} host */
+function resumeButton({ id }, host) {
+    const button = el('button', { type: 'button', class: 'button small count', 'data-focus': 'resume' }, say('chain.resume'));
+    button.addEventListener('click', async () => {
+        if (await confirmAction({ title: say('chain.resume.title'), effect: say('chain.resume.effect'), go: say('chain.resume'), look: 'primary' })) {
+            await doing(button, 'chain.resume.failed', id, () => request(`/v1/chain-runs/${encodeURIComponent(id)}/resume`, { method: 'POST' }));
+            host.reload();
+        }
+    });
+    return button;
+}
+
+/** The newest chain run is in the first column. @param {ChainRun[]} runs @param {ChainRun|null} shown @param {Host} host */
+function gridPanel(runs, shown, host) {
+    const widest = runs.reduce((most, run) => (run.jobs.length > most.jobs.length ? run : most));
+    const names = [...new Set([widest, ...runs].flatMap((run) => run.jobs.map(({ name }) => name)))];
+    const steps = runs.map((run) => new Map(run.jobs.map((step) => [step.name, step])));
+    const chosen = (/** @type {ChainRun} */ run) => (run.id === shown?.id ? 'chosen' : null);
+    const table = el('table', {},
+        el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, say('chain.grid.job')),
+            runs.map((run) => el('th', { scope: 'col', class: chosen(run) }, runLink(run, run.id === shown?.id, host))))),
+        el('tbody', {}, names.slice(0, MAX_ROWS).map((name) => el('tr', {}, el('th', { scope: 'row' }, el('a', { href: jobPage(name), 'data-focus': `row ${name}` }, bdi(name))),
+            runs.map((run, i) => el('td', { class: chosen(run) }, cell(steps[i].get(name))))))));
+    return el('section', { class: 'panel', 'aria-labelledby': 'h-chain-grid' },
+        el('div', { class: 'panel-head' }, el('h2', { id: 'h-chain-grid' }, say('chain.grid')), el('span', { class: 'muted count' }, say('chain.grid.order'))),
+        el('div', { class: 'chain-grid', 'data-scroll': 'grid' }, table),
+        names.length > MAX_ROWS ? el('p', { class: 'muted small-print' }, sayCount('chain.more', names.length - MAX_ROWS)) : null);
+}
+
+/** @param {ChainRun} run @param {boolean} current @param {Host} host */
+function runLink({ id, at, state }, current, host) {
+    const select = (/** @type {MouseEvent} */ event) => {
+        if (!event.ctrlKey && !event.metaKey && !event.shiftKey) {
+            event.preventDefault();
+            host.select(id);
+        }
+    };
+    const when = stamp(instant(at), Date.now());
+    return el('a', {
+        href: host.address(id), class: `is-${lookOf(state)}`, 'data-focus': `run ${id}`, 'aria-current': current ? 'true' : null,
+        'aria-label': `${when}: ${statusWord(state)}`, on: { click: select },
+    }, statusIcon(state), el('span', {}, when));
+}
+
+/** @param {Step|undefined} step */
+function cell(step) {
+    if (!step) {
+        return null;
+    }
+    const words = [statusWord(step.state), plain(step.message ?? took(step))].filter(Boolean).join(': ');
+    const look = { class: `grid-cell is-${lookOf(step.state)}`, title: words, 'aria-label': words };
+    return step.group
+        ? el('a', { ...look, href: jobPage(step.name, step.group), 'data-focus': `cell ${step.group}` }, statusIcon(step.state))
+        : el('span', { ...look, role: 'img' }, statusIcon(step.state));
+}
