@@ -47,18 +47,21 @@ class MaintenanceSimulationTest {
 
     @Test
     void p30NothingStartsOnACordonedNodeOrForASuspendedJobAndNothingIsReplayed() {
-        List<Operator> runs = seeds().limit(SEEDS)
-                .mapToObj(seed -> new Operator(seed, Forgotten.NOTHING))
-                .toList();
+        long suspendedRuns = 0;
+        long startsBesideCordons = 0;
+        long automaticSuspensions = 0;
 
-        for (Operator run : runs) {
+        for (long seed : seeds().limit(SEEDS).toArray()) {
+            Operator run = new Operator(seed, Forgotten.NOTHING);
             run.live();
-            assertThat(run.cluster.history.violations).as("seed %d", run.seed).isEmpty();
+            assertThat(run.cluster.history.violations).as("seed %d", seed).isEmpty();
+            suspendedRuns += run.checker.suspendedRuns;
+            startsBesideCordons += run.checker.startsBesideCordons;
+            automaticSuspensions += run.checker.automaticSuspensions;
         }
-        assertThat(runs)
-                .anyMatch(run -> run.checker.suspendedRuns > 0)
-                .anyMatch(run -> run.checker.startsBesideCordons > 0)
-                .anyMatch(run -> run.checker.automaticSuspensions > 0);
+
+        assertThat(List.of(suspendedRuns, startsBesideCordons, automaticSuspensions))
+                .doesNotContain(0L);
     }
 
     @ParameterizedTest
