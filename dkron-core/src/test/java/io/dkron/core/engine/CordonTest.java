@@ -222,4 +222,13 @@ class CordonTest {
 
         assertThat(orderedOn()).containsExactly("a2");
     }
+
+    @Test
+    void cordonsDoNotConcernTheJobOfAWorker() {
+        bench.save(manual("a").executor("worker").executorConfig(Map.of("app", "shop", "method", "bill")));
+        Outcome without = bench.run("a");
+        cordon("a1");
+
+        assertThat(bench.run("a")).isNotInstanceOf(Outcome.NodesCordoned.class).hasSameClassAs(without);
+    }
 }

@@ -131,6 +131,7 @@ public final class Placement {
     /** Whether cordons are the only reason why the job has no node: none is available or about to come back. */
     public boolean allCordoned(JobDefinition job) {
         return !cordons.isEmpty()
+                && WorkerTarget.of(job).isEmpty() // it runs on no member
                 && !judged(job, Optional.of(Exclusion.CORDONED)).isEmpty()
                 && !canPlace(job)
                 && away(job).isEmpty();
