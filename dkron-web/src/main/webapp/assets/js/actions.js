@@ -35,7 +35,7 @@ export async function doing(button, key, name, work) {
 }
 
 /**
- * Starts a job after a confirmation. Resolves to the new run group, or to null if it was not started. An idempotency
+ * Starts a job after a confirmation. Resolves to the new run group, or to null if it has not started. An idempotency
  * key prevents a second run if the request is repeated. The dialog has a form if the job has parameters, or if
  * initial is given: {params, at} with which the form starts.
  */
@@ -53,7 +53,7 @@ export async function runJob(job, button, initial) {
         await doing(button, 'run.failed', name, start);
     }
     if (done) {
-        note('done', about('run.done', name));
+        note('done', about(done.response.headers.has('Dkron-Execution-Group') ? 'run.done' : 'run.queued', name));
     }
     return done?.response.headers.get('Dkron-Execution-Group') ?? null;
 }

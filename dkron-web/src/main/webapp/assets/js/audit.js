@@ -14,7 +14,7 @@ import { say } from './words.js';
  * @typedef {{id: string, changes: {field: string, before: unknown, after: unknown}[]}} Revision
  */
 
-const KINDS = ['job', 'run', 'executions', 'alert', 'calendar', 'secret', 'user', 'token', 'session', 'login', 'member', 'cordon', 'suspension', 'application', 'raft', 'cluster'];
+const KINDS = ['job', 'run', 'executions', 'alert', 'calendar', 'pool', 'secret', 'user', 'token', 'session', 'login', 'member', 'cordon', 'suspension', 'application', 'raft', 'cluster'];
 const JOB_KINDS = ['job', 'run', 'executions', 'alert'];
 const COLUMNS = ['time', 'caller', 'action', 'detail'];
 const HOUR = 3_600_000;

@@ -53,6 +53,8 @@ export const CONTROLS = {
     calendars: ({ draft, path, about }) => ({ field: calendarPicker(draft, path, about) }),
     map: (request) => ({ field: mapRows(request, [{ label: say('editor.column.key') }, { label: say('editor.column.value') }], (value) => [String(value)], ([value]) => value) }),
     list: (request) => ({ field: listRows(request, [{ label: say('editor.column.value') }], (item) => [String(item)], ([item]) => item) }),
+    pools: (request) => ({ field: mapRows(request, [{ label: say('editor.column.pool') }, { label: say('pools.column.slots'), placeholder: '1', narrow: true }],
+        (slots) => [String(slots)], ([slots]) => (/^\d*$/.test(slots) ? Number(slots || 1) : slots)) }),
     records,
     parameters,
     object,
@@ -97,7 +99,7 @@ function placeholder({ example, format = '' }) {
  * @param {Request} request
  * @param {import('./editor-fields.js').Column[]} columns
  * @param {(value: unknown) => string[]} toCells
- * @param {(cells: string[]) => string} toValue
+ * @param {(cells: string[]) => string|number} toValue
  */
 function mapRows({ draft, path, about }, columns, toCells, toValue, add = say('editor.add')) {
     const entries = (/** @type {string[][]} */ rows) => rows.map(([key, ...cells]) => [key, toValue(cells)]);

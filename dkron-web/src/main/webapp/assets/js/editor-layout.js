@@ -8,7 +8,7 @@ import { say } from './words.js';
 /** @typedef {import('./job-fields.js').Named & ValueSchema & {default?: unknown, example?: unknown}} Described */
 
 /** Formats with a control of their own. All others get the control of their type. */
-const FORMATS = ['schedule', 'timezone', 'job', 'tags', 'executor', 'executor-config', 'processors', 'parameters', 'multiline', 'date-time'];
+const FORMATS = ['schedule', 'timezone', 'job', 'tags', 'executor', 'executor-config', 'processors', 'parameters', 'pools', 'multiline', 'date-time'];
 
 /**
  * The kind of control for a value; json if there is no better one.

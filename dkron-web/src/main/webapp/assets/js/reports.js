@@ -14,7 +14,7 @@ import { number, part, say, sayCount } from './words.js';
 /** @typedef {import('./reports-charts.js').Report} Report */
 
 const MOST_ROWS = 200;
-const REASONS = ['down', 'no_leader', 'store', 'misfire', 'rollback', 'cordoned'];
+const REASONS = ['down', 'no_leader', 'store', 'misfire', 'rollback', 'cordoned', 'queue_full', 'queue_timeout'];
 
 /** @type {(value: number|null|undefined, words: (value: number) => string) => string} */
 const known = (value, words) => (value === null || value === undefined ? '\u2013' : words(value));

@@ -31,6 +31,11 @@ public record NavigationEntry(Group group, Page page, String path, String icon) 
             new NavigationEntry(Group.MAIN, Page.JOBS, "jobs", "M5.5 4h8M5.5 8h8M5.5 12h8M2.5 4h.5M2.5 8h.5M2.5 12h.5"),
             new NavigationEntry(
                     Group.MAIN, Page.ALERTS, "alerts", "M4 7a4 4 0 0 1 8 0v2.5l1.5 2h-11l1.5-2zM6.8 13.8h2.4"),
+            new NavigationEntry(
+                    Group.RESOURCES,
+                    Page.QUEUE,
+                    "queue",
+                    "M4 2.5h8M4 13.5h8M5 2.5v2L8 8l-3 3.5v2M11 2.5v2L8 8l3 3.5v2"),
             new NavigationEntry(Group.RESOURCES, Page.REPORTS, "reports", "M2.5 13.5h11M4.5 11V8M8 11V3M11.5 11V6"),
             new NavigationEntry(
                     Group.RESOURCES,
