@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Measures a running server: {@code Bench http://127.0.0.1:8080 all}, or one of {@code create}, {@code list},
- * {@code read}, {@code runnow}, {@code dispatch N SECONDS}. Leaves no jobs behind but those it was stopped over.
+ * {@code read}, {@code runnow}, {@code queue}, {@code dispatch N SECONDS}. Leaves no jobs behind but those it was stopped over.
  * {@code start COMMAND…} measures how long that command takes to answer on the address.
  */
 public final class Bench {
@@ -41,7 +41,8 @@ public final class Bench {
     /** See the class. */
     public static void main(String[] args) throws Exception {
         if (args.length < 2) {
-            System.err.println("usage: Bench URL all|create|fill|list|read|runnow|dispatch N SECONDS|start COMMAND...");
+            System.err.println(
+                    "usage: Bench URL all|create|fill|list|read|runnow|queue|dispatch N SECONDS|start COMMAND...");
             System.exit(2);
         }
         Bench bench = new Bench(URI.create(args[0]));
@@ -51,6 +52,7 @@ public final class Bench {
             case "fill" -> bench.fill(10_000);
             case "list" -> bench.list();
             case "read" -> bench.read();
+            case "queue" -> new QueueBenchmark(bench.server, bench.out).run();
             case "runnow" -> bench.runNow();
             case "dispatch" -> bench.dispatch(Integer.parseInt(args[2]), Integer.parseInt(args[3]));
             case "start" -> bench.start(Arrays.asList(args).subList(2, args.length));
@@ -168,7 +170,7 @@ public final class Bench {
         return lines;
     }
 
-    private static String quantiles(List<Double> values) {
+    static String quantiles(List<Double> values) {
         Samples all = new Samples(values);
         return String.format("p50 %.1f p99 %.1f max %.1f ms", all.median(), all.quantile(0.99), all.quantile(1));
     }

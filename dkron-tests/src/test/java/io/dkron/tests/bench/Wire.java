@@ -8,6 +8,8 @@ import java.io.OutputStream;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One kept-alive HTTP/1.1 connection, as thin as a load generator needs it. Not thread-safe. */
 final class Wire implements AutoCloseable {
@@ -28,9 +30,10 @@ final class Wire implements AutoCloseable {
     /** An answer: its status and body. */
     record Reply(int status, byte[] body) {}
 
-    Reply send(String method, String path, String body) throws IOException {
+    Reply send(String method, String path, String body, String... headers) throws IOException {
         byte[] content = body.getBytes(StandardCharsets.UTF_8);
         byte[] head = (method + " " + path + " HTTP/1.1\r\nHost: " + host
+                        + Stream.of(headers).map(header -> "\r\n" + header).collect(Collectors.joining())
                         + "\r\nContent-Type: application/json\r\nContent-Length: " + content.length + "\r\n\r\n")
                 .getBytes(StandardCharsets.ISO_8859_1);
         byte[] all = new byte[head.length + content.length];
