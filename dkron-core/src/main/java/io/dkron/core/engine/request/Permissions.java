@@ -1,6 +1,7 @@
 package io.dkron.core.engine.request;
 
 import io.dkron.core.access.Caller;
+import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.CommandType;
 import io.dkron.core.engine.CommandTypes;
@@ -12,6 +13,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.problem.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +64,9 @@ public final class Permissions {
                 .map(JobEntry::definition)
                 .filter(stored -> !caller.may(needed, stored))
                 .isEmpty();
+        if (caller.may(Role.EDIT, wanted) && !mayChooseMethod(caller, wanted)) {
+            return Optional.of(new Outcome.Forbidden(Role.EDIT, Optional.empty()));
+        }
         // A check by somebody who may edit the job predicts their save.
         if (replaces
                 && caller.may(Role.EDIT, wanted)
@@ -101,6 +106,14 @@ public final class Permissions {
         return jobs.find(job)
                 .filter(entry -> caller.may(Role.READ, entry.definition()))
                 .isPresent();
+    }
+
+    /** An editor of some jobs could otherwise run the methods of any application, with parameters of their choice. */
+    private boolean mayChooseMethod(Caller caller, JobDefinition wanted) {
+        Optional<WorkerTarget> method = WorkerTarget.of(wanted);
+        return method.isEmpty()
+                || method.equals(jobs.find(wanted.name()).flatMap(stored -> WorkerTarget.of(stored.definition())))
+                || caller.grantsToSave(wanted).stream().anyMatch(Grant::unrestricted);
     }
 
     private Optional<Outcome> delete(Caller caller, Event.Delete event) {
