@@ -8,6 +8,7 @@ import io.dkron.cli.access.TokenCommand;
 import io.dkron.cli.access.UserCommand;
 import io.dkron.cli.backup.BackupCommand;
 import io.dkron.cli.backup.RestoreCommand;
+import io.dkron.cli.cluster.AppCommand;
 import io.dkron.cli.cluster.NodeCommand;
 import io.dkron.cli.cluster.StatusCommand;
 import io.dkron.cli.cluster.SuspensionCommands;
@@ -63,6 +64,7 @@ public final class DkronCommand implements Callable<Integer> {
             "job",
             "status",
             "node",
+            "app",
             "chain",
             "suspend",
             "resume",
@@ -150,6 +152,7 @@ public final class DkronCommand implements Callable<Integer> {
         commands.put("status", StatusCommand.class);
         commands.put("chain", ChainCommand.class);
         commands.put("node", NodeCommand.class);
+        commands.put("app", AppCommand.class);
         commands.put("suspend", SuspensionCommands.Suspend.class);
         commands.put("resume", SuspensionCommands.Resume.class);
         commands.put("apply", ApplyCommand.class);

@@ -110,6 +110,7 @@ public final class ExecutionJson {
                     .text("state", e.state().text());
             terminationAndCallers(json, e);
             placement(json, e);
+            WorkerClaim.of(e).ifPresent(claim -> json.text("worker", claim.worker()));
             e.replacement().ifPresent(node -> json.text("replacement", node));
             e.details().write(json);
         }

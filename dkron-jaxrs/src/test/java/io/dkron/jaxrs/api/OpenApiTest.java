@@ -18,6 +18,7 @@ import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunTicket;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
@@ -103,6 +104,7 @@ class OpenApiTest {
                         .withTicket(new RunTicket(new TreeMap<>(Map.of("db", 1)), Optional.of(Instant.EPOCH))))
                 .result(new TreeMap<>(Map.of("rows", "42")))
                 .wave(1)
+                .journal(new WorkerClaim("w1", "12345678").journal())
                 .firstNode(Optional.of("m"))
                 .replacement("o")
                 .details(RunDetails.NONE.with(RunDetails.CONTAINER_ID, "c1"))
