@@ -4,6 +4,7 @@ import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.Jitter;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -71,6 +72,7 @@ final class PlacementChecker {
         started.forEach(execution -> {
             checkSlots(execution);
             checkWaveSize(execution);
+            checkJitter(execution);
         });
         afterTooManyFailures.stream()
                 .filter(this::hasTooManyFailures) // a lost one may have succeeded in this batch
@@ -126,6 +128,16 @@ final class PlacementChecker {
         if (load > slots) {
             violations.accept("P29 overfull: a load of " + load + " with " + started);
         }
+    }
+
+    /** Only a run that starts in the step of its firing shows the time of that step, whatever the clock does later. */
+    private void checkJitter(Execution started) {
+        Duration delay = Jitter.delay(intended.get(started.job()));
+        boolean direct = started.id().number() == started.group()
+                && started.input().ticket().queuedAt().isEmpty();
+        started.scheduledAt()
+                .filter(due -> direct && !delay.isZero() && started.startedAt().isBefore(due.plus(delay)))
+                .ifPresent(due -> violations.accept("P18 started before its jitter was over: " + started));
     }
 
     /** A node that was lost has counted as failed, so the waves went on without it. */

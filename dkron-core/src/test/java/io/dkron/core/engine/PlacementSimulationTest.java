@@ -37,7 +37,8 @@ class PlacementSimulationTest {
         SLOTS,
         WEIGHTS,
         WAVE_SIZE,
-        MAX_FAILURES
+        MAX_FAILURES,
+        JITTER
     }
 
     @Test
@@ -60,7 +61,8 @@ class PlacementSimulationTest {
         "SLOTS, P29 overfull",
         "WEIGHTS, P29 overfull",
         "WAVE_SIZE, P29 wave too large",
-        "MAX_FAILURES, P29 started beyond max_failures"
+        "MAX_FAILURES, P29 started beyond max_failures",
+        "JITTER, P18 started before its jitter"
     })
     void aRuleThatIsNotKeptIsNoticed(Omitted rule, String expected) {
         SimulatedCluster cluster = cluster(1);
@@ -91,6 +93,7 @@ class PlacementSimulationTest {
                                 .retry(new RetryPolicy(1, "", "60s", 2, 0))
                                 .set(JobFields.RETRY_NODE, RetryNode.OTHER)
                                 .set(JobFields.WAVE, Optional.of(Wave.DEFAULT)),
+                        every("delayed", 7, "dkron:1").set(JobFields.JITTER, "2m"),
                         Bench.manual(PROBE.value()).set(JobFields.WEIGHT, SLOTS))
                 .map(JobDefinition.Builder::build)
                 .toList();
@@ -104,6 +107,7 @@ class PlacementSimulationTest {
         Optional<Wave> wave = job.get(JobFields.WAVE);
         return switch (rule) {
             case NOTHING, SLOTS -> job;
+            case JITTER -> job.with().set(JobFields.JITTER, "").build();
             case WEIGHTS -> job.with().set(JobFields.WEIGHT, 1).build();
             case WAVE_SIZE ->
                 job.with()

@@ -126,7 +126,7 @@ public final class Firing {
     }
 
     /** Whether a due instant of the job waits for its nodes. */
-    public boolean waits(JobEntry entry) {
+    private boolean waits(JobEntry entry) {
         return pending.any(entry.name());
     }
 

@@ -176,8 +176,7 @@ public final class Saving {
      */
     public JobEntry save(JobDefinition definition, Instant now, ChangeLog.Recorder recorder) {
         jobs.find(definition.name())
-                .filter(e -> retimed(e.definition(), definition) || !firing.waits(e))
-                .ifPresent(e -> firing.upTo(e, now));
+                .ifPresent(e -> firing.beforeSave(e, definition, retimed(e.definition(), definition), now));
         Job merged = merged(definition, now);
         Optional<JobEntry> stored = jobs.find(definition.name());
         recorder.changes(stored.map(JobEntry::job), Optional.of(merged));
