@@ -5,6 +5,7 @@ import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Cordon;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,9 @@ public final class NodeFilter {
 
     /** Why the member cannot be chosen for a new run; empty if it can. A lasting reason comes before a temporary one. */
     public Optional<Exclusion> check(Member member, JobDefinition job) {
+        if (WorkerTarget.of(job).isPresent()) {
+            return Optional.of(Exclusion.UNSUPPORTED);
+        }
         return mismatch(member, job)
                 .or(() -> TargetSelector.inRegion(member, region) ? Optional.empty() : Optional.of(Exclusion.REGION))
                 .or(() -> unavailable(member));
@@ -69,7 +73,10 @@ public final class NodeFilter {
             case TAGS -> missingTags(member, job);
             case TOO_SMALL ->
                 "has slots: " + member.slots() + ", less than the job's weight of " + job.get(JobFields.WEIGHT);
-            case UNSUPPORTED -> "cannot run this job";
+            case UNSUPPORTED ->
+                WorkerTarget.of(job).isPresent()
+                        ? "is a node, but an application's workers run this job"
+                        : "cannot run this job";
             case NO_EXECUTOR -> "has no executor " + job.executor() + ": it needs container-socket";
             case REGION -> "is in region " + member.tags().get("region") + ", but the leader is in " + region;
             case CORDONED ->
