@@ -4,6 +4,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.json.Json;
 import io.dkron.core.worker.WorkerRequest;
@@ -100,5 +101,10 @@ public record WorkerOutputs(NodeOutputs nodes, Supplier<WorkerService> workers) 
 
     private static long number(Map<String, Object> object, String name) {
         return Long.parseLong(object.get(name).toString());
+    }
+
+    @Override
+    public RunDetails details(Execution execution) {
+        return nodes.details(execution);
     }
 }

@@ -120,6 +120,10 @@ class ContainerJobIT {
             assertThat(run.at("/details/container_id").asText()).hasSize(64);
             assertThat(run.at("/details/image_digest").asText()).startsWith("sha256:");
 
+            start(api, job("endless", "command=sleep 600"));
+            awaitExecution(
+                    api, "endless", open -> open.at("/details/container_id").isTextual());
+
             assertThat(api.post("/v1/jobs/validate", job("odd", "pull=often").toString())
                             .json()
                             .path("warnings")
@@ -132,8 +136,8 @@ class ContainerJobIT {
     @WholeRun
     @ResourceLock(Cluster.ONE_AT_A_TIME)
     void onlyTheAgentWithTheSocketGetsTheJobAndItSurvivesThatAgentsKill() throws IOException {
-        try (Cluster cluster = Cluster.of(base, 1, 0, Optional.empty()).start();
-                Node agent = cluster.guest("a1", false, flags()).start();
+        try (Cluster cluster = Cluster.of(base, 1, 1, Optional.empty()).start();
+                Node agent = cluster.guest("containers", false, flags()).start();
                 ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName(Registry.HOST))) {
             Api api = cluster.leader().api();
             await().atMost(Podman.PATIENCE)
@@ -155,7 +159,7 @@ class ContainerJobIT {
             agent.start();
 
             assertThat(awaitEnd(api, "kept").path("output").asText()).isEqualTo("1 ***\n2 ***\n");
-            assertThat(api.executions("kept").findValuesAsText("node_name")).containsExactly("a1");
+            assertThat(api.executions("kept").findValuesAsText("node_name")).containsExactly("containers");
 
             start(api, job("slow", "image=" + Registry.HOST + ":" + silent.getLocalPort() + "/app"));
             awaitExecution(api, "slow", run -> run.at("/details/phase").asText().equals("pulling"));
