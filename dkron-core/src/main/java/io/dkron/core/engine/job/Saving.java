@@ -19,6 +19,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.At;
 import io.dkron.core.store.Codec;
@@ -167,6 +168,7 @@ public final class Saving {
                 || !a.expiresAt().equals(b.expiresAt())
                 || !a.days().equals(b.days())
                 || !a.parents().equals(b.parents())
+                || WorkerTarget.isRetired(a) != WorkerTarget.isRetired(b)
                 || a.disabled() != b.disabled();
     }
 
