@@ -1,0 +1,160 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.WorkerBench.APP;
+import static io.dkron.core.engine.WorkerBench.body;
+import static io.dkron.core.engine.WorkerBench.objects;
+import static io.dkron.core.engine.WorkerBench.texts;
+
+import io.dkron.core.engine.SimulatedCluster.Sabotage;
+import io.dkron.core.json.Json;
+import io.dkron.core.worker.WorkerRequest;
+import io.dkron.core.worker.WorkerRequest.Kind;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** A pod that follows the worker protocol. It has no disk, and keeps its id when it restarts, which must do no harm. */
+final class SimulatedWorker {
+    private static final int SLOTS = 3;
+    private static final Duration TIME_LIMIT = Duration.ofSeconds(30);
+
+    final SimulatedNode process;
+
+    private final SimulatedCluster cluster;
+    private final Simulation simulation;
+    private final WorkerChecker checker;
+    private final Set<String> held = new LinkedHashSet<>();
+    private final Set<String> cancelling = new LinkedHashSet<>();
+    private Map<String, Object> registration = Map.of();
+    private boolean draining;
+    private long life;
+
+    SimulatedWorker(SimulatedCluster cluster, WorkerChecker checker, String id) {
+        this.cluster = cluster;
+        this.simulation = cluster.simulation;
+        this.checker = checker;
+        process = new SimulatedNode(simulation, id, false);
+    }
+
+    /** Kills the process, and starts it again with these declarations. */
+    void restart(Map<String, Object> deployment, Duration after) {
+        process.kill();
+        long mine = ++life;
+        simulation.after(after, () -> mine == life, () -> {
+            process.up = true;
+            registration = deployment;
+            draining = false;
+            held.clear();
+            cancelling.clear();
+            register();
+        });
+    }
+
+    /** Lets its runs finish, leaves, and starts again with these declarations. */
+    void replace(Map<String, Object> deployment) {
+        draining = true;
+        if (!process.up) {
+            restart(deployment, Duration.ZERO);
+        } else if (held.isEmpty()) {
+            repeat(Kind.LEAVE, Map.of(), left -> restart(deployment, simulation.millis(0, 5_000)));
+        } else {
+            process.later(Duration.ofSeconds(1), () -> replace(deployment));
+        }
+    }
+
+    private void register() {
+        repeat(Kind.REGISTER, registration, registered -> poll());
+    }
+
+    private void poll() {
+        Map<String, Object> poll = Map.of("slots", draining ? 0 : SLOTS, "running", held, "cancelling", cancelling);
+        send(Kind.POLL, poll, outcome -> {
+            if (outcome instanceof Outcome.NotRegistered) {
+                register();
+            } else if (outcome instanceof Outcome.Reply) {
+                texts(body(outcome), "cancel").stream().filter(held::contains).forEach(cancelling::add);
+                claim(objects(body(outcome), "offers"));
+                poll();
+            } else {
+                process.later(simulation.millis(100, 2_000), this::poll);
+            }
+        });
+    }
+
+    private void claim(List<Map<String, Object>> offers) {
+        List<String> runs = offers.stream()
+                .peek(offer -> checker.offered(Json.text(offer, "method"), registration))
+                .map(offer -> Json.text(offer, "id"))
+                .filter(id -> !draining && held.add(id))
+                .toList();
+        if (runs.isEmpty()) {
+            return;
+        }
+        boolean trustsOffers = cluster.sabotage == Sabotage.OFFER;
+        repeat(Kind.CLAIM, Map.of("token", "token-00" + cluster.uid(), "runs", runs), answer -> {
+            if (!trustsOffers) {
+                texts(answer, "refused").forEach(held::remove);
+                objects(answer, "granted").forEach(grant -> start(Json.text(grant, "id")));
+            }
+        });
+        if (trustsOffers) {
+            runs.forEach(this::start);
+        }
+    }
+
+    private void start(String run) {
+        checker.started(run, process.name);
+        process.later(simulation.oneIn(12) ? simulation.millis(20_000, 90_000) : simulation.millis(0, 2_000), () -> {
+            String failed = cluster.jobsFail && simulation.oneIn(6) ? "failed" : "success";
+            String state = cancelling.contains(run) ? "cancelled" : failed;
+            checker.ended(run, state);
+            report(run, state);
+        });
+    }
+
+    private void report(String run, String state) {
+        repeat(Kind.REPORT, Map.of("reports", List.of(Map.of("id", run, "state", state))), answer -> {
+            if (texts(answer, "done").contains(run)) {
+                checker.done(run);
+                held.remove(run);
+                cancelling.remove(run);
+            } else {
+                process.later(Duration.ofSeconds(1), () -> report(run, state));
+            }
+        });
+    }
+
+    /** Sends the same request until it has a reply. */
+    private void repeat(Kind kind, Map<String, Object> sent, Consumer<Map<String, Object>> then) {
+        send(kind, sent, outcome -> {
+            if (outcome instanceof Outcome.Reply) {
+                then.accept(body(outcome));
+            } else {
+                process.later(simulation.millis(100, 2_000), () -> repeat(kind, sent, then));
+            }
+        });
+    }
+
+    /** Passes on one outcome, unless the process dies first. */
+    private void send(Kind kind, Map<String, Object> sent, Consumer<Outcome> then) {
+        WorkerRequest work = WorkerRequest.parse(kind, APP, process.name, Json.readObject(Json.write(sent)));
+        Request request = Request.system(cluster.uid(), false);
+        long mine = life;
+        boolean[] answered = {false};
+        Consumer<Outcome> once = outcome -> {
+            if (!answered[0] && mine == life) {
+                answered[0] = true;
+                then.accept(outcome);
+            }
+        };
+        cluster.ask(
+                now -> new Event.Work(now, request, work),
+                outcome -> process.later(Duration.ZERO, () -> once.accept(outcome)));
+        // A server that is down refuses the connection at once; most other requests are answered within 10 s.
+        Duration limit = kind == Kind.POLL ? TIME_LIMIT : simulation.millis(500, 10_000);
+        process.later(limit, () -> once.accept(new Outcome.Unavailable(request.id(), "no response")));
+    }
+}
