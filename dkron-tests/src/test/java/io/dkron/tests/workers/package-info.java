@@ -1,0 +1,2 @@
+/** The worker protocol, spoken by hand and by real workers. */
+package io.dkron.tests.workers;
