@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /** Checks the values that a run is given against the parameters of its job. Stateless. */
 public final class ParameterValues {
     /** Of all names and values of a run, as JSON. They are stored with each of its executions. */
-    static final int MAX_BYTES = 16 << 10;
+    public static final int MAX_BYTES = 16 << 10;
 
     private static final String FIELD = "params";
     private static final int MAX_UNKNOWN_REPORTED = 20;
