@@ -8,10 +8,12 @@ import io.dkron.server.audit.LoginAudit;
 import io.dkron.server.backup.BackupService;
 import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.Restores;
+import io.dkron.server.hook.HookReceiver;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ChannelTester;
 import io.dkron.server.secret.SecretService;
+import io.dkron.server.service.BackfillService;
 import io.dkron.server.service.ChainRunService;
 import io.dkron.server.service.ClientWriters;
 import io.dkron.server.service.ClusterService;
@@ -56,6 +58,16 @@ public class Producers {
     @Produces
     JobService jobs() {
         return node.server().jobs();
+    }
+
+    @Produces
+    HookReceiver hooks() {
+        return node.server().hooks();
+    }
+
+    @Produces
+    BackfillService backfills() {
+        return node.server().backfills();
     }
 
     @Produces

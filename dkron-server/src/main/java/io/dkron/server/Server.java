@@ -21,6 +21,7 @@ import io.dkron.server.backup.BackupService;
 import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.Restores;
 import io.dkron.server.cluster.Membership;
+import io.dkron.server.hook.HookReceiver;
 import io.dkron.server.leader.AgentReports;
 import io.dkron.server.leader.Election;
 import io.dkron.server.leader.OutputCleanup;
@@ -36,6 +37,7 @@ import io.dkron.server.rpc.MemberOutputs;
 import io.dkron.server.rpc.OperatorService;
 import io.dkron.server.rpc.PeerChannels;
 import io.dkron.server.rpc.RemoteRoute;
+import io.dkron.server.service.BackfillService;
 import io.dkron.server.service.ChainRunService;
 import io.dkron.server.service.ClientWriters;
 import io.dkron.server.service.ClusterService;
@@ -106,6 +108,8 @@ public final class Server {
     private final DirectRoute direct;
     private final WorkerService workers;
     private final QueueService queue;
+    private final HookReceiver hooks;
+    private final BackfillService backfills;
     private final ReportingService reports;
     private final Restores restores;
     private final BackupComponents backups;
@@ -193,6 +197,14 @@ public final class Server {
                 settings.string(Setting.REGION));
         jobs = new JobService(copy.model(), route);
         records = new RecordService(copy.records(), route);
+        backfills = new BackfillService(copy.records(), route);
+        hooks = new HookReceiver(
+                jobs,
+                copy.secrets(),
+                route,
+                job -> StoredKinds.HOOK_LOGS.find(guard, layout.keys(), job.value()),
+                InstantSource.system(),
+                System::nanoTime);
         reports = new ReportingService(guard, layout.keys());
         restores = new Restores(
                 jobs,
@@ -335,6 +347,14 @@ public final class Server {
 
     public RecordService records() {
         return records;
+    }
+
+    public HookReceiver hooks() {
+        return hooks;
+    }
+
+    public BackfillService backfills() {
+        return backfills;
     }
 
     public ReportingService reports() {

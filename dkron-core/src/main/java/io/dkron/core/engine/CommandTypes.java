@@ -5,8 +5,10 @@ import static io.dkron.core.engine.CommandType.repeatable;
 
 import io.dkron.core.access.Account;
 import io.dkron.core.access.Role;
+import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.engine.RequestRecord.Kind;
+import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.maintenance.Suspension;
@@ -111,6 +113,59 @@ public final class CommandTypes {
                     .changes(alert ->
                             Stream.of(new ChangeTarget("alert", alert.kind().text() + "/" + alert.job())))
                     .sentInOwnMessage(),
+            once(Event.DeliverHook.class, Kind.RUN)
+                    .forJob(Event.DeliverHook::job)
+                    .dependsOn(delivery -> Stream.empty())
+                    .sentAs(
+                            "deliver-hook",
+                            hook -> Map.of(
+                                    "job",
+                                    hook.job().value(),
+                                    "uid",
+                                    hook.jobUid(),
+                                    "secret",
+                                    hook.secret(),
+                                    "delivery",
+                                    hook.delivery().json(),
+                                    "params",
+                                    hook.params()),
+                            (now, request, in) -> new Event.DeliverHook(
+                                    now,
+                                    request,
+                                    new JobName(Json.text(in, "job")),
+                                    Json.text(in, "uid"),
+                                    Json.text(in, "secret"),
+                                    HookDelivery.read(Json.object(in.get("delivery"))),
+                                    Json.object(in.get("params")))),
+            repeatable(Event.StartBackfill.class) // its id follows from that of the request
+                    .needs(Role.RUN)
+                    .forJob(Event.StartBackfill::job)
+                    .dependsOn(start -> job(start.job()))
+                    .sentAs(
+                            "start-backfill",
+                            start -> Map.of(
+                                    "job",
+                                    start.job().value(),
+                                    "wanted",
+                                    start.wanted().json(),
+                                    "dry_run",
+                                    start.dryRun()),
+                            (now, request, in) -> new Event.StartBackfill(
+                                    now,
+                                    request,
+                                    new JobName(Json.text(in, "job")),
+                                    BackfillRequest.parse(Json.object(in.get("wanted")))
+                                            .orThrow(),
+                                    Boolean.TRUE.equals(in.get("dry_run")))),
+            repeatable(Event.StopBackfill.class)
+                    .needs(Role.RUN)
+                    .forJob(Event.StopBackfill::job)
+                    .dependsOn(stop -> Stream.empty())
+                    .sentAs(
+                            "stop-backfill",
+                            stop -> Map.of("job", stop.job().value(), "id", stop.id()),
+                            (now, request, in) -> new Event.StopBackfill(
+                                    now, request, new JobName(Json.text(in, "job")), Json.text(in, "id"))),
             repeatable(Event.Note.class).dependsOn(note -> Stream.empty()).sentInOwnMessage(),
             repeatable(Event.Work.class)
                     .needs(work -> work.work().kind() == WorkerRequest.Kind.DESCRIBE ? Role.READ : Role.WORK)

@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.Member;
@@ -10,6 +11,7 @@ import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
@@ -24,6 +26,7 @@ import io.dkron.core.worker.WorkerRequest;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -513,4 +516,43 @@ public sealed interface Event {
             return used;
         }
     }
+
+    /**
+     * A verified delivery to a job's webhook. Answered by {@link Outcome.Delivered}, or by {@link Outcome.JobNotFound} if
+     * the job no longer has such a hook.
+     *
+     * @param secret name of the secret against which it was verified
+     * @param delivery with the result {@code STARTED} it asks for a run; with any other it is only listed
+     * @param params JSON values from its body
+     */
+    record DeliverHook(
+            Instant now,
+            Request request,
+            JobName job,
+            String jobUid,
+            String secret,
+            HookDelivery delivery,
+            Map<String, Object> params)
+            implements Command {
+        @Override
+        public Set<Feature> features() {
+            return Set.of(Feature.WEBHOOKS);
+        }
+    }
+
+    /**
+     * Start a backfill. Answered by {@link Outcome.BackfillStored}, a dry run by {@link Outcome.BackfillPlanned}; else by {@link
+     * Outcome.Invalid}, {@link Outcome.JobNotFound}, {@link Outcome.JobDisabled}, {@link Outcome.NoTarget}, {@link
+     * Outcome.CapacityExceeded}.
+     */
+    record StartBackfill(Instant now, Request request, JobName job, BackfillRequest wanted, boolean dryRun)
+            implements Command {
+        @Override
+        public Set<Feature> features() {
+            return dryRun ? Set.of() : Set.of(Feature.BACKFILLS);
+        }
+    }
+
+    /** Stop a backfill. Answered by {@link Outcome.BackfillStored}, or by {@link Outcome.ExecutionNotFound} if there is none. */
+    record StopBackfill(Instant now, Request request, JobName job, String id) implements Command {}
 }

@@ -1,7 +1,10 @@
 package io.dkron.core.engine;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Problem;
@@ -112,6 +115,30 @@ public sealed interface Outcome {
         /** @param reason why the job was not stored; empty if it was */
         public record Item(JobName job, Optional<String> reason) {}
 
+        @Override
+        public boolean done() {
+            return true;
+        }
+    }
+
+    /** The delivery is listed with its job, and says whether it started a run. */
+    record Delivered(HookDelivery delivery) implements Outcome {
+        @Override
+        public boolean done() {
+            return true;
+        }
+    }
+
+    /** The backfill as it is stored now. */
+    record BackfillStored(Backfill backfill) implements Outcome {
+        @Override
+        public boolean done() {
+            return true;
+        }
+    }
+
+    /** The instants that a backfill would have. Nothing was stored. */
+    record BackfillPlanned(BackfillPlan plan) implements Outcome {
         @Override
         public boolean done() {
             return true;

@@ -8,6 +8,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.AccountRecords;
 import io.dkron.core.access.Role;
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillJson;
+import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunJson;
 import io.dkron.core.chain.ChainStep;
@@ -21,6 +24,7 @@ import io.dkron.core.execution.PendingRunJson;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.ChangeRecords;
+import io.dkron.core.hook.HookLog;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -28,6 +32,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.SecretUse;
+import io.dkron.core.json.Json;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.kind.StoredKind.Limit;
 import io.dkron.core.maintenance.Cordon;
@@ -84,7 +89,7 @@ public final class StoredKinds {
                     .managedBy(Role.ADMIN, Limit.NONE)
                     .versionedBy(Secret::sealed)
                     .usingFeatures(Secret::features)
-                    .referencedBy(job -> SecretUse.names(job.executor(), job.executorConfig())));
+                    .referencedBy(SecretUse::names));
 
     public static final StoredKind<WorkCalendar> CALENDARS = register(StoredKind.of(
                     "calendar", "_dkron/calendars/", USER_DATA, Codec.of(WorkCalendar::json, WorkCalendar::ofStored))
@@ -227,6 +232,28 @@ public final class StoredKinds {
                     LEADER_STATE,
                     Codec.<PendingJoin>of(ChainRunJson::write, ChainRunJson::readJoin))
             .ifDamaged("its job waits for all parents again")
+            .readAtTakeover());
+
+    /** By the name of a job. */
+    public static final StoredKind<HookLog> HOOK_LOGS = register(
+            StoredKind.of("deliveries", "_dkron/deliveries/", LEADER_STATE, Codec.of(HookLog::write, HookLog::read))
+                    .ifDamaged("these deliveries are not listed")
+                    .readAtTakeover());
+
+    public static final StoredKind<Backfill> BACKFILLS = register(StoredKind.of(
+                    "backfill", "_dkron/backfills/", LEADER_STATE, Codec.of(BackfillJson::write, BackfillJson::read))
+            .namedBy(Backfill::id)
+            .ifDamaged("this backfill is dropped")
+            .readAtTakeover()
+            .cached());
+
+    /** By the id of a backfill. Apart from it, since a plan is large and is written once. */
+    public static final StoredKind<BackfillPlan> BACKFILL_PLANS = register(StoredKind.<BackfillPlan>of(
+                    "backfill-plan",
+                    "_dkron/backfill-plans/",
+                    LEADER_STATE,
+                    Codec.of(plan -> Json.write(plan.json()), value -> BackfillPlan.read(Json.readObject(value))))
+            .ifDamaged("its backfill is dropped")
             .readAtTakeover());
 
     public static final StoredKind<Notice> OUTBOX = register(StoredKind.of(

@@ -109,6 +109,7 @@ public final class ExecutionJson {
                     .text("trigger", e.trigger().text())
                     .text("state", e.state().text());
             terminationAndCallers(json, e);
+            e.input().backfill().ifPresent(id -> json.text("backfill", id));
             placement(json, e);
             WorkerClaim.of(e).ifPresent(claim -> json.text("worker", claim.worker()));
             e.replacement().ifPresent(node -> json.text("replacement", node));

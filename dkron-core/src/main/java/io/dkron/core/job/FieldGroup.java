@@ -10,6 +10,7 @@ public enum FieldGroup {
     SCHEDULE("Schedule", "When the job runs."),
     CALENDARS("Calendars", "Days on which the schedule applies."),
     DEPENDENCIES("Dependencies", "The job after which this one runs."),
+    WEBHOOK("Webhook", "How another system starts the job."),
     TARGETS("Target nodes", "Where the job runs."),
     CONCURRENCY("Overlapping and missed runs", "What happens if a run cannot start when it is due."),
     QUEUE("Pools and queue", "What a run waits for, and for how long."),

@@ -440,6 +440,13 @@ public final class JobFields {
             .needs(Feature.PIPELINES)
             .add();
 
+    public static final JobField<Optional<JobHook>> HOOK = field(
+                    "hook", new HookType(), FieldGroup.WEBHOOK, "Incoming webhook")
+            .help("Lets another system start the job by POST /v1/hooks/NAME, without a login.")
+            .example("{\"secret\":\"deploy-hook\",\"verify\":\"github\",\"params\":null,\"when\":null}")
+            .needs(Feature.WEBHOOKS)
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

@@ -43,6 +43,7 @@ public final class JobRules {
             shell(job, problems);
         }
         WorkerTarget.of(job).ifPresent(target -> target.check(problems));
+        HookType.checkParameters(job, problems);
         SecretUse.check(job.executor(), job.executorConfig(), problems);
         ParameterUse.check(job, problems);
         boolean ordered = job.startsAt().isEmpty()

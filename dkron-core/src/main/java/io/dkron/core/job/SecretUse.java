@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * How configurations of executors refer to secrets: shell and docker jobs by {@code env_secrets}, {@code VARIABLE=NAME,…}; http and grpc
@@ -100,6 +101,15 @@ public final class SecretUse {
 
     private static boolean isCall(String executor) {
         return TEXTS.containsKey(executor);
+    }
+
+    /** The names of all secrets that the job refers to: those of its runs, and that of its hook. */
+    public static Set<String> names(JobDefinition job) {
+        Set<String> ofRuns = names(job.executor(), job.executorConfig());
+        return job.get(JobFields.HOOK)
+                .map(hook ->
+                        Stream.concat(ofRuns.stream(), Stream.of(hook.secret())).collect(Collectors.toSet()))
+                .orElse(ofRuns);
     }
 
     /** The names of all secrets that a run needs. */

@@ -212,6 +212,11 @@ public final class StoredKind<T> {
         return isSingle() ? store.get(prefix(keys)).stream().iterator() : new Entries(store, prefix(keys), "", PAGE);
     }
 
+    /** Reads one record; a damaged one counts as missing, and is left to {@code store check}. */
+    public Optional<T> find(Store store, Keys keys, String record) {
+        return store.get(key(keys, record)).flatMap(entry -> read(record, entry.value(), damaged -> {}));
+    }
+
     public byte[] write(T value) {
         return writer.apply(value);
     }

@@ -4,6 +4,8 @@ import io.dkron.core.access.Account;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Origin;
 import io.dkron.core.access.Role;
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunRecords;
@@ -14,6 +16,7 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.ExecutionId;
@@ -27,6 +30,7 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.NotifyOn;
 import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.RetryPolicy;
+import io.dkron.core.json.JsonNumber;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.maintenance.MaintenanceWindow;
 import io.dkron.core.maintenance.Suspension;
@@ -39,6 +43,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** Examples of every command, for the tests that each one is declared, handled and forwarded. */
@@ -96,6 +101,21 @@ public final class EngineSamples {
                 new Event.StartQueued(NOW, REQUEST, JOB, "0123456789abcdef"),
                 new Event.Delete(
                         NOW, REQUEST.from(new Origin("token:é", "token", "::1", "curl/8")), JOB, Condition.NONE, false),
+                new Event.DeliverHook(
+                        NOW,
+                        REQUEST,
+                        JOB,
+                        "uid",
+                        "secret",
+                        delivery(),
+                        Map.of("ref", "$(x)", "n", new JsonNumber("1"))),
+                new Event.StartBackfill(
+                        NOW,
+                        REQUEST,
+                        JOB,
+                        new BackfillRequest("2026-01-01", "2026-01-02T00:00:00Z", 2, true, true, Map.of("a", "b")),
+                        true),
+                new Event.StopBackfill(NOW, REQUEST, JOB, "0123456789abcdef"),
                 new Event.DeleteExecutions(NOW, REQUEST, JOB),
                 new Event.Restore(NOW, REQUEST, List.of(job(), job()), true),
                 new Event.Suspend(
@@ -196,6 +216,17 @@ public final class EngineSamples {
                 .notifyOn(NotifyOn.CHANGE)
                 .keepLogs(Optional.of(new KeepLogs("1MB", "24h")))
                 .build();
+    }
+
+    public static HookDelivery delivery() {
+        return new HookDelivery(NOW, "id", "::1", HookDelivery.Result.STARTED, "", OptionalLong.of(Long.MAX_VALUE));
+    }
+
+    public static Backfill backfill() {
+        BackfillRequest request = new BackfillRequest("2026-01-01", "2026-01-09", 2, true, true, Map.of());
+        Backfill.Cursor cursor = new Backfill.Cursor(3, List.of(NOW), List.of(NOW.minusSeconds(1)), Optional.of("why"));
+        return new Backfill(
+                "0123456789abcdef", JOB, "uid", NOW, "anna", request, new TreeMap<>(Map.of("a", "b")), 9, cursor);
     }
 
     public static Job job() {

@@ -378,6 +378,9 @@ final class HistoryChecker {
             } else if (e.state().ended()
                     && !wasEnded
                     && !repeated
+                    && (e.input().backfill().isEmpty()
+                            || e.state() == ExecutionState.FAILED
+                            || e.state() == ExecutionState.LOST)
                     && !e.isLeftOut() // told once for the group
                     && e.replacement().isEmpty()) {
                 owe(message(e, Channel.WEBHOOK, Moment.END));
@@ -725,6 +728,7 @@ final class HistoryChecker {
         long bad = 0;
         for (Execution e : put) {
             if (e.job().equals(now.name())
+                    && e.input().backfill().isEmpty()
                     && e.key().jobUid().equals(now.state().uid())) {
                 Execution before = oldExecutions.get(layout.keys().execution(e.job(), e.id()));
                 boolean wasLost = before != null && before.state() == ExecutionState.LOST;

@@ -166,6 +166,9 @@ final class QueueChecker {
         startedFromQueue += started ? 1 : 0;
         dropped += started ? 0 : 1;
         JobName name = run.run().job();
+        if (run.lane() == QueuedRun.Lane.BACKFILL) {
+            return; // its verdict is in the record of its backfill
+        }
         commit.job(name, run.run().jobUid()).ifPresent(job -> {
             balance.merge(name, isFiring(run) || !started ? -1L : 0L, Long::sum);
             if (!started && misses(job) == misses(commit.before().getOrDefault(name.value(), job))) {

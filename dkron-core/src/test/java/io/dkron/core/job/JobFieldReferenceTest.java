@@ -71,6 +71,7 @@ class JobFieldReferenceTest {
                 "[schedules](#schedules), [time zones](#time-zones)," + " [start and end](#start-end-and-disabling)";
             case CALENDARS -> "[calendars](calendars.md)";
             case DEPENDENCIES -> "[parents and dependents](#parents-and-dependents)";
+            case WEBHOOK -> "[webhooks](webhooks.md)";
             case TARGETS -> "[where it runs](#where-it-runs)";
             case CONCURRENCY -> "[concurrency](#concurrency), [overlap](queues.md#overlap), [misfires](#misfires)";
             case QUEUE -> "[queues, pools and priorities](queues.md)";

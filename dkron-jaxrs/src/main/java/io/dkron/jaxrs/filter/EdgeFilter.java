@@ -196,7 +196,9 @@ public class EdgeFilter implements Filter {
         boolean v1 = wanted.map("v1"::equalsIgnoreCase).orElse(edge.v1());
         HttpServletRequest passed = JsonRequest.of(request);
         OriginPolicy.Request from = origin(request);
-        Identification caller = edge.callers().of(passed, from);
+        Identification caller = isHook(request)
+                ? new Identification.Unknown("a webhook has no login")
+                : edge.callers().of(passed, from);
         Call call = new Call(
                         passed,
                         v1 ? Profile.V1 : Profile.V4,
@@ -205,7 +207,9 @@ public class EdgeFilter implements Filter {
                         prefix.orElse(PathPrefix.NONE))
                 .attached(passed);
 
-        recordFailedLogin(call, passed);
+        if (!isHook(request)) {
+            recordFailedLogin(call, passed);
+        }
         OriginPolicy.Decision decision = edge.policy().decide(from);
         if (!decision.admitted()) {
             refuse(response, call, ProblemType.CROSS_SITE, decision.refusal().orElseThrow());
@@ -268,6 +272,11 @@ public class EdgeFilter implements Filter {
                 .copy()
                 .completeOnTimeout(Optional.of("The leader did not answer in time."), BARRIER_SECONDS, TimeUnit.SECONDS)
                 .join();
+    }
+
+    /** A sender's Authorization header holds its hook's token, which must not count as a failed login. */
+    private static boolean isHook(HttpServletRequest request) {
+        return request.getMethod().equals("POST") && request.getRequestURI().startsWith("/v1/hooks/");
     }
 
     private static boolean isRestore(HttpServletRequest request) {

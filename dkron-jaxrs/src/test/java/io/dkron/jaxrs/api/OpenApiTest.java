@@ -100,6 +100,7 @@ class OpenApiTest {
                 .processorErrors(List.of("files: cannot write"))
                 .input(RunInput.NONE
                         .withChain("c")
+                        .withBackfill("b")
                         .withParams(new TreeMap<>(Map.of("limit", "5")))
                         .withTicket(new RunTicket(new TreeMap<>(Map.of("db", 1)), Optional.of(Instant.EPOCH))))
                 .result(new TreeMap<>(Map.of("rows", "42")))

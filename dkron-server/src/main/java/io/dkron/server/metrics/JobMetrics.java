@@ -44,7 +44,9 @@ public final class JobMetrics {
     }
 
     synchronized void ended(Execution run) {
-        if (!hasPlace(run.job()) || run.state() == ExecutionState.CANCELLED) {
+        if (!hasPlace(run.job())
+                || run.state() == ExecutionState.CANCELLED
+                || run.input().backfill().isPresent()) {
             return;
         }
         Runs before = places.get(run.job());

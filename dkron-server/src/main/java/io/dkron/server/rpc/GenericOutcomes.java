@@ -2,9 +2,12 @@ package io.dkron.server.rpc;
 
 import com.google.protobuf.ByteString;
 import io.dkron.agent.rpc.proto.ForwardGeneric;
+import io.dkron.core.backfill.BackfillJson;
+import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
@@ -66,6 +69,24 @@ final class GenericOutcomes {
                     o -> Map.of("reason", o.reason()),
                     in -> new Outcome.NotResumable(Json.text(in, "reason")),
                     o -> new Outcome.Invalid(List.of(new Problem("", o.reason())))),
+            new Codec<>(
+                    "delivered",
+                    Outcome.Delivered.class,
+                    o -> o.delivery().json(),
+                    in -> new Outcome.Delivered(HookDelivery.read(in)),
+                    o -> new Outcome.Done()),
+            new Codec<>(
+                    "backfill-stored",
+                    Outcome.BackfillStored.class,
+                    o -> Json.readObject(BackfillJson.write(o.backfill())),
+                    in -> new Outcome.BackfillStored(BackfillJson.read(Json.write(in))),
+                    o -> new Outcome.Done()),
+            new Codec<>(
+                    "backfill-planned",
+                    Outcome.BackfillPlanned.class,
+                    o -> o.plan().json(),
+                    in -> new Outcome.BackfillPlanned(BackfillPlan.read(in)),
+                    o -> new Outcome.Done()),
             new Codec<>(
                     "record-in-use",
                     Outcome.RecordInUse.class,

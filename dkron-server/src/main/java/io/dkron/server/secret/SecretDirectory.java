@@ -47,6 +47,15 @@ public final class SecretDirectory {
         return records.find(StoredKinds.SECRETS, name);
     }
 
+    /** The value of a secret, if this job may refer to it. */
+    public String open(String name, JobDefinition job) throws CannotOpenException {
+        Optional<Secret> secret = find(name).filter(found -> found.serves(job));
+        if (secret.isEmpty()) {
+            throw new CannotOpenException("there is no secret " + name + " for this job");
+        }
+        return box.open(secret.get());
+    }
+
     /** All of them, by name. */
     List<Secret> all() {
         return List.copyOf(records.all(StoredKinds.SECRETS).values());

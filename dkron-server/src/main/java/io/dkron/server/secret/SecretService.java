@@ -47,7 +47,7 @@ public final class SecretService {
         Map<String, List<String>> users = new TreeMap<>();
         jobs.all().forEach(each -> {
             JobDefinition job = each.job().definition();
-            SecretUse.names(job.executor(), job.executorConfig())
+            SecretUse.names(job)
                     .forEach(name -> users.computeIfAbsent(name, n -> new ArrayList<>())
                             .add(job.name().value()));
         });

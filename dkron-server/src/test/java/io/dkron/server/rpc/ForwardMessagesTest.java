@@ -15,6 +15,7 @@ import io.dkron.agent.rpc.proto.ForwardRequest;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
+import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.EngineSamples;
 import io.dkron.core.engine.Event;
@@ -31,6 +32,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.problem.Problem;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -86,6 +88,10 @@ class ForwardMessagesTest {
                 new Outcome.RunStarted(job(), 9),
                 new Outcome.RunQueued(JOB, "0123456789abcdef"),
                 new Outcome.QueueFull(JOB),
+                new Outcome.Delivered(EngineSamples.delivery()),
+                new Outcome.BackfillStored(EngineSamples.backfill()),
+                new Outcome.BackfillPlanned(
+                        BackfillPlan.of(List.of(Instant.ofEpochSecond(-5), Instant.ofEpochSecond(1L << 33)))),
                 new Outcome.NotQueued("0123456789abcdef"),
                 new Outcome.ExecutionsDeleted(job()),
                 new Outcome.Restored(List.of(

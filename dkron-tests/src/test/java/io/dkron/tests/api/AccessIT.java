@@ -142,8 +142,10 @@ class AccessIT {
                     continue;
                 }
                 int status = status(role, parts[0], path);
-                boolean refused =
-                        status == 403 || status == 401 && !path.equals("/v1/access/init"); // wants another key
+                boolean refused = status == 403
+                        || status == 401
+                                && !path.equals("/v1/access/init")
+                                && !path.startsWith("/v1/hooks/"); // they want another key
                 if (refused == may) {
                     wrong.add(route.getKey() + " as " + role + ": " + status);
                 }

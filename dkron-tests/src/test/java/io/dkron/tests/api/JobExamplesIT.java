@@ -53,7 +53,8 @@ class JobExamplesIT {
                         "parameters.md",
                         "pipelines.md",
                         "placement.md",
-                        "queues.md")
+                        "queues.md",
+                        "webhooks.md")
                 .flatMap(page -> JobExample.of(page).stream())
                 .toList();
     }
@@ -78,6 +79,7 @@ class JobExamplesIT {
         byte[] secret = "{\"value\":\"hunter22\"}".getBytes(StandardCharsets.UTF_8);
         assertThat(api.send("PUT", "/v1/secrets/db-password", secret).status()).isEqualTo(204);
         assertThat(api.send("PUT", "/v1/secrets/api-token", secret).status()).isEqualTo(204);
+        assertThat(api.send("PUT", "/v1/secrets/deploy-hook", secret).status()).isEqualTo(204);
         byte[] weekend = "{\"weekdays\":[\"SAT\",\"SUN\"]}".getBytes(StandardCharsets.UTF_8);
         assertThat(api.send("PUT", "/v1/calendars/weekend", weekend).status()).isIn(200, 201);
         byte[] pool = "{\"slots\":3}".getBytes(StandardCharsets.UTF_8);

@@ -56,12 +56,12 @@ final class JobQueue {
     }
 
     /** The run that starts next once there are slots; empty while all wait for the job itself. */
-    Optional<QueuedRun> candidate(boolean suspended) {
+    Optional<QueuedRun> candidate(boolean backfillsWait) {
         Optional<QueuedRun> manual = first(Lane.IGNORES_OVERLAP);
         if (OverlapRule.isBusy(entry)) {
             return manual;
         }
-        return older(manual, first(Lane.IN_TURN)).or(() -> first(Lane.BACKFILL).filter(run -> !suspended));
+        return older(manual, first(Lane.IN_TURN)).or(() -> first(Lane.BACKFILL).filter(run -> !backfillsWait));
     }
 
     /** The run whose {@code queue_timeout} ends first. */

@@ -16,6 +16,7 @@ import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunTicket;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
@@ -210,7 +211,8 @@ public final class QueueDispatcher {
                 .map(PendingRun::dueAt));
         scheduler.offer(
                 entry,
-                waiting.flatMap(own -> own.candidate(jobs.isSuspended(entry)))
+                waiting.flatMap(own -> own.candidate(
+                                jobs.isSuspended(entry) || entry.definition().disabled()))
                         .filter(any -> !runs.placement().allCordoned(entry.definition())));
         timeouts.set(
                 entry.name(),
@@ -252,7 +254,8 @@ public final class QueueDispatcher {
         JobEntry entry = waiting.entry();
         Overlap overlap = entry.definition().get(JobFields.OVERLAP);
         if (entry.definition().disabled()) {
-            dropAll(waiting.all().stream().filter(run -> !run.evenDisabled()), Cause.JOB_DISABLED, now);
+            Predicate<QueuedRun> ends = run -> !run.evenDisabled() && run.run().trigger() != Trigger.BACKFILL;
+            dropAll(waiting.all().stream().filter(ends), Cause.JOB_DISABLED, now);
         }
         if (jobs.isSuspended(entry)) {
             Predicate<QueuedRun> automatic =

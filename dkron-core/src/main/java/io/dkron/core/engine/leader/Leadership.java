@@ -13,6 +13,8 @@ import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.admission.PendingRuns;
 import io.dkron.core.engine.admission.QueueDispatcher;
 import io.dkron.core.engine.admission.RunAdmission;
+import io.dkron.core.engine.backfill.BackfillRegistry;
+import io.dkron.core.engine.backfill.BackfillRunner;
 import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.commit.CommitQueue;
 import io.dkron.core.engine.commit.RequestMemory;
@@ -30,10 +32,12 @@ import io.dkron.core.engine.notice.MissedRunReporter;
 import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.notice.Outbox;
 import io.dkron.core.engine.request.AccessRequests;
+import io.dkron.core.engine.request.BackfillRequests;
 import io.dkron.core.engine.request.CalendarHooks;
 import io.dkron.core.engine.request.ChainRunRequests;
 import io.dkron.core.engine.request.ChangeTargets;
 import io.dkron.core.engine.request.CordonHooks;
+import io.dkron.core.engine.request.HookRequests;
 import io.dkron.core.engine.request.JobRequests;
 import io.dkron.core.engine.request.Permissions;
 import io.dkron.core.engine.request.PoolHooks;
@@ -101,6 +105,7 @@ final class Leadership {
     private final Applications applications;
     private final Workers workers;
     private final ChainRunner chains;
+    private final BackfillRunner backfills;
     private final Firing firing;
     private final QueueDispatcher queue;
     private final RunAdmission admission;
@@ -160,6 +165,11 @@ final class Leadership {
         admission = new RunAdmission(context, jobs, commits, runs.placement(), pending, queue);
         chains = new ChainRunner(takeover, jobs, commits, sizes, admission);
         admission.listen(chains);
+        BackfillRegistry registry = new BackfillRegistry(
+                commits, takeover.records(StoredKinds.BACKFILLS), takeover.records(StoredKinds.BACKFILL_PLANS));
+        backfills = new BackfillRunner(registry, jobs, commits, admission, runs.placement());
+        admission.listen(backfills);
+        chains.onEnd(backfills::chainEnded);
         firing = new Firing(context, jobs, commits, admission, pending, misses);
         removal = new Removal(
                 layout.keys(),
@@ -195,7 +205,7 @@ final class Leadership {
                         new PoolHooks(jobs, queue),
                         new CordonHooks(maintenance),
                         new CalendarHooks(commits, jobs, firing)));
-        requests = requests(sizes, records, recordRequests, changes, takeover);
+        requests = requests(sizes, records, recordRequests, registry, changes, takeover);
         JobDeclarer declarer =
                 new JobDeclarer(jobs, saving, commits, job -> recordRequests.problems(job, Caller.NOBODY));
         workers = new Workers(
@@ -211,6 +221,7 @@ final class Leadership {
             SizeLimits sizes,
             ManagedRecords records,
             RecordRequests recordRequests,
+            BackfillRegistry registry,
             ChangeLog changes,
             Takeover takeover) {
         Layout layout = context.layout();
@@ -252,7 +263,9 @@ final class Leadership {
                         retention,
                         outbox,
                         changes),
-                new QueueRequests(jobs, admission, replies, changes));
+                new QueueRequests(jobs, admission, replies, changes),
+                new HookRequests(replies, jobs, commits, admission, changes, takeover.records(StoredKinds.HOOK_LOGS)),
+                new BackfillRequests(jobs, runs.placement(), sizes, registry, backfills, changes));
     }
 
     private void load(Takeover takeover) {
@@ -281,8 +294,9 @@ final class Leadership {
 
         @Override
         public void ended(JobEntry entry, RunGroup group, Instant now) {
+            backfills.groupEnded(group);
             chains.ended(entry, group, now);
-            if (group.status() == JobStatus.SUCCESS) {
+            if (group.status() == JobStatus.SUCCESS && !group.isBackfill()) {
                 removal.removeEphemeral(entry);
             }
         }
@@ -293,6 +307,7 @@ final class Leadership {
         new Recovery(takeover, uids, jobs, commits, runs, workers, chains, saving, removal, outbox).run(clock);
         queue.recover(takeover.records(StoredKinds.QUEUED_RUNS).values(), mayHaveStarted(takeover), clock);
         maintenance.recover(clock.now());
+        backfills.recover(context.afterRollback(), clock.now());
         admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
         commits.found(UnrecordedFeatures.in(takeover));
         commits.endStep();
@@ -406,6 +421,10 @@ final class Leadership {
         queue.dispatch(now);
         workers.settle(now);
         chains.advance(now);
+        if (backfills.advance(now)) { // last, so that fresh runs have had their turn
+            queue.dispatch(now);
+            workers.settle(now);
+        }
         alerts.elapse(now);
         commits.forgetRequests(now);
     }

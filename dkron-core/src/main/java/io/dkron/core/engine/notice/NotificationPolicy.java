@@ -47,7 +47,9 @@ public final class NotificationPolicy {
     public void started(JobEntry entry, Execution execution, Instant now) {
         Optional.ofNullable(entry.groups().get(execution.group())).ifPresent(group -> {
             tell(Channel.PRE_WEBHOOK, Moment.START, execution, group, now);
-            tell(Channel.CRONITOR, Moment.START, execution, group, now);
+            if (!group.isBackfill()) {
+                tell(Channel.CRONITOR, Moment.START, execution, group, now);
+            }
         });
     }
 
@@ -61,6 +63,12 @@ public final class NotificationPolicy {
             return; // it never ran, or there is nothing new to say
         }
         Moment moment = wasLost ? Moment.LATE : Moment.END;
+        if (group.isBackfill()) { // its successes are no all-clear, and may be thousands
+            if (failed(execution) || wasLost) {
+                send(entry, moment, Notice.about(execution, group.executions()), "failed", now, now);
+            }
+            return;
+        }
         tell(Channel.CRONITOR, moment, execution, group, now); // without an end, Cronitor reports the run as hanging
         if (rules.channels().isEmpty() && rules.routes().isEmpty()
                 || !rules.repeat().isZero() && counted(entry, group, execution, moment, now)) {

@@ -58,7 +58,9 @@ public record RunWatch(Jobs jobs, Writes writes) {
 
     /** A node has taken the execution, or reports its end. */
     public void started(JobEntry entry, Execution run, Instant now) {
-        change(entry, now, rules -> rules.started(run));
+        if (run.input().backfill().isEmpty()) {
+            change(entry, now, rules -> rules.started(run));
+        }
     }
 
     public void settled(JobEntry entry, RunGroup group, Instant now) {

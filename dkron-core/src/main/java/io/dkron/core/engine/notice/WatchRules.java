@@ -109,7 +109,7 @@ record WatchRules(JobEntry job, Instant now) {
 
     /** Whether a group that has not ended has an attempt beyond the limit, even one that is being retried. */
     private boolean hasOverlongRun() {
-        return job.groups().values().stream()
+        return watchedGroups()
                 .flatMap(group -> group.executions().stream())
                 .filter(run -> run.state() != ExecutionState.WAITING)
                 .anyMatch(run -> endBy(run)
@@ -161,7 +161,7 @@ record WatchRules(JobEntry job, Instant now) {
                     "runs far longer than its usual " + text(watch.usual().orElseThrow()),
                     now);
         }
-        if (job.groups().isEmpty()) { // an older leader saw the run end, so how it ended is not known here
+        if (watchedGroups().findAny().isEmpty()) { // an older leader saw the run end, so how it ended is not known here
             return watch.changing(Kind.LONGEST, alert -> alert.closedAt(now).withTold(2));
         }
         return hasOverlongRun() ? tooLong(watch) : watch;
@@ -205,6 +205,7 @@ record WatchRules(JobEntry job, Instant now) {
 
     private Optional<Instant> endBy() {
         return job.unsettled().stream()
+                .filter(run -> run.input().backfill().isEmpty())
                 .filter(run -> run.state() != ExecutionState.WAITING)
                 .flatMap(run -> endBy(run).stream())
                 .min(Instant::compareTo);
@@ -216,8 +217,13 @@ record WatchRules(JobEntry job, Instant now) {
 
     private Optional<Instant> usualEnd() {
         return watch().usual()
-                .filter(any -> expect().has(Kind.UNUSUAL) && !job.groups().isEmpty())
-                .map(usual -> job.groups().firstEntry().getValue().at().plus(stretched(usual)));
+                .filter(any -> expect().has(Kind.UNUSUAL))
+                .flatMap(usual ->
+                        watchedGroups().findFirst().map(oldest -> oldest.at().plus(stretched(usual))));
+    }
+
+    private Stream<RunGroup> watchedGroups() {
+        return job.groups().values().stream().filter(group -> !group.isBackfill());
     }
 
     private Duration stretched(Duration time) {

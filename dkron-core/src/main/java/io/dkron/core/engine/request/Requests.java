@@ -41,6 +41,8 @@ public final class Requests {
     private final ChainRunRequests chainRunRequests;
     private final RunRequests runRequests;
     private final QueueRequests queueRequests;
+    private final HookRequests hookRequests;
+    private final BackfillRequests backfillRequests;
 
     /** @param jobsHeap most bytes of memory that all jobs together may take */
     public Requests(
@@ -56,7 +58,9 @@ public final class Requests {
             JobRequests jobRequests,
             ChainRunRequests chainRunRequests,
             RunRequests runRequests,
-            QueueRequests queueRequests) {
+            QueueRequests queueRequests,
+            HookRequests hookRequests,
+            BackfillRequests backfillRequests) {
         this.memory = memory;
         this.jobsHeap = jobsHeap;
         this.jobs = jobs;
@@ -70,6 +74,8 @@ public final class Requests {
         this.chainRunRequests = chainRunRequests;
         this.runRequests = runRequests;
         this.queueRequests = queueRequests;
+        this.hookRequests = hookRequests;
+        this.backfillRequests = backfillRequests;
     }
 
     /**
@@ -128,6 +134,12 @@ public final class Requests {
             replies.answer(asked, jobRequests.restore(restore, job -> missing(job, asked)));
         } else if (asked instanceof Event.ResumeChainRun resume) {
             replies.answer(asked, chainRunRequests.resume(resume));
+        } else if (asked instanceof Event.DeliverHook delivery) {
+            replies.answer(asked, hookRequests.deliver(delivery));
+        } else if (asked instanceof Event.StartBackfill start) {
+            replies.answer(asked, backfillRequests.start(start));
+        } else if (asked instanceof Event.StopBackfill stop) {
+            replies.answer(asked, backfillRequests.stop(stop));
         } else if (asked instanceof Event.Pause pause) {
             replies.answer(asked, jobRequests.pause(pause));
         } else if (asked instanceof Event.CancelExecutions cancel) {

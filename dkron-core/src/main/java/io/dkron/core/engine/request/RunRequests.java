@@ -109,7 +109,7 @@ public final class RunRequests {
     }
 
     /** The name to record with an execution; empty for the node's own requests. */
-    private static String callerOf(Event.Command asked) {
+    static String callerOf(Event.Command asked) {
         return asked.request().origin().map(Origin::caller).orElse("");
     }
 

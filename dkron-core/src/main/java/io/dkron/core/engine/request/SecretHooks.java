@@ -9,6 +9,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.SecretUse;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.kind.StoredKind;
@@ -70,6 +71,9 @@ public final class SecretHooks implements RecordHooks<Secret> {
                 .forEach((key, names) -> names.forEach(name -> fault(name, secrets.get(name), job, caller)
                         .filter(message -> !forPlugin || secrets.containsKey(name))
                         .ifPresent(message -> problems.add(new Problem("executor_config." + key, message)))));
+        job.get(JobFields.HOOK)
+                .flatMap(hook -> fault(hook.secret(), secrets.get(hook.secret()), job, caller))
+                .ifPresent(message -> problems.add(new Problem("hook.secret", message)));
         return problems;
     }
 

@@ -217,14 +217,16 @@ public final class GroupStarter {
     }
 
     private void started(JobEntry entry, RunGroup group, Instant now) {
-        results.books().started(entry, group, now);
-        entry.set(entry.state()
-                .with()
-                .lastGroup(group.number())
-                .status(JobStatus.RUNNING)
-                .live(entry.live())
-                .lastNodes(Placement.nodesToRemember(entry, group))
-                .addRecent(new RecentGroup(group.number(), now, JobStatus.RUNNING, Duration.ZERO), RECENT));
+        entry.set(entry.state().with().live(entry.live()));
+        if (!group.isBackfill()) {
+            results.books().started(entry, group, now);
+            entry.set(entry.state()
+                    .with()
+                    .lastGroup(group.number())
+                    .status(JobStatus.RUNNING)
+                    .lastNodes(Placement.nodesToRemember(entry, group))
+                    .addRecent(new RecentGroup(group.number(), now, JobStatus.RUNNING, Duration.ZERO), RECENT));
+        }
         retention.prune(entry);
         writes.put(entry.job());
     }

@@ -87,7 +87,9 @@ public final class Results implements ExecutionFinisher {
             delivery.forget(ended);
         }
         writes.put(ended);
-        count(entry, wasLost, ended);
+        if (!group.isBackfill()) {
+            count(entry, wasLost, ended);
+        }
         if (mayRetry && retries.wanted(entry, ended)) {
             retries.repeat(entry, ended, now);
         } else if (!neverStarted || !ended.isLeftOut() || group.ended()) { // not one message for each node left out
@@ -124,7 +126,9 @@ public final class Results implements ExecutionFinisher {
         boolean ended = group.ended();
         if (group.settled() && entry.groups().containsKey(group.number())) {
             entry.close(group.number());
-            books.settled(entry, group, now);
+            if (!group.isBackfill()) {
+                books.settled(entry, group, now);
+            }
         }
         jobs.lookAgain(entry);
         JobState state = entry.state();

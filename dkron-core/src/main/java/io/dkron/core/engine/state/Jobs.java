@@ -10,6 +10,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -18,11 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /** All jobs in memory: by name, by parent, and by when they are due. */
 public final class Jobs {
     private final Map<JobName, JobEntry> entries = new HashMap<>();
     private final Map<JobName, TreeSet<JobName>> children = new HashMap<>();
+    private final List<Consumer<JobEntry>> removalListeners = new ArrayList<>();
     private final DueQueue due = new DueQueue();
     private final DueQueue looks = new DueQueue();
     private final BiFunction<JobDefinition, Instant, Timetable> timetables;
@@ -95,8 +98,14 @@ public final class Jobs {
         writes.put(changed);
     }
 
+    /** The listener is called in the step that deletes a job. */
+    public void onRemoved(Consumer<JobEntry> listener) {
+        removalListeners.add(listener);
+    }
+
     /** Removes a job from memory. */
     public void remove(JobEntry entry) {
+        removalListeners.forEach(listener -> listener.accept(entry));
         unlink(entry);
         memory.changed(-entry.footprint());
         entries.remove(entry.name());

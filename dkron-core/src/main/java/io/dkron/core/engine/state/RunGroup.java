@@ -3,6 +3,7 @@ package io.dkron.core.engine.state;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobStatus;
@@ -66,6 +67,18 @@ public final class RunGroup {
 
     public Collection<Execution> executions() {
         return executions.values();
+    }
+
+    /** What all its executions work for. */
+    public RunInput input() {
+        return executions.isEmpty()
+                ? RunInput.NONE
+                : executions.get(executions.firstKey()).input();
+    }
+
+    /** Whether a backfill asked for it, or for the root of its chain run. Then it says nothing about the job's health. */
+    public boolean isBackfill() {
+        return input().backfill().isPresent();
     }
 
     /** Every execution has a result, though that of a lost one may change. */

@@ -1,0 +1,131 @@
+package io.dkron.core.engine.request;
+
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillPlan;
+import io.dkron.core.backfill.BackfillPlanner;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.backfill.BackfillRegistry;
+import io.dkron.core.engine.backfill.BackfillRunner;
+import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.placement.Placement;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.SizeLimits;
+import io.dkron.core.history.Change;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.ParameterValues;
+import io.dkron.core.problem.Problem;
+import io.dkron.core.problem.Validated;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/** Plans, starts and stops backfills on request. */
+public final class BackfillRequests {
+    private static final String SUBJECT = "backfill";
+
+    private final Jobs jobs;
+    private final Placement placement;
+    private final SizeLimits sizes;
+    private final BackfillRegistry registry;
+    private final BackfillRunner runner;
+    private final ChangeLog changes;
+
+    public BackfillRequests(
+            Jobs jobs,
+            Placement placement,
+            SizeLimits sizes,
+            BackfillRegistry registry,
+            BackfillRunner runner,
+            ChangeLog changes) {
+        this.jobs = jobs;
+        this.placement = placement;
+        this.sizes = sizes;
+        this.registry = registry;
+        this.runner = runner;
+        this.changes = changes;
+    }
+
+    Outcome start(Event.StartBackfill event) {
+        Optional<JobEntry> found = jobs.find(event.job());
+        if (found.isEmpty()) {
+            return new Outcome.JobNotFound(event.job());
+        }
+        JobEntry entry = found.get();
+        String id = Backfill.idOf(entry.state().uid() + " " + event.request().id());
+        Optional<Backfill> repeated = registry.find(id).filter(known -> !event.dryRun());
+        if (repeated.isPresent()) {
+            return new Outcome.BackfillStored(repeated.get());
+        }
+        Validated<SortedMap<String, String>> params =
+                ParameterValues.resolve(entry.definition(), event.wanted().params());
+        Validated<BackfillPlan> plan = BackfillPlanner.plan(
+                entry.job(),
+                entry.timetable(),
+                event.wanted(),
+                () -> registry.covered(entry.state().uid()),
+                event.now());
+        List<Problem> problems = Stream.concat(plan.problems().stream(), params.problems().stream())
+                .toList();
+        if (!problems.isEmpty()) {
+            return new Outcome.Invalid(problems);
+        }
+        if (event.dryRun()) {
+            return new Outcome.BackfillPlanned(plan.orThrow());
+        }
+        Backfill backfill = new Backfill(
+                id,
+                entry.name(),
+                entry.state().uid(),
+                event.now(),
+                RunRequests.callerOf(event),
+                event.wanted().withoutParams(),
+                params.orThrow(),
+                plan.orThrow().size(),
+                Backfill.Cursor.START);
+        return refusal(entry, plan.orThrow()).orElseGet(() -> store(event, backfill, plan.orThrow()));
+    }
+
+    private Optional<Outcome> refusal(JobEntry entry, BackfillPlan plan) {
+        JobDefinition job = entry.definition();
+        if (job.disabled()) {
+            return Optional.of(new Outcome.JobDisabled(entry.name()));
+        }
+        if (!placement.canPlace(job) && placement.away(job).isEmpty()) {
+            return Optional.of(new Outcome.NoTarget(entry.name()));
+        }
+        if (!sizes.holds(StoredKinds.BACKFILL_PLANS.write(plan))) {
+            return Optional.of(new Outcome.CapacityExceeded(
+                    "So many instants are too large for the store. Choose a shorter time."));
+        }
+        return registry.makeRoom(plan.size()).map(Outcome.CapacityExceeded::new);
+    }
+
+    private Outcome store(Event.StartBackfill event, Backfill backfill, BackfillPlan plan) {
+        registry.add(backfill, plan);
+        String detail = backfill.id() + ": " + plan.size() + " instants from "
+                + event.wanted().from() + " to " + event.wanted().to();
+        changes.note(event, new Change.Subject(SUBJECT, backfill.job().value()), "started", detail);
+        return new Outcome.BackfillStored(backfill);
+    }
+
+    Outcome stop(Event.StopBackfill event) {
+        if (jobs.find(event.job()).isEmpty()) {
+            return new Outcome.JobNotFound(event.job());
+        }
+        Optional<Backfill> found =
+                registry.find(event.id()).filter(backfill -> backfill.job().equals(event.job()));
+        if (found.isEmpty()) {
+            return new Outcome.ExecutionNotFound(event.job());
+        }
+        if (found.get().state() == Backfill.State.RUNNING) {
+            changes.note(event, new Change.Subject(SUBJECT, event.job().value()), "stopped", event.id());
+        }
+        String caller = RunRequests.callerOf(event);
+        runner.stop(event.id(), caller.isEmpty() ? "on request" : "by " + caller, event.now());
+        return new Outcome.BackfillStored(registry.find(event.id()).orElseThrow());
+    }
+}

@@ -1,0 +1,149 @@
+package io.dkron.jaxrs.api;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillJson;
+import io.dkron.core.backfill.BackfillRequest;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.json.Json;
+import io.dkron.core.problem.Validated;
+import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.message.Bodies;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.message.Parameters;
+import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.OutcomeMapper;
+import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.BackfillService;
+import io.dkron.server.service.JobService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** The backfills of a job. */
+@Path("v1/jobs/{job}/backfills")
+@ApplicationScoped
+public class BackfillsResource {
+    private static final long MAX_BODY = 64 << 10;
+
+    @Inject
+    private JobService jobs;
+
+    @Inject
+    private BackfillService backfills;
+
+    @GET
+    @Needs(Role.READ)
+    public Response list(@Context HttpServletRequest http, @PathParam("job") String job) {
+        Call call = Call.of(http);
+        Parameters in = new Parameters(call.query());
+        Parameters.Rows rows = in.rows();
+        in.check();
+        List<Backfill> all = backfills.of(job(job));
+        return Rendered.counted(
+                        call.ok(Json.write(
+                                rows.of(all).stream().map(BackfillJson::shown).toList())),
+                        call,
+                        all.size(),
+                        rows)
+                .build();
+    }
+
+    @GET
+    @Path("{id}")
+    @Needs(Role.READ)
+    public Response get(@Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
+        return Call.of(http)
+                .ok(json(backfills.find(job(job), id).orElseThrow(() -> notFound(job))))
+                .build();
+    }
+
+    @POST
+    @Needs(Role.RUN)
+    public CompletionStage<Response> start(
+            @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
+        Call call = Call.of(http);
+        Validated<BackfillRequest> wanted =
+                BackfillRequest.parse(Json.object(Json.readSent(Bodies.read(body, MAX_BODY))));
+        if (!wanted.problems().isEmpty()) {
+            throw ApiProblem.fields(ProblemType.INVALID_BACKFILL, wanted.problems());
+        }
+        return Failures.answered(
+                call,
+                backfills
+                        .start(
+                                Headers.request(call),
+                                new JobName(job),
+                                wanted.orThrow(),
+                                call.query().flag("dry_run"))
+                        .thenApply(outcome -> started(call, outcome)));
+    }
+
+    private static Response started(Call call, Outcome outcome) {
+        if (outcome instanceof Outcome.BackfillPlanned planned) {
+            return call.ok(Json.write(
+                            Map.of("instants", BackfillJson.texts(planned.plan().instants()))))
+                    .build();
+        }
+        if (outcome instanceof Outcome.BackfillStored stored) {
+            Backfill backfill = stored.backfill();
+            return call.answer(201, json(backfill))
+                    .header(
+                            "Location",
+                            call.prefix().link(Headers.location(backfill.job()) + "/backfills/" + backfill.id()))
+                    .build();
+        }
+        if (outcome instanceof Outcome.Invalid invalid) {
+            throw ApiProblem.fields(ProblemType.INVALID_BACKFILL, invalid.problems());
+        }
+        return OutcomeMapper.of(call, outcome);
+    }
+
+    @DELETE
+    @Path("{id}")
+    @Needs(Role.RUN)
+    public CompletionStage<Response> stop(
+            @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
+        Call call = Call.of(http);
+        return Failures.answered(
+                call,
+                backfills.stop(Headers.repeatable(call), new JobName(job), id).thenApply(outcome -> {
+                    if (outcome instanceof Outcome.ExecutionNotFound) {
+                        throw notFound(job);
+                    }
+                    return outcome instanceof Outcome.BackfillStored stored
+                            ? call.ok(json(stored.backfill())).build()
+                            : OutcomeMapper.of(call, outcome);
+                }));
+    }
+
+    private Job job(String name) {
+        return jobs.find(new JobName(name))
+                .orElseThrow(() -> ApiProblem.jobNotFound(name))
+                .job();
+    }
+
+    private static byte[] json(Backfill backfill) {
+        return Json.write(BackfillJson.shown(backfill));
+    }
+
+    private static ApiProblem notFound(String job) {
+        return ApiProblem.of(ProblemType.NOT_FOUND, "Job " + job + " has no such backfill.");
+    }
+}

@@ -1,0 +1,202 @@
+package io.dkron.server.hook;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Origin;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
+import io.dkron.core.hook.HookDelivery;
+import io.dkron.core.hook.HookLog;
+import io.dkron.core.hook.HookPayloadReader;
+import io.dkron.core.hook.HookRequest;
+import io.dkron.core.hook.HookVerifier;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobHook;
+import io.dkron.core.job.JobName;
+import io.dkron.server.secret.CannotOpenException;
+import io.dkron.server.secret.SecretDirectory;
+import io.dkron.server.service.CatalogJob;
+import io.dkron.server.service.JobService;
+import io.dkron.server.service.LeaderRoute;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/** Takes deliveries to the webhooks of jobs (protocol P33). Thread-safe. */
+public final class HookReceiver {
+    private static final System.Logger LOG = System.getLogger(HookReceiver.class.getName());
+    private static final int DELIVERIES_PER_MINUTE = 60;
+    private static final int WRONG_TOKENS_PER_MINUTE = 10;
+
+    /** What the sender is told. */
+    public sealed interface Reply {
+        /** The sender has not proved that it knows the secret of this job's hook, or there is no such hook. */
+        record Unauthorized() implements Reply {}
+
+        /** @param retryAfter when the next request can pass */
+        record Throttled(Duration retryAfter) implements Reply {}
+
+        record Handled(HookDelivery delivery) implements Reply {}
+
+        /** The leader could not decide. */
+        record Failed(Outcome outcome) implements Reply {}
+    }
+
+    private final JobService jobs;
+    private final SecretDirectory secrets;
+    private final LeaderRoute leader;
+    private final Function<JobName, Optional<HookLog>> logs;
+    private final InstantSource clock;
+    private final RateLimiter runs;
+    private final RateLimiter notes;
+    private final RateLimiter guesses;
+    private final RateLimiter warnings;
+
+    /** @param logs reads the stored list of a job's deliveries */
+    public HookReceiver(
+            JobService jobs,
+            SecretDirectory secrets,
+            LeaderRoute leader,
+            Function<JobName, Optional<HookLog>> logs,
+            InstantSource clock,
+            LongSupplier nanoTime) {
+        this.jobs = jobs;
+        this.secrets = secrets;
+        this.leader = leader;
+        this.logs = logs;
+        this.clock = clock;
+        runs = new RateLimiter(DELIVERIES_PER_MINUTE, nanoTime);
+        notes = new RateLimiter(DELIVERIES_PER_MINUTE, nanoTime);
+        guesses = new RateLimiter(WRONG_TOKENS_PER_MINUTE, nanoTime);
+        warnings = new RateLimiter(1, nanoTime);
+    }
+
+    /** The last deliveries to the job, newest first. */
+    public List<HookDelivery> deliveries(Job job) {
+        return logs.apply(job.name())
+                .filter(log -> log.jobUid().equals(job.state().uid()))
+                .map(HookLog::deliveries)
+                .orElse(List.of());
+    }
+
+    /** @param request with a random id, the deadline and the sender's address; its caller does not count */
+    public CompletionStage<Reply> receive(Request request, JobName name, HookRequest delivery) {
+        String address = request.origin().map(Origin::address).orElse("");
+        // Before the job is looked up, so that a 429 does not tell whether it exists.
+        boolean guess = delivery.token().isPresent();
+        if (guess && !guesses.tryAcquire(address)) {
+            return done(new Reply.Throttled(guesses.interval()));
+        }
+        Optional<Job> job = jobs.find(name).map(CatalogJob::job);
+        Optional<JobHook> hook = job.flatMap(found -> found.definition().get(JobFields.HOOK));
+        if (hook.isEmpty()) {
+            return done(new Reply.Unauthorized());
+        }
+        HookVerifier.Verdict verdict = verify(job.get(), hook.get(), delivery);
+        if (verdict instanceof HookVerifier.Verdict.Authentic authentic) {
+            if (guess) {
+                guesses.release(address);
+            }
+            HookDelivery received = new HookDelivery(
+                    clock.instant(), delivery.label(), address, HookDelivery.Result.STARTED, "", OptionalLong.empty());
+            return accept(
+                    new Verified(request, job.get(), hook.get(), received), authentic.identity(), delivery.body());
+        }
+        if (verdict instanceof HookVerifier.Verdict.Refused refused && warnings.tryAcquire(name.value())) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "webhook refused job={0} address={1} reason=\"{2}\"",
+                    name,
+                    address,
+                    refused.reason());
+        }
+        return done(new Reply.Unauthorized());
+    }
+
+    private HookVerifier.Verdict verify(Job job, JobHook hook, HookRequest delivery) {
+        try {
+            return HookVerifier.verify(
+                    hook.verify(), secrets.open(hook.secret(), job.definition()), delivery, clock.instant());
+        } catch (CannotOpenException e) {
+            return new HookVerifier.Verdict.Refused(e.getMessage());
+        }
+    }
+
+    private record Verified(Request request, Job job, JobHook hook, HookDelivery delivery) {
+        String uid() {
+            return job.state().uid();
+        }
+    }
+
+    private CompletionStage<Reply> accept(Verified verified, Optional<String> identity, byte[] body) {
+        HookPayloadReader.Payload payload = HookPayloadReader.read(verified.hook(), body);
+        if (payload instanceof HookPayloadReader.Payload.NoRun none) {
+            return note(verified, none.result(), none.reason());
+        }
+        if (!runs.tryAcquire(verified.uid())) {
+            return done(new Reply.Throttled(runs.interval()));
+        }
+        // A client's own key cannot contain a tab, so no client can take this id first.
+        String id = identity.map(own -> "hook\t" + verified.uid() + "\t" + own)
+                .orElse(verified.request().id());
+        return ask(
+                        verified,
+                        id,
+                        identity.isPresent(),
+                        verified.delivery(),
+                        ((HookPayloadReader.Payload.Run) payload).params())
+                .thenCompose(outcome -> {
+                    if (outcome instanceof Outcome.Repeated) {
+                        runs.release(verified.uid()); // or a replayed delivery could crowd out new ones
+                        return note(verified, HookDelivery.Result.REPEATED, "an earlier copy of it was accepted");
+                    }
+                    if (outcome instanceof Outcome.Delivered delivered) {
+                        return done(new Reply.Handled(delivered.delivery()));
+                    }
+                    return done(
+                            outcome instanceof Outcome.JobNotFound
+                                    ? new Reply.Unauthorized()
+                                    : new Reply.Failed(outcome));
+                });
+    }
+
+    /** Lists a delivery that starts nothing. Its outcome is known here, so the sender gets it even if it cannot be listed. */
+    private CompletionStage<Reply> note(Verified verified, HookDelivery.Result result, String reason) {
+        HookDelivery delivery = verified.delivery().with(result, reason);
+        Reply reply = new Reply.Handled(delivery);
+        return notes.tryAcquire(verified.uid())
+                ? ask(verified, verified.request().id(), false, delivery, Map.of())
+                        .thenApply(listed -> reply)
+                : done(reply);
+    }
+
+    private CompletionStage<Outcome> ask(
+            Verified verified, String id, boolean forADay, HookDelivery delivery, Map<String, Object> params) {
+        Request sent = verified.request();
+        Optional<Origin> origin = sent.origin()
+                .map(from -> new Origin("webhook", verified.hook().verify().text(), from.address(), from.client()));
+        Request request = new Request(id, forADay, sent.until(), Caller.SYSTEM, origin, sent.receipt());
+        return leader.ask(
+                request,
+                now -> new Event.DeliverHook(
+                        now,
+                        request,
+                        verified.job().name(),
+                        verified.uid(),
+                        verified.hook().secret(),
+                        delivery,
+                        params));
+    }
+
+    private static CompletionStage<Reply> done(Reply reply) {
+        return CompletableFuture.completedStage(reply);
+    }
+}

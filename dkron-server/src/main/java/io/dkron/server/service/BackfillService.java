@@ -1,0 +1,41 @@
+package io.dkron.server.service;
+
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillRequest;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.kind.RecordCache;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Reads backfills from this server's copy, and lets the leader start and stop them. Thread-safe. */
+public record BackfillService(RecordCache cache, LeaderRoute leader) {
+    /** Newest first. */
+    public List<Backfill> of(Job job) {
+        return cache.all(StoredKinds.BACKFILLS).values().stream()
+                .filter(backfill -> backfill.jobUid().equals(job.state().uid()))
+                .sorted(Comparator.comparing(Backfill::createdAt).reversed())
+                .toList();
+    }
+
+    public Optional<Backfill> find(Job job, String id) {
+        return cache.find(StoredKinds.BACKFILLS, id)
+                .filter(backfill -> backfill.jobUid().equals(job.state().uid()));
+    }
+
+    /** See {@link Event.StartBackfill}. */
+    public CompletionStage<Outcome> start(Request request, JobName job, BackfillRequest wanted, boolean dryRun) {
+        return leader.ask(request, now -> new Event.StartBackfill(now, request, job, wanted, dryRun));
+    }
+
+    /** See {@link Event.StopBackfill}. */
+    public CompletionStage<Outcome> stop(Request request, JobName job, String id) {
+        return leader.ask(request, now -> new Event.StopBackfill(now, request, job, id));
+    }
+}
