@@ -17,6 +17,8 @@ import picocli.CommandLine.Spec;
             JobGetCommand.class,
             ApplyCommand.class,
             JobRunCommand.class,
+            JobBackfillCommand.class,
+            JobDeliveriesCommand.class,
             JobLogsCommand.class,
             JobHistoryCommand.class,
             JobNodesCommand.class,

@@ -1,0 +1,152 @@
+package io.dkron.cli.job;
+
+import io.dkron.cli.client.ApiClient;
+import io.dkron.cli.client.Call;
+import io.dkron.cli.client.Fields;
+import io.dkron.cli.print.Safe;
+import io.dkron.core.json.Json;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dkron job backfill}. */
+@Command(
+        name = "backfill",
+        description = {
+            "Run a job once for each instant that its schedule had in a past time, and show the progress.",
+            "Without --from and --to, list the job's backfills. Exits with 0 if all runs succeeded, with 1 otherwise."
+        })
+final class JobBackfillCommand extends ApiCommand {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final int BAR_WIDTH = 30;
+
+    @Parameters(paramLabel = "<job>")
+    private String name;
+
+    @Option(names = "--from", paramLabel = "<time>", description = "a date in the job's zone, or an RFC 3339 time")
+    private Optional<String> from = Optional.empty();
+
+    @Option(names = "--to", paramLabel = "<time>", description = "likewise; that day or time is included")
+    private Optional<String> to = Optional.empty();
+
+    @Option(names = "--parallel", paramLabel = "<n>", description = "how many instants run at once (default: 1)")
+    private int parallel = 1;
+
+    @Option(names = "--only", paramLabel = "missed", description = "only instants that were missed and not made up for")
+    private String only = "";
+
+    @Option(names = "--chain", description = "run the job's followers too")
+    private boolean chain;
+
+    @Option(
+            names = {"-p", "--param"},
+            paramLabel = "<name=value>",
+            description = "a parameter for all runs; repeatable")
+    private Map<String, String> params = new LinkedHashMap<>();
+
+    @Option(names = "--dry-run", description = "list the instants, and run nothing")
+    private boolean dryRun;
+
+    @Option(
+            names = "--wait",
+            negatable = true,
+            defaultValue = "true",
+            fallbackValue = "true",
+            description = "wait for the end (default); the backfill goes on without this command")
+    private boolean wait;
+
+    @Option(names = "--stop", paramLabel = "<id>", description = "stop this backfill; runs that have started finish")
+    private Optional<String> stop = Optional.empty();
+
+    JobBackfillCommand(Surroundings surroundings) {
+        super(surroundings);
+    }
+
+    @Override
+    protected int run(ApiClient api) {
+        if (from.isPresent() != to.isPresent()) {
+            throw wrong("give both --from and --to");
+        }
+        if (stop.isPresent() && (from.isPresent() || dryRun)) {
+            throw wrong("--stop takes no other option");
+        }
+        if (stop.isPresent()) {
+            out().println(summary(api.ask(Call.delete(path(stop.get()))).object()));
+            return OK;
+        }
+        if (from.isEmpty()) {
+            api.ask(Call.get(Call.job(name, "/backfills"))).objects().forEach(each -> out().println(summary(each)));
+            return OK;
+        }
+        byte[] body = Json.write(Map.of(
+                "from",
+                from.get(),
+                "to",
+                to.get(),
+                "parallel",
+                parallel,
+                "only",
+                only,
+                "chain",
+                chain,
+                "params",
+                params));
+        Map<String, Object> answer = api.ask(
+                        Call.post(Call.job(name, dryRun ? "/backfills?dry_run" : "/backfills"), body))
+                .object();
+        if (dryRun) {
+            Fields.strings(answer, "instants").forEach(at -> out().println(Safe.text(at)));
+            return OK;
+        }
+        out().println(summary(answer));
+        return wait ? follow(api, answer) : OK;
+    }
+
+    private int follow(ApiClient api, Map<String, Object> created) {
+        Map<String, Object> backfill = created;
+        String shown = bar(created);
+        boolean terminal = surroundings().terminal().person();
+        while (Set.of("running", "stopping").contains(Fields.text(backfill, "state"))) {
+            surroundings().pause().sleep(POLL_INTERVAL);
+            backfill = api.ask(Call.get(path(Fields.text(created, "id")))).object();
+            if (terminal || !bar(backfill).equals(shown)) {
+                shown = bar(backfill);
+                out().print(terminal ? "\r" + shown : shown + "\n");
+                out().flush();
+            }
+        }
+        if (backfill != created) {
+            out().println((terminal ? "\n" : "") + summary(backfill));
+        }
+        List<String> failed = Fields.strings(backfill, "failed");
+        failed.forEach(at -> out().println(surroundings().terminal().red("failed: " + Safe.text(at))));
+        return failed.isEmpty() && Fields.text(backfill, "state").equals("finished") ? OK : FAILED;
+    }
+
+    private String path(String id) {
+        return Call.job(name, "/backfills/" + Call.encoded(id));
+    }
+
+    private static String bar(Map<String, Object> backfill) {
+        int total = Integer.parseInt(Fields.number(backfill, "total"));
+        int ended = Integer.parseInt(Fields.number(backfill, "succeeded"))
+                + Fields.list(backfill, "failed").size();
+        int filled = total == 0 ? BAR_WIDTH : BAR_WIDTH * ended / total;
+        return "[" + "#".repeat(filled) + "-".repeat(BAR_WIDTH - filled) + "] " + ended + "/" + total;
+    }
+
+    private static String summary(Map<String, Object> backfill) {
+        String reason = Fields.text(backfill, "reason");
+        return Safe.text("backfill " + Fields.text(backfill, "id") + " from " + Fields.text(backfill, "from") + " to "
+                + Fields.text(backfill, "to")
+                + ": " + Fields.text(backfill, "state") + (reason.isEmpty() ? "" : " (" + reason + ")") + ", "
+                + Fields.number(backfill, "succeeded") + " of " + Fields.number(backfill, "total") + " succeeded, "
+                + Fields.list(backfill, "failed").size() + " failed");
+    }
+}
