@@ -37,7 +37,8 @@ const HISTORY = 200;
 const FIRINGS = 10;
 const MISSED = 20;
 const REVISIONS = 50;
-const TABS = ['history', 'definition', 'changes', 'chain'];
+const TABS = ['history', 'definition', 'changes', 'chain', 'backfills', 'deliveries'];
+const LOADED_TABS = ['backfills', 'deliveries']; // each has a module job-NAME.js with read() and view()
 const SHORTEST_LINE = 60 * 1000; // minimum length of the time line
 
 class Job extends Page {
@@ -78,13 +79,13 @@ class Job extends Page {
         history.pushState(null, '', prefixed(this.#address(changed)));
         this.#readAddress();
         this.#draw();
-        if (changed.tab === 'chain' || changed.tab === 'changes') {
+        if (['chain', 'changes', ...LOADED_TABS].includes(changed.tab)) {
             this.reload();
         }
     }
 
     async read(signal) {
-        const [job, executions, schedule, missed, chain, revisions, isSecret] = await Promise.all([
+        const [job, executions, schedule, missed, chain, revisions, isSecret, loadedTab] = await Promise.all([
             get(jobApi(this.name), { signal }),
             get(`${jobApi(this.name, 'executions')}?_end=${HISTORY}&output_size_limit=0`, { signal }),
             get(`${jobApi(this.name, 'schedule')}?count=${FIRINGS}`, { signal }),
@@ -92,9 +93,17 @@ class Job extends Page {
             this.tab === 'chain' ? this.#readChain(signal) : this.chain ?? null,
             this.tab === 'changes' ? get(`${jobApi(this.name, 'revisions')}?_end=${REVISIONS}`, { signal }) : this.revisions ?? null,
             this.isSecret ?? Promise.all(['/v1/executors', '/v1/processors'].map((url) => installed(url, signal))).then((offers) => secretKeysOf(offers.flat())),
+            LOADED_TABS.includes(this.tab) ? this.#readTab(this.tab, signal) : null,
             loadJobFields(signal),
         ]);
-        return { job, executions, schedule, missed, chain, revisions, isSecret };
+        return { job, executions, schedule, missed, chain, revisions, isSecret, loadedTab };
+    }
+
+    async #readTab(tab, signal) {
+        const { read, view } = await import(`./job-${tab}.js`);
+        const rows = await read(this.name, signal);
+        this.reloadSoon(3000); // no event tells of them
+        return { tab, rows, view };
     }
 
     async #readChain(signal) {
@@ -199,6 +208,7 @@ class Job extends Page {
             definition: el('div', { class: 'definition' }),
             changes: el('section', { class: 'panel', 'aria-labelledby': 'h-changes' }),
             chain: el('div', { class: 'chain-panes' }),
+            ...Object.fromEntries(LOADED_TABS.map((tab) => [tab, el('section', { class: 'panel', 'aria-labelledby': `h-${tab}` })])),
         };
         this.about = el('div', { class: 'job-about' });
         this.body.append(this.about, this.tabs, ...Object.values(this.panes));
@@ -282,7 +292,9 @@ class Job extends Page {
 
     #drawTabs() {
         const { job } = this;
-        setChildren(this.tabs, this.#address({}), () => TABS.map((tab) => el('a', {
+        const offered = { backfills: canBackfill(job), deliveries: Boolean(job.hook) };
+        const tabs = TABS.filter((tab) => tab === this.tab || offered[tab] !== false);
+        setChildren(this.tabs, `${tabs} ${this.#address({})}`, () => tabs.map((tab) => el('a', {
             href: this.#address({ tab }), 'aria-current': tab === this.tab ? 'page' : null,
             on: { click: (event) => {
                 if (!event.ctrlKey && !event.metaKey && !event.shiftKey) {
@@ -297,6 +309,9 @@ class Job extends Page {
             setChildren(this.panes.definition, JSON.stringify([{ ...job, recent: 0, next: 0, status: 0 }, this.schedule.description, this.schedule.misfire_grace]), () => definitionView(job, this.schedule, this.isSecret));
         } else if (this.tab === 'changes' && this.revisions) {
             setChildren(this.panes.changes, JSON.stringify(this.revisions), () => revisionsView(job, this.revisions, () => this.reload()));
+        } else if (this.tab === this.loadedTab?.tab) {
+            const { rows, view } = this.loadedTab;
+            setChildren(this.panes[this.tab], JSON.stringify(rows), () => view(job, rows, () => this.reload()));
         } else if (this.tab === 'chain' && this.chain) {
             this.#drawChain();
         }
@@ -325,8 +340,22 @@ class Job extends Page {
         setChildren(this.notRun, JSON.stringify(missed), () => [
             el('div', { class: 'panel-head' }, el('h2', { id: 'h-missed' }, say('missed.title')),
                 el('span', { class: 'muted count' }, say('missed.counts', number(job.missed_count ?? 0), number(job.skipped_count ?? 0)))),
-            el('ul', { class: 'missed' }, missed.map((record) => missedRow(record, job.timezone))),
+            el('ul', { class: 'missed' }, missed.map((record) => missedRow(record, job.timezone, this.#runMissedButton(record)))),
         ]);
+    }
+
+    #runMissedButton(record) {
+        const { job } = this;
+        // The time of a skipped webhook or manual run has a fraction, and is no instant of the schedule.
+        if (!canBackfill(job) || roleRefusal('run', job) || record.reason === 'rollback' || record.first.includes('.')) {
+            return null;
+        }
+        const button = actionButton('run', say('backfills.missed.run'), async () => {
+            if (await (await import(`./job-backfills.js`)).runMissed(job, record, button)) {
+                this.#go({ tab: 'backfills' });
+            }
+        }, true);
+        return button;
     }
 
     #drawSchedule() {
@@ -521,7 +550,7 @@ function countsOf(job, shown) {
 
 /** The word for an execution's trigger. */
 export function triggerWord(trigger) {
-    const known = ['schedule', 'manual', 'dependent', 'retry', 'create'];
+    const known = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook'];
     return known.includes(trigger) ? say(`trigger.${trigger}`) : bdi(trigger ?? '');
 }
 
@@ -543,11 +572,16 @@ function firings(job, schedule) {
     }));
 }
 
-function missedRow(record, zone) {
+/** Whether the job's schedule has past instants. */
+function canBackfill({ schedule, parent_job: parent, needs }) {
+    return !parent && !needs && !/^(@manually|@after |$)/.test(schedule ?? '');
+}
+
+function missedRow(record, zone, action) {
     const [first, last] = [instant(record.first), instant(record.last)];
     return el('li', { class: 'is-missed' }, statusIcon('missed'),
-        el('span', {}, missedWords(record), el('span', { class: 'muted below' },
-            timeNode(first, zone), first === last ? null : [' \u2013 ', timeNode(last, zone)])));
+        el('span', { class: 'grow' }, missedWords(record), el('span', { class: 'muted below' },
+            timeNode(first, zone), first === last ? null : [' \u2013 ', timeNode(last, zone)])), action);
 }
 
 function chainNodes(chain, { structureGraph }) {

@@ -88,6 +88,9 @@ export function applyJob(job, event) {
  * maintained by this function.
  */
 export function applyExecution(job, execution, known) {
+    if (execution.backfill) {
+        return false; // it does not change the job's status
+    }
     const group = String(execution.group);
     const recent = (job.recent ??= []);
     let cell = recent.find((entry) => entry.group === group);

@@ -302,7 +302,7 @@ function factsOf(execution) {
     const started = instant(execution.started_at);
     const ended = instant(execution.finished_at);
     const due = instant(execution.scheduled_at);
-    const trigger = ['schedule', 'manual', 'dependent', 'retry', 'create'].includes(execution.trigger) ? say(`trigger.${execution.trigger}`) : bdi(execution.trigger ?? '');
+    const trigger = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook'].includes(execution.trigger) ? say(`trigger.${execution.trigger}`) : bdi(execution.trigger ?? '');
     return [
         fact(say('run.node'), el('a', { href: nodeTimeline(execution.node_name, started, ended), title: say('runs.onNode.then', plain(execution.node_name)) }, bdi(execution.node_name))),
         execution.worker ? fact(say('run.worker'), bdi(execution.worker)) : null,

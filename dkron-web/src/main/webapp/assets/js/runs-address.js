@@ -6,7 +6,7 @@ const CONTEXT = HOUR / 2;
 /** @type {Record<string, number>} */
 export const RANGES = { '1h': HOUR, '6h': 6 * HOUR, '24h': 24 * HOUR, '7d': 168 * HOUR, all: Infinity };
 export const STATES = ['failed', 'missed', 'running', 'waiting', 'success', 'cancelled'];
-export const TRIGGERS = ['schedule', 'manual', 'dependent', 'retry', 'create'];
+export const TRIGGERS = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook'];
 export const VIEWS = ['list', 'jobs', 'nodes'];
 
 const DEFAULTS = { view: 'list', range: '24h', state: '', q: '', job: '', owner: '', node: '', trigger: '', cursor: '' };

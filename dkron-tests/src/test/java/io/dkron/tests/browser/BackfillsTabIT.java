@@ -1,0 +1,92 @@
+package io.dkron.tests.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Node;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** The tabs Backfills and Webhook of a job's page. */
+@ResourceLock(Chromium.ONE_AT_A_TIME)
+@ResourceLock(Site.USED)
+class BackfillsTabIT {
+    private final Node server = Site.get().follower();
+    private final Api api = server.api();
+    private final Jobs jobs = new Jobs(api);
+    private final Visitor visitor = new Visitor(server.url());
+
+    @AfterEach
+    void gone() {
+        visitor.close();
+        jobs.close();
+        api.delete("/v1/secrets/tab-hook");
+    }
+
+    @Test
+    void aBackfillIsPreviewedStartedAndFollowed() {
+        jobs.save(Api.shell("tab-backfill", "0 0 6 1 1 *", "test $DKRON_SCHEDULED_DATE != 2021-01-01"));
+        visitor.open("/ui/jobs/tab-backfill");
+        visitor.at(".tabs >> text=Backfills").click();
+        visitor.at("button:has-text('New backfill')").click();
+        visitor.page.getByLabel("First day").fill("2020-01-01");
+        visitor.page.getByLabel("Last day").fill("2022-12-31");
+        assertThat(visitor.at("dialog [role=status]")).hasText("This starts 3 runs.");
+        visitor.photograph("backfill-form");
+        visitor.at("dialog button[type=submit]").click();
+
+        assertThat(visitor.at("[aria-labelledby=h-backfills] tbody tr")).containsText("Finished");
+        assertThat(visitor.at("[aria-labelledby=h-backfills] tbody tr")).containsText("2 of 3 succeeded");
+        visitor.findsItAccessible();
+        visitor.photograph("backfills");
+        visitor.heardNoComplaint();
+    }
+
+    @Test
+    void aMissedRunIsMadeUpFor() {
+        String suspension = api.post("/v1/suspensions", "{\"jobs\":\"tab-missed\",\"reason\":\"test\"}")
+                .json()
+                .path("id")
+                .asText();
+        jobs.save(
+                Api.shell("tab-missed", "@at " + Instant.now().plusSeconds(3).truncatedTo(ChronoUnit.SECONDS), "true"));
+        await("the miss")
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> !api.get("/v1/jobs/tab-missed/missed").json().isEmpty());
+        api.delete("/v1/suspensions/" + suspension);
+
+        visitor.open("/ui/jobs/tab-missed");
+        visitor.at(".missed button").click();
+        assertThat(visitor.at("dialog")).containsText("This starts 1 run, for");
+        visitor.photograph("missed-run");
+        visitor.at("dialog button[type=submit]").click();
+
+        assertThat(visitor.at("[aria-labelledby=h-backfills] tbody tr")).containsText("1 of 1 succeeded");
+        visitor.heardNoComplaint();
+    }
+
+    @Test
+    void deliveriesAreListedAsText() {
+        api.send("PUT", "/v1/secrets/tab-hook", "{\"value\":\"open-sesame\"}".getBytes(UTF_8));
+        ObjectNode job = Api.shell("tab-hook", "@manually", "true");
+        jobs.save(job.set(
+                "hook", Api.parse("{\"secret\":\"tab-hook\",\"verify\":\"token\",\"when\":{\"/a\":\"<i>b</i>\"}}")));
+        api.post("/v1/hooks/tab-hook", "{\"a\":\"<i>b</i>\"}", "X-Gitlab-Token", "open-sesame");
+        api.post("/v1/hooks/tab-hook", "{}", "X-Gitlab-Token", "open-sesame", "Idempotency-Key", "<img src=x>");
+
+        visitor.open("/ui/jobs/tab-hook?tab=deliveries");
+
+        assertThat(visitor.at("[aria-labelledby=h-deliveries] tbody tr"))
+                .containsText(new String[] {"Ignored/a is not \"<i>b</i>\"<img src=x>", "Started"});
+        visitor.findsItAccessible();
+        visitor.photograph("deliveries");
+        visitor.heardNoComplaint();
+    }
+}

@@ -1,0 +1,174 @@
+// The tab of a job's backfills, and the dialogs that start one.
+
+import { about, doing } from './actions.js';
+import { jobApi } from './address.js';
+import { get, request } from './api.js';
+import { needsLeader } from './cluster.js';
+import { confirmAction } from './dialog.js';
+import { bdi, el, timeNode } from './dom.js';
+import { formDialog } from './form-dialog.js';
+import { roleRefusal } from './job-permissions.js';
+import { note } from './news.js';
+import { lookOf, statusIcon } from './status.js';
+import { number, say, sayCount } from './words.js';
+
+/**
+ * @typedef {object} Backfill
+ * @property {string} id
+ * @property {string} state
+ * @property {string} [reason]
+ * @property {string} from
+ * @property {string} to
+ * @property {string} only
+ * @property {boolean} chain
+ * @property {string} created_at
+ * @property {string} created_by
+ * @property {number} total
+ * @property {number} succeeded
+ * @property {string[]} failed
+ */
+/** @typedef {{name: string, timezone?: string, dependent_jobs?: string[]}} Job */
+
+const SHOWN = 50;
+const FAILURES_SHOWN = 5;
+
+/** @type {Record<string, string>} the status whose look each state has */
+const LOOKS = { running: 'running', stopping: 'waiting', stopped: 'cancelled', finished: 'success' };
+
+/**
+ * @param {string} name of the job
+ * @param {AbortSignal} signal
+ * @returns {Promise<Backfill[]>}
+ */
+export function read(name, signal) {
+    return get(`${jobApi(name, 'backfills')}?_end=${SHOWN}`, { signal });
+}
+
+/**
+ * @param {Job} job
+ * @param {Backfill[]} backfills
+ * @param {() => void} changed
+ */
+export function view(job, backfills, changed) {
+    const head = ['range', 'state', 'progress', 'requested', 'actions'].map((column) => el('th', { scope: 'col' }, say(`backfills.column.${column}`)));
+    return [
+        el('div', { class: 'panel-head' }, el('h2', { id: 'h-backfills' }, say('backfills.title')), el('span', { class: 'grow' }),
+            button(job, say('backfills.new'), () => openForm(job, changed))),
+        backfills.length === 0 ? el('p', { class: 'muted none' }, say('backfills.none'))
+            : el('div', { class: 'scrolls', tabindex: '0', role: 'region', 'aria-label': say('backfills.table') },
+                el('table', {}, el('thead', {}, el('tr', {}, head)), el('tbody', {}, backfills.map((backfill) => row(job, backfill, changed))))),
+    ];
+}
+
+/**
+ * @param {Job} job
+ * @param {string} words
+ * @param {(button: HTMLElement) => void} click
+ */
+function button(job, words, click) {
+    const made = el('button', { type: 'button', class: 'button small', on: { click: () => click(made) } }, words);
+    return roleRefusal('run', job) ? null : needsLeader(made, 'run');
+}
+
+/**
+ * @param {Job} job
+ * @param {Backfill} backfill
+ * @param {() => void} changed
+ */
+function row(job, backfill, changed) {
+    const { state, total, succeeded, failed } = backfill;
+    const look = state === 'finished' && failed.length > 0 ? 'partially_failed' : LOOKS[state] ?? '';
+    const bound = (/** @type {string} */ text) => (text.includes('T') ? timeNode(Date.parse(text), job.timezone) : bdi(text));
+    const options = [backfill.only && say('backfills.onlyMissed'), backfill.chain && say('backfills.chain')].filter(Boolean).join(', ');
+    return el('tr', {},
+        el('td', {}, bound(backfill.from), ' \u2013 ', bound(backfill.to), el('div', { class: 'muted' }, options)),
+        el('td', {}, el('span', { class: `chip is-${lookOf(look)}` }, statusIcon(look), state in LOOKS ? say(`backfills.${state}`) : bdi(state)),
+            el('div', { class: 'muted' }, bdi(backfill.reason ?? ''))),
+        el('td', {}, el('progress', { max: Math.max(1, total), value: total === 0 ? 1 : succeeded + failed.length, 'aria-label': say('backfills.column.progress') }), ' ',
+            say('backfills.counts', number(succeeded), number(total)),
+            failed.length === 0 ? null : el('div', { class: 'muted' }, sayCount('backfills.failed', failed.length), ' ', instants(job, failed))),
+        el('td', {}, timeNode(Date.parse(backfill.created_at)), ' ', bdi(backfill.created_by, { class: 'muted' })),
+        el('td', {}, state === 'running' ? button(job, say('backfills.stop'), (pressed) => stop(job, backfill, pressed).then(changed)) : null));
+}
+
+/**
+ * @param {Job} job
+ * @param {string[]} times
+ */
+function instants(job, times) {
+    return [times.slice(0, FAILURES_SHOWN).map((at, i) => [i === 0 ? '' : ', ', timeNode(Date.parse(at), job.timezone)]), times.length > FAILURES_SHOWN ? ', \u2026' : null];
+}
+
+/**
+ * @param {Job} job
+ * @param {Backfill} backfill
+ * @param {HTMLElement} pressed
+ */
+async function stop({ name }, { id }, pressed) {
+    if (await confirmAction({ title: say('backfills.stop.title'), effect: say('backfills.stop.effect'), go: say('backfills.stop') })) {
+        await doing(pressed, 'backfills.stop.failed', name, () => request(jobApi(name, 'backfills', id), { method: 'DELETE' }));
+    }
+}
+
+/**
+ * @param {string} name
+ * @param {object} body
+ * @returns {Promise<string[]>} the instants that such a backfill would run
+ */
+async function preview(name, body) {
+    return (await request(`${jobApi(name, 'backfills')}?dry_run`, { method: 'POST', body: JSON.stringify(body) })).data.instants;
+}
+
+/**
+ * @param {string} name
+ * @param {object} body
+ */
+async function start(name, body) {
+    await request(jobApi(name, 'backfills'), { method: 'POST', body: JSON.stringify(body) });
+    note('done', about('backfills.started', name));
+}
+
+/**
+ * @param {Job} job
+ * @param {() => void} changed
+ */
+function openForm(job, changed) {
+    const [from, to] = [el('input', { type: 'date', required: true }), el('input', { type: 'date', required: true })];
+    const parallel = el('input', { type: 'number', min: '1', max: '100', value: '1', required: true });
+    const [missed, chain] = [el('input', { type: 'checkbox' }), el('input', { type: 'checkbox' })];
+    const count = el('p', { class: 'muted', role: 'status' });
+    const body = () => ({ from: from.value, to: to.value, parallel: Number(parallel.value), only: missed.checked ? 'missed' : '', chain: chain.checked });
+    const dialog = formDialog(say('backfills.new'), [
+        [say('backfills.from'), from], [say('backfills.to'), to, say('backfills.to.help')], [say('backfills.parallel'), parallel],
+        el('label', { class: 'choice' }, missed, el('span', {}, say('backfills.onlyMissed'))),
+        el('label', { class: 'choice' }, chain, el('span', {}, say('backfills.chain'))),
+        count,
+    ], say('backfills.start'), () => start(job.name, body()).then(changed));
+    dialog.addEventListener('change', async () => {
+        const asked = body();
+        const text = from.value && to.value
+            ? await preview(job.name, asked).then((times) => sayCount('backfills.instants', times.length), (failure) => failure.message) : '';
+        if (JSON.stringify(asked) === JSON.stringify(body())) {
+            count.replaceChildren(bdi(text));
+        }
+    });
+}
+
+/**
+ * Makes up for a record of missed runs, after a confirmation. Resolves to whether a backfill was started.
+ * @param {Job} job
+ * @param {{first: string, last: string}} record
+ * @param {HTMLElement} pressed
+ */
+export async function runMissed(job, { first, last }, pressed) {
+    const body = { from: first, to: last, only: 'missed', chain: true };
+    const times = await doing(pressed, 'run.failed', job.name, () => preview(job.name, body));
+    if (times?.length === 0) {
+        note('done', say('backfills.nothingMissed'));
+    }
+    const effect = () => [el('p', {}, sayCount('backfills.missed.effect', times.length), ' ', instants(job, times)),
+        job.dependent_jobs?.length ? el('p', {}, say('backfills.missed.followers')) : null];
+    return times?.length > 0
+        && await confirmAction({ title: say('backfills.missed.title'), effect: effect(), go: say('action.run'), look: 'primary' })
+        && await doing(pressed, 'run.failed', job.name, () => start(job.name, body)) !== null;
+}
