@@ -79,6 +79,11 @@ public final class JobDefinition {
         return get(JobFields.DISABLED);
     }
 
+    /** Whether nothing starts the job by itself: it is disabled, or its method was removed from its application. */
+    public boolean disabledOrRetired() {
+        return disabled() || WorkerTarget.isRetired(this);
+    }
+
     public SortedMap<String, String> tags() {
         return get(JobFields.TAGS);
     }

@@ -177,6 +177,7 @@ class DeploymentsTest {
                     'priority':100                           | jobs[0].priority
                     'pools':{'shopping':1}                   | jobs[0].pools
                     'parent_job':'other-job'                 | jobs[0].parent_job
+                    'needs':[{'job':'other-job'}]            | jobs[0].needs
                     'parent_job':'shop-b'                    | jobs[1].parent_job
                     'schedule':'sometimes'                   | jobs[0].schedule
                     """)

@@ -252,6 +252,48 @@ class WorkerRunsTest {
     }
 
     @Test
+    void aWaitingRunWhoseMethodIsRemovedIsNoFailure() {
+        a.register("1", "{'name':'mail','schedule':'@every 100s'}");
+        a.leave();
+        bench.passInSeconds(110);
+
+        b.register("2");
+        b.live(100);
+
+        assertThat(only().state()).isEqualTo(ExecutionState.CANCELLED);
+        assertThat(bench.job(JOB).state().errorCount()).isZero();
+    }
+
+    @Test
+    void aWaitingRunGetsNewDefaultsAndNeverValuesThatNoLongerFit() {
+        a.register("1", "{'name':'mail','params':{'n':{'type':'integer','default':7}}}");
+        bench.run(JOB);
+        bench.run(JOB);
+        List<String> runs = a.offers(a.poll(2));
+
+        b.register("2", "{'name':'mail','params':{'n':{'type':'integer'},'m':{'type':'integer','default':1}}}");
+        assertThat(b.claim("1", runs.get(0)).get(0)).containsEntry("params", Map.of("n", "7", "m", "1"));
+
+        b.register("3", "{'name':'mail','params':{'n':{'type':'integer','max':5}}}");
+        assertThat(b.claim("2", runs.get(1))).isEmpty();
+        assertThat(bench.executions(JOB).get(1).termination().reasonText()).isEqualTo("not-started");
+    }
+
+    @Test
+    void queuedRunsStartInTurnOnWorkers() {
+        a.register("1", "{'name':'mail','schedule':'@every 10s','overlap':'queue'}");
+        bench.passInSeconds(30);
+        List<String> first = a.offers(a.poll(5));
+        a.claim("1", first.get(0));
+
+        a.report(first.get(0), "'state':'success'");
+
+        assertThat(first).hasSize(1);
+        assertThat(a.claim("2", a.offers(a.poll(5)).get(0)).get(0))
+                .containsEntry("scheduled_at", "2026-03-01T10:00:20Z");
+    }
+
+    @Test
     void aRunWaitsForBusyWorkersBeyondItsGracePeriod() {
         a.register("1", MAIL);
         bench.run(JOB);

@@ -25,7 +25,7 @@ record MissedJob(Job job, MissedFirings miss, boolean ranSince) {
 
     static Optional<MissedJob> of(Job job, Instant now) {
         return JobHealth.lastMiss(job.state())
-                .filter(miss -> !job.definition().disabled())
+                .filter(miss -> !job.definition().disabledOrRetired())
                 .map(miss -> new MissedJob(job, miss, !JobHealth.isMissed(job)))
                 .filter(missed -> !missed.ranSince() || missed.miss().last().isAfter(now.minus(SHOWN_FOR)));
     }

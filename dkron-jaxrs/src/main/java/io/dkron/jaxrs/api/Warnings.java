@@ -4,7 +4,6 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobRules;
 import io.dkron.core.job.JobWarning;
-import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.schedule.At;
 import io.dkron.jaxrs.message.Call;
@@ -22,8 +21,7 @@ final class Warnings {
         List<String> warnings = of(parsed, offers);
         JobDefinition definition = parsed.definition();
         boolean scheduled = !definition.hasParents()
-                && !definition.disabled()
-                && !WorkerTarget.isRetired(definition)
+                && !definition.disabledOrRetired()
                 && !definition.schedule().strip().equals("@manually")
                 && !followsRuns(definition.schedule());
         if (scheduled && next.isEmpty()) {

@@ -60,6 +60,7 @@ class ArrowsIT {
                                     "chain",
                                     "firing",
                                     "job",
+                                    "worker",
                                     "request",
                                     "leader")
                             .map(name -> ENGINE + "." + name))

@@ -12,7 +12,6 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
-import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
 import java.time.Instant;
@@ -262,8 +261,7 @@ public final class RunAdmission {
     }
 
     private static boolean isActive(JobDefinition job, Instant now) {
-        return !job.disabled()
-                && !WorkerTarget.isRetired(job)
+        return !job.disabledOrRetired()
                 && job.startsAt().filter(now::isBefore).isEmpty()
                 && job.expiresAt().filter(now::isAfter).isEmpty();
     }

@@ -63,7 +63,7 @@ final class RunQueue {
                 .map(QueuedRun::position) // or a job that is due often would never get to the front
                 .orElseGet(() -> Math.max(lastPosition + 1, Nanos.of(now) + positionOffset));
         return new QueuedRun(
-                run.id(), run, lane, now, position, entry.definition().disabled());
+                run.id(), run, lane, now, position, entry.definition().disabledOrRetired());
     }
 
     /** The run whose place a new one in this lane takes. */

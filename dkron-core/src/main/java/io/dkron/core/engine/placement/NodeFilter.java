@@ -41,6 +41,9 @@ public final class NodeFilter {
 
     /** Why the member does not run this job, whatever its state. */
     Optional<Exclusion> mismatch(Member member, JobDefinition job) {
+        if (WorkerTarget.of(job).isPresent()) {
+            return Optional.of(Exclusion.UNSUPPORTED);
+        }
         if (!TargetSelector.accepts(member, job.tags())) {
             return Optional.of(member.runsJobs() ? Exclusion.TAGS : Exclusion.RUNS_NO_JOBS);
         }
@@ -68,6 +71,10 @@ public final class NodeFilter {
 
     /** The reason for people. It completes "node a1 ...". */
     public String describe(Exclusion reason, Member member, JobDefinition job) {
+        Optional<WorkerTarget> method = WorkerTarget.of(job);
+        if (method.isPresent()) {
+            return "is no worker of the application " + method.get().app();
+        }
         return switch (reason) {
             case RUNS_NO_JOBS -> "has run-jobs: false";
             case TAGS -> missingTags(member, job);

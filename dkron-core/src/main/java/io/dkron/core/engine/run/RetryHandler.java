@@ -61,7 +61,7 @@ final class RetryHandler {
     boolean wanted(JobEntry entry, Execution ended) {
         return ended.state() == ExecutionState.FAILED
                 && !ended.cancelAsked()
-                && !entry.definition().disabled()
+                && !entry.definition().disabledOrRetired()
                 && ended.attempt() <= entry.definition().retry().retries()
                 && RetryCauses.cover(entry.definition(), ended.termination())
                 && hasRoom(entry, ended);

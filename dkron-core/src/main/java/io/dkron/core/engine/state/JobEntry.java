@@ -13,7 +13,6 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.job.Tally;
-import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -214,8 +213,7 @@ public final class JobEntry {
     }
 
     public static Optional<Instant> nextAfter(JobDefinition definition, Timetable timetable, Instant after) {
-        if (definition.disabled()
-                || WorkerTarget.isRetired(definition)
+        if (definition.disabledOrRetired()
                 || definition.hasParents()
                 || definition.schedule().isEmpty()) {
             return Optional.empty();

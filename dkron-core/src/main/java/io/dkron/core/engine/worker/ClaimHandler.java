@@ -1,12 +1,17 @@
 package io.dkron.core.engine.worker;
 
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.ParameterValues;
+import io.dkron.core.problem.Validated;
 import io.dkron.core.time.GoDuration;
 import io.dkron.core.time.Rfc3339;
 import io.dkron.core.worker.WorkerCall;
@@ -16,17 +21,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /** Grants each run to one claim, for good (protocol P34). The answer must wait for a commit. */
 final class ClaimHandler {
     private final Applications applications;
     private final Jobs jobs;
     private final Writes writes;
+    private final ExecutionFinisher finisher;
 
-    ClaimHandler(Applications applications, Jobs jobs, Writes writes) {
+    ClaimHandler(Applications applications, Jobs jobs, Writes writes, ExecutionFinisher finisher) {
         this.applications = applications;
         this.jobs = jobs;
         this.writes = writes;
+        this.finisher = finisher;
     }
 
     /** Returns the response. */
@@ -51,6 +59,15 @@ final class ClaimHandler {
         if (!earlier.orElse(claim).equals(claim) || run.method.isEmpty()) {
             return Optional.empty();
         }
+        // A deployment may have changed the parameters since the run was requested.
+        Validated<SortedMap<String, String>> params =
+                ParameterValues.forAttempt(entry.definition(), execution.input().params());
+        if (earlier.isEmpty() && !params.problems().isEmpty()) {
+            String reason = "never started: its values do not fit the job's parameters: "
+                    + JobDeclarer.text(params.problems().get(0));
+            finisher.end(execution, ExecutionState.FAILED, Reason.NOT_STARTED, reason, false, now);
+            return Optional.empty();
+        }
         if (earlier.isEmpty()) {
             Execution claimed =
                     execution.with().journal(claim.journal()).startedAt(now).build();
@@ -62,7 +79,11 @@ final class ClaimHandler {
             applications.changed.add(app); // it may have been on offer to another worker
         }
         run.heard = applications.second();
-        return Optional.of(describe(run, execution, entry.definition()));
+        Map<String, Object> grant = describe(run, execution, entry.definition());
+        grant.put(
+                "params",
+                params.match(values -> values, problems -> execution.input().params()));
+        return Optional.of(grant);
     }
 
     private static Map<String, Object> describe(OpenRun run, Execution execution, JobDefinition job) {
@@ -79,7 +100,6 @@ final class ClaimHandler {
                         .filter(limit -> limit.compareTo(Duration.ZERO) > 0)
                         .map(limit -> Math.max(1, limit.toMillis()))
                         .orElse(0L));
-        grant.put("params", execution.input().params());
         grant.put("upstream", execution.input().upstream());
         return grant;
     }

@@ -10,6 +10,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.RetryCauses;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,9 +76,19 @@ final class DeadRunHandler {
     private void checkUnclaimed(Application app, OpenRun run, Instant now) {
         if (app.serves(run.method)) {
             jobs.find(run.job).ifPresent(entry -> run.giveUpAt = now.plus(applications.patience(entry)));
-        } else if (!now.isBefore(run.giveUpAt) && applications.workersKnown()) {
+        } else if (applications.workersKnown()) {
+            applications.execution(app.name, run.id).ifPresent(execution -> withoutWorker(app, run, execution, now));
+        }
+    }
+
+    private void withoutWorker(Application app, OpenRun run, Execution execution, Instant now) {
+        if (WorkerTarget.isRetired(jobs.find(run.job).orElseThrow().definition())) { // a deployment is no failure
+            String reason = "its method was removed before it started";
+            finisher.end(execution, ExecutionState.CANCELLED, Reason.CANCELLED, reason, false, now);
+            writes.endStep();
+        } else if (!now.isBefore(run.giveUpAt)) {
             String reason = "no worker of the application " + app.name + " has the job's method";
-            applications.execution(app.name, run.id).ifPresent(e -> fail(e, Reason.NO_TARGET, reason, false, now));
+            fail(execution, Reason.NO_TARGET, reason, false, now);
         }
     }
 

@@ -66,7 +66,7 @@ public final class Workers {
         deployments = new DeploymentHandler(context, writes, changes, declarer);
         offers = new OfferHandler(
                 applications, timers, writes, context.settings().lostAfter());
-        claims = new ClaimHandler(applications, jobs, writes);
+        claims = new ClaimHandler(applications, jobs, writes, runs.results());
         reports = new ReportHandler(applications, runs.reports(), writes);
         deadRuns = new DeadRunHandler(context, applications, jobs, writes, runs.results());
         viewer = new ApplicationViewer(applications, deployments, declarer, jobs);
