@@ -117,6 +117,9 @@ export class Check {
     }
 
     async #match(job, signal) {
+        if (job.executor === 'worker' && mapOf(job.executor_config).app) {
+            return null; // a method runs on no node
+        }
         try {
             const { data } = await this.#post('/v1/members/match', mapOf(job.tags), signal);
             const names = job.executor === 'docker' ? data.filter((name) => this.#containerNodes.includes(name)) : data;
