@@ -4,8 +4,8 @@ import static io.dkron.agent.metrics.MetricSet.Kind.GAUGE;
 
 import io.dkron.agent.metrics.MetricSet;
 import io.dkron.core.cluster.Member;
-import io.dkron.core.engine.placement.Exclusion;
-import io.dkron.core.engine.placement.NodeFilter;
+import io.dkron.core.engine.Exclusion;
+import io.dkron.core.engine.NodeFilter;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.JobDefinition;

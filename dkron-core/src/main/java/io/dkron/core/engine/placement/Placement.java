@@ -3,6 +3,8 @@ package io.dkron.core.engine.placement;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.cluster.TargetSelector;
+import io.dkron.core.engine.Exclusion;
+import io.dkron.core.engine.NodeFilter;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;

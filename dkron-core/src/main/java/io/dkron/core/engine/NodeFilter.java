@@ -1,4 +1,4 @@
-package io.dkron.core.engine.placement;
+package io.dkron.core.engine;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.TargetSelector;
@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Says whether a member can take a job, and why not. The leader chooses by it, and the API explains by it. Load is not
- * judged here: a node that is merely full makes a run wait; see {@link NodeSlots}. Pure.
+ * judged here: a node that is merely full makes a run wait. Pure.
  */
 public final class NodeFilter {
     private final String region;
@@ -31,16 +31,13 @@ public final class NodeFilter {
 
     /** Why the member cannot be chosen for a new run; empty if it can. A lasting reason comes before a temporary one. */
     public Optional<Exclusion> check(Member member, JobDefinition job) {
-        if (WorkerTarget.of(job).isPresent()) {
-            return Optional.of(Exclusion.UNSUPPORTED);
-        }
         return mismatch(member, job)
                 .or(() -> TargetSelector.inRegion(member, region) ? Optional.empty() : Optional.of(Exclusion.REGION))
                 .or(() -> unavailable(member));
     }
 
     /** Why the member does not run this job, whatever its state. */
-    Optional<Exclusion> mismatch(Member member, JobDefinition job) {
+    public Optional<Exclusion> mismatch(Member member, JobDefinition job) {
         if (WorkerTarget.of(job).isPresent()) {
             return Optional.of(Exclusion.UNSUPPORTED);
         }
@@ -59,7 +56,7 @@ public final class NodeFilter {
     }
 
     /** Why nothing starts on the member now. */
-    Optional<Exclusion> unavailable(Member member) {
+    public Optional<Exclusion> unavailable(Member member) {
         if (cordons.containsKey(member.name())) {
             return Optional.of(Exclusion.CORDONED);
         }

@@ -1,4 +1,4 @@
-package io.dkron.core.engine.placement;
+package io.dkron.core.engine;
 
 import java.util.Locale;
 
