@@ -1,7 +1,9 @@
 package io.dkron.core.execution;
 
+import io.dkron.core.job.RetryCauses;
 import io.dkron.core.json.JsonOut;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -78,6 +80,15 @@ public record Termination(Optional<Reason> reason, OptionalInt exitCode) {
     /** The reason's form in JSON; empty if there is none. */
     public String reasonText() {
         return reason.map(Reason::text).orElse("");
+    }
+
+    /** The words of {@link RetryCauses} that describe this failure. Older agents report only an exit code, or nothing. */
+    public List<String> retryCauses() {
+        Reason why = reason.orElse(exitCode.isPresent() ? Reason.EXIT_CODE : Reason.ERROR);
+        if (why == Reason.EXIT_CODE && exitCode.isPresent()) {
+            return List.of(why.text(), RetryCauses.EXIT + exitCode.getAsInt());
+        }
+        return List.of(why == Reason.OUTCOME_UNKNOWN ? RetryCauses.LOST : why.text());
     }
 
     /** Whether the node ended the run at a limit. Its error line may then name only the signal that was used. */

@@ -71,7 +71,7 @@ class PlacementFieldsTest {
     void aCauseCoversItsFailures(String cause, String reason, Integer code, boolean covered) {
         Termination failure = Termination.parse(reason, code == null ? OptionalInt.empty() : OptionalInt.of(code));
 
-        assertThat(RetryCauses.cover(parse("\"retry_on\":\"" + cause + "\""), failure))
+        assertThat(RetryCauses.cover(parse("\"retry_on\":\"" + cause + "\""), failure.retryCauses()))
                 .isEqualTo(covered);
     }
 

@@ -63,7 +63,7 @@ final class RetryHandler {
                 && !ended.cancelAsked()
                 && !entry.definition().disabledOrRetired()
                 && ended.attempt() <= entry.definition().retry().retries()
-                && RetryCauses.cover(entry.definition(), ended.termination())
+                && RetryCauses.cover(entry.definition(), ended.termination().retryCauses())
                 && hasRoom(entry, ended);
     }
 
