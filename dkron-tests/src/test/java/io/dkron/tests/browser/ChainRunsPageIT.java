@@ -77,7 +77,7 @@ class ChainRunsPageIT {
         visitor.open("/ui/jobs/flow-edited/edit#dependencies");
         visitor.at("[data-field=needs] input").nth(3).fill("exit:3");
         visitor.at("[data-field=join] select").selectOption("any");
-        visitor.at("button:text-is('Save')").click();
+        visitor.at("button:has(span:text-is('Save'))").click();
 
         assertThat(visitor.at(".planned")).containsText("after flow-a or flow-b (exit:3)");
         JsonNode saved = api.job("flow-edited");
