@@ -1,4 +1,4 @@
-// The chain runs of a job: one of them drawn, and a grid of jobs by chain runs.
+// The tab Chain of a job: one chain run drawn, a grid of jobs by chain runs, and the jobs before and after it.
 
 import { may } from './account.js';
 import { doing } from './actions.js';
@@ -6,8 +6,10 @@ import { jobPage } from './address.js';
 import { get, request } from './api.js';
 import { chainGraph } from './chain-graph.js';
 import { needsOf } from './chain-model.js';
+import { chainView } from './chain-view.js';
 import { confirmAction } from './dialog.js';
-import { bdi, el, timeNode } from './dom.js';
+import { bdi, el, setChildren, timeNode } from './dom.js';
+import { prefixed } from './prefix.js';
 import { chip, lookOf, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
 import { instant, span, stamp } from './time.js';
@@ -17,6 +19,7 @@ import { say, sayCount } from './words.js';
  * @typedef {{name: string, state: string, needs: import('./chain-layout.js').Need[], message?: string, group?: string,
  *     started_at?: string, finished_at?: string|null}} Step
  * @typedef {{id: string, state: string, at: string, started_at: string, finished_at: string|null, resumes: number, jobs: Step[]}} ChainRun
+ * @typedef {import('./chain-model.js').Chain} Chain
  * @typedef {{runs: ChainRun[], shown: ChainRun|null}} ChainRuns
  * @typedef {{job: string, address: (id: string) => string, select: (id: string) => void, reload: () => void}} Host
  */
@@ -39,13 +42,37 @@ export async function readChainRuns(job, id, signal) {
     return { runs, shown };
 }
 
-/** @param {ChainRuns} data @param {Host} host */
-export function chainRunPanels({ runs, shown }, host) {
-    return runs.length === 0 && !shown ? [] : [runPanel(shown, host), runs.length > 0 ? gridPanel(runs, shown, host) : []];
+/**
+ * Each panel keeps its focus and its scroll position when it is drawn again.
+ * @param {HTMLElement} pane
+ * @param {Chain & ChainRuns} data
+ * @param {Host} host
+ */
+export function drawChainTab(pane, data, host) {
+    const { runs, shown } = data;
+    /** @type {(node: Element|null, selector: string) => string} */
+    const inPanelOf = (node, selector) => `[aria-labelledby="${node?.closest('section')?.getAttribute('aria-labelledby')}"] ${selector}`;
+    const focused = pane.querySelector(':focus');
+    const key = focused?.hasAttribute('data-focus') ? 'data-focus' : 'data-job';
+    const focus = inPanelOf(focused, `[${key}="${CSS.escape(focused?.getAttribute(key) ?? '')}"]`);
+    const scrolled = [...pane.querySelectorAll('[data-scroll]')].map((frame) => ({ selector: inPanelOf(frame, '[data-scroll]'), left: frame.scrollLeft, top: frame.scrollTop }));
+    setChildren(pane, JSON.stringify(data), () => [
+        runs.length > 0 || shown ? runPanel(shown, host) : [], runs.length > 0 ? gridPanel(runs, shown, host) : [],
+        el('section', { class: 'panel chain', 'aria-labelledby': 'h-chain' },
+            el('div', { class: 'panel-head' }, el('h2', { id: 'h-chain' }, say('job.tab.chain'))), structure(data))]);
+    scrolled.forEach(({ selector, left, top }) => pane.querySelector(selector)?.scrollTo(left, top));
+    /** @type {HTMLElement|null} */ (pane.querySelector(focus))?.focus({ preventScroll: true });
 }
 
-/** The jobs before and after the page's job, with the status of their last runs. @param {import('./chain-model.js').Chain} chain */
-export function structureGraph(chain) {
+/** The jobs before and after the page's job, with the status of their last runs. @param {Chain} chain */
+function structure(chain) {
+    if (chain.parents.length === 0 && chain.dependents.length === 0) {
+        const line = `curl -X PATCH ${location.origin}${prefixed('/v1/jobs/OTHER')} -d '{"parent_job":"${plain(chain.job)}"}'`;
+        return el('div', { class: 'hint' }, el('p', { class: 'muted' }, say('chain.alone')), el('div', { class: 'curl' }, el('code', { tabindex: '0' }, line)));
+    }
+    if (!chain.jobs.some(({ needs }) => needs)) {
+        return chainView(chain);
+    }
     const cards = chain.jobs.map((job) => ({
         name: job.name, status: job.disabled ? 'disabled' : job.status, needs: needsOf(job), detail: job.join === 'any' ? say('chain.any') : '',
     }));

@@ -1,7 +1,7 @@
 // A job's chain from top to bottom. Only forks are indented, so that a chain of any depth fits the page.
 
 import { jobPage } from './address.js';
-import { chainSteps, needsOf } from './chain-model.js';
+import { chainSteps } from './chain-model.js';
 import { agoNode } from './counting.js';
 import { bdi, el } from './dom.js';
 import { chip, lookOf, statusWord } from './status.js';
@@ -9,12 +9,6 @@ import { plain } from './text.js';
 import { say, sayCount } from './words.js';
 
 /** @typedef {import('./chain-model.js').Step} Step */
-
-/** Links to the parents of a job, each with its condition unless that is success. @param {{parent_job?: string, needs?: unknown, join?: string}} job */
-export function parentLinks(job) {
-    return needsOf(job).map(({ job: name, on = 'success' }, i) => [i === 0 ? null : job.join === 'any' ? ` ${say('chain.or')} ` : ', ',
-        el('a', { href: jobPage(name) }, bdi(name)), on === 'success' ? null : [' (', bdi(on), ')']]);
-}
 
 /** The jobs are links; arrow keys move between them. @param {import('./chain-model.js').Chain} chain */
 export function chainView(chain) {

@@ -1,8 +1,8 @@
 // The definition of a job in words, and as JSON for the API.
 
 import { jobPage } from './address.js';
+import { needsOf } from './chain-model.js';
 import { masked, textOf } from './definition.js';
-import { parentLinks } from './chain-view.js';
 import { bdi, el, longText, timeNode } from './dom.js';
 import { exportJob } from './export.js';
 import { icon } from './icons.js';
@@ -124,4 +124,10 @@ function retryWords(job) {
 /** Isolates the text direction of each line, so that none reorders the next. */
 function bdiLines(text) {
     return text.trimEnd().split('\n').flatMap((line, i) => [i ? '\n' : '', bdi(line)]);
+}
+
+/** Links to the parents of a job, each with its condition unless that is success. @param {{parent_job?: string, needs?: unknown, join?: string}} job */
+export function parentLinks(job) {
+    return needsOf(job).map(({ job: name, on = 'success' }, i) => [i === 0 ? null : job.join === 'any' ? ` ${say('chain.or')} ` : ', ',
+        el('a', { href: jobPage(name) }, bdi(name)), on === 'success' ? null : [' (', bdi(on), ')']]);
 }

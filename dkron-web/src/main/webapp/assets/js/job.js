@@ -5,11 +5,10 @@ import { actionButton, cancelRuns, deleteJob, runJob, toggleJob } from './action
 import { editPage, jobApi, jobPage, newPage, readPath, runPage } from './address.js';
 import { get } from './api.js';
 import { Cells } from './cells.js';
-import { chainView, parentLinks } from './chain-view.js';
 import { setRefusal } from './cluster.js';
 import { agoNode, countIn } from './counting.js';
 import { masked } from './definition.js';
-import { code, definitionView, fact, pairs } from './definition-view.js';
+import { code, definitionView, fact, pairs, parentLinks } from './definition-view.js';
 import { bdi, el, setChildren, setText, timeNode } from './dom.js';
 import { DurationChart, statusSeries, summary } from './duration-chart.js';
 import { exportJob } from './export.js';
@@ -313,25 +312,11 @@ class Job extends Page {
             const { rows, view } = this.loadedTab;
             setChildren(this.panes[this.tab], JSON.stringify(rows), () => view(job, rows, () => this.reload()));
         } else if (this.tab === 'chain' && this.chain) {
-            this.#drawChain();
+            this.chainRuns.drawChainTab(this.panes.chain, this.chain, {
+                job: this.name, reload: () => this.reload(),
+                address: (chainRunId) => this.#address({ chainRunId }), select: (chainRunId) => this.#go({ tab: 'chain', chainRunId }),
+            });
         }
-    }
-
-    /** Each panel keeps its focus and its scroll position when it is drawn again. */
-    #drawChain() {
-        const { chain, chainRuns, panes: { chain: pane } } = this;
-        const host = {
-            job: this.name, reload: () => this.reload(),
-            address: (chainRunId) => this.#address({ chainRunId }), select: (chainRunId) => this.#go({ tab: 'chain', chainRunId }),
-        };
-        const within = (panel, selector) => pane.querySelector(`[aria-labelledby="${panel?.getAttribute('aria-labelledby')}"] ${selector}`);
-        const focused = pane.querySelector(':focus');
-        const [panel, key] = [focused?.closest('section'), focused?.dataset.focus ? 'focus' : 'job'];
-        const scrolled = [...pane.querySelectorAll('[data-scroll]')].map((frame) => [frame.closest('section'), frame.scrollLeft, frame.scrollTop]);
-        setChildren(pane, JSON.stringify(chain), () => [chainRuns.chainRunPanels(chain, host),
-            el('section', { class: 'panel chain', 'aria-labelledby': 'h-chain' }, chainNodes(chain, chainRuns))]);
-        scrolled.forEach(([section, left, top]) => within(section, '[data-scroll]')?.scrollTo(left, top));
-        within(panel, `[data-${key}="${CSS.escape(focused?.dataset[key] ?? '')}"]`)?.focus({ preventScroll: true });
     }
 
     #drawMissed() {
@@ -582,15 +567,6 @@ function missedRow(record, zone, action) {
     return el('li', { class: 'is-missed' }, statusIcon('missed'),
         el('span', { class: 'grow' }, missedWords(record), el('span', { class: 'muted below' },
             timeNode(first, zone), first === last ? null : [' \u2013 ', timeNode(last, zone)])), action);
-}
-
-function chainNodes(chain, { structureGraph }) {
-    const head = el('div', { class: 'panel-head' }, el('h2', { id: 'h-chain' }, say('job.tab.chain')));
-    if (chain.parents.length === 0 && chain.dependents.length === 0) {
-        const line = `curl -X PATCH ${location.origin}${prefixed('/v1/jobs/OTHER')} -d '{"parent_job":"${plain(chain.job)}"}'`;
-        return [head, el('div', { class: 'hint' }, el('p', { class: 'muted' }, say('chain.alone')), el('div', { class: 'curl' }, el('code', { tabindex: '0' }, line)))];
-    }
-    return [head, chain.jobs.some(({ needs }) => needs) ? structureGraph(chain) : chainView(chain)];
 }
 
 customElements.define('dk-job', Job);

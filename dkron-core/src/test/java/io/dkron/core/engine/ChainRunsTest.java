@@ -2,7 +2,6 @@ package io.dkron.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dkron.core.job.Wave;
 import io.dkron.core.access.Role;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.StepState;
@@ -19,6 +18,7 @@ import io.dkron.core.job.Join;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.job.Overlap;
 import io.dkron.core.job.RetryPolicy;
+import io.dkron.core.job.Wave;
 import io.dkron.core.store.Limits;
 import java.time.Duration;
 import java.time.Instant;
@@ -207,18 +207,18 @@ class ChainRunsTest {
     }
 
     @Test
-void nodesThatAFailedWaveLeavesOutAreNoCancellation() {
-bench.members(bench.member("node1"), bench.member("b"), bench.member("c"));
-bench.save(Bench.manual("a").set(JobFields.WAVE, Optional.of(new Wave("1", "", 0))));
-chains.save("cleanup", "a always");
-bench.run("a");
-chains.fail("a", 1);
+    void nodesThatAFailedWaveLeavesOutAreNoCancellation() {
+        bench.members(bench.member("node1"), bench.member("b"), bench.member("c"));
+        bench.save(Bench.manual("a").set(JobFields.WAVE, Optional.of(new Wave("1", "", 0))));
+        chains.save("cleanup", "a always");
+        bench.run("a");
+        chains.fail("a", 1);
 
-assertThat(bench.executions("a")).extracting(Execution::state).contains(ExecutionState.CANCELLED);
-assertThat(chains.states()).isEqualTo("a=failed cleanup=running");
-}
+        assertThat(bench.executions("a")).extracting(Execution::state).contains(ExecutionState.CANCELLED);
+        assertThat(chains.states()).isEqualTo("a=failed cleanup=running");
+    }
 
-@Test
+    @Test
     void theFirstNodeByNameSuppliesTheResultAfterAllHaveEnded() {
         bench.members(bench.member("node1"), bench.member("b"), bench.member("c"));
         bench.save(Bench.manual("a"));

@@ -31,7 +31,8 @@ class ChainRunCleanupTest {
     /** Stores an ended chain run, and returns its key. */
     private String ended(String root, String uid, long group) {
         ChainRun.Origin origin = new ChainRun.Origin(Trigger.MANUAL, "", NOW, new TreeMap<>(), Optional.empty());
-        ChainRun run = ChainRun.opened(ChainRunIds.of(uid, group), new JobName(root), origin, NOW).ended(List.of(), NOW);
+        ChainRun run = ChainRun.opened(ChainRunIds.of(uid, group), new JobName(root), origin, NOW)
+                .ended(List.of(), NOW);
         String key = StoredKinds.CHAIN_RUNS.key(layout.keys(), run.id());
         store.commit(new Batch().put(key, StoredKinds.CHAIN_RUNS.write(run)));
         return key;
@@ -39,15 +40,24 @@ class ChainRunCleanupTest {
 
     private List<String> forgotten(boolean leads) {
         List<String> keys = new ArrayList<>();
-        new ChainRunCleanup(store, layout, () -> leads, Runnable::run, event -> keys.addAll(((Event.Forget) event.apply(NOW)).keys())).run();
+        new ChainRunCleanup(
+                        store,
+                        layout,
+                        () -> leads,
+                        Runnable::run,
+                        event -> keys.addAll(((Event.Forget) event.apply(NOW)).keys()))
+                .run();
         return keys;
     }
 
     @Test
     void theLeaderDeletesTheOldestOfARootAndAllOfADeletedOne() {
         Job job = new Job(JobDefinition.named("a").schedule("@daily").build(), JobState.created("new", NOW));
-        store.commit(new Batch().put(layout.keys().job(job.name()), layout.jobs().write(job)));
-        List<String> own = LongStream.rangeClosed(1, 102).mapToObj(group -> ended("a", "new", group)).toList();
+        store.commit(
+                new Batch().put(layout.keys().job(job.name()), layout.jobs().write(job)));
+        List<String> own = LongStream.rangeClosed(1, 102)
+                .mapToObj(group -> ended("a", "new", group))
+                .toList();
         String ofNamesake = ended("a", "old", 500);
         String ofDeleted = ended("b", "gone", 500);
 
