@@ -189,7 +189,7 @@ final class WorkerCallReader {
                         ? Termination.of(REASONS.getOrDefault(report.text("reason", ""), Reason.ERROR))
                         : Termination.impliedBy(state),
                 millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis)),
-                ResultValues.of(report.texts("result")));
+                ResultValues.of(report.texts("result", (key, value) -> asText(value))));
     }
 
     /** Readers take the first line of an unsuccessful execution's output for its error, so there must be one. */
@@ -198,6 +198,10 @@ final class WorkerCallReader {
             return "";
         }
         return sent.isBlank() ? (state == ExecutionState.CANCELLED ? "cancelled" : "the method failed") : sent;
+    }
+
+    private static Object asText(Object value) {
+        return value instanceof String || value == Json.NULL ? value : new String(Json.write(value), UTF_8);
     }
 
     private static OutputTail output(JsonFields report) {

@@ -9,16 +9,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
+import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Overlap;
 import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.json.Json;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.worker.WorkerRequest;
 import io.dkron.core.worker.WorkerRequest.Kind;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -110,6 +121,43 @@ class DeploymentsTest {
         assertThat(job.ownerEmail()).isEqualTo("a@example.com");
         assertThat(job.timeout()).isEqualTo("3m");
         assertThat(job.retry().retries()).isZero();
+    }
+
+    @Test
+    void whatAPersonSetMayHoldBackANewDeclarationButIsNeverLeftInconsistent() {
+        old.register("1", "{'name':'a','concurrency':'forbid'}", every("b"));
+        bench.save(job("shop-a").with().set(JobFields.OVERLAP, Overlap.QUEUE));
+        bench.save(job("shop-b").with().expiresAt(Optional.of(Bench.START.plusSeconds(60))));
+
+        Outcome answer = fresh.register("2", "{'name':'a'}", "{'name':'b','starts_at':'2040-01-01T00:00:00Z'}");
+
+        assertThat(job("shop-a").concurrency()).isEqualTo(Concurrency.FORBID);
+        assertThat(job("shop-b").startsAt()).isEmpty();
+        assertThat(texts(body(answer), "problems"))
+                .containsExactly("job shop-b: expires_at must not be before starts_at");
+    }
+
+    @Test
+    void theManualsFieldsCanBeDeclaredAndANewLeaderFindsThemUnchanged() throws IOException {
+        String manual = Files.readString(Path.of("../docs/workers.md"));
+        String table = manual.substring(manual.indexOf("| texts |"), manual.indexOf("| pools |"));
+        Map<String, Object> fields = new LinkedHashMap<>(Map.of("name", "a"));
+        Pattern.compile("`(\\w+)`")
+                .matcher(table)
+                .results()
+                .map(found -> found.group(1))
+                .forEach(name ->
+                        fields.put(name, JobFields.named(name).orElseThrow().exampleJson()));
+        fields.keySet().removeAll(List.of("exclude", "only", "parent_job", "needs", "join")); // they name other things
+        String declaration = new String(Json.write(fields), StandardCharsets.UTF_8);
+        assertThat(old.register("1", declaration)).isInstanceOf(Outcome.Reply.class);
+        bench.restart(Reason.NO_LEADER);
+        long commits = bench.store.commits();
+
+        old.register("1", declaration);
+
+        assertThat(fields).hasSizeGreaterThan(25);
+        assertThat(bench.store.commits()).isEqualTo(commits);
     }
 
     @Test

@@ -40,7 +40,7 @@ class WorkerRunsTest {
 
         Map<String, Object> grant = a.claim("1", run).get(0);
         bench.passInSeconds(5);
-        List<String> done = a.report(run, "'state':'success','duration_ms':2000,'output':'sent','result':{'n':'7'}");
+        List<String> done = a.report(run, "'state':'success','duration_ms':2000,'output':'sent','result':{'n':7}");
 
         assertThat(grant)
                 .containsEntry("method", "mail")
@@ -353,6 +353,21 @@ class WorkerRunsTest {
         a.report(run, "'state':'success','output':'!','output_offset':11");
         assertThat(output(only())).isEqualTo("xyz!");
         assertThat(only().output().size()).isEqualTo(12);
+    }
+
+    @Test
+    void whatAMethodProducedIsCutAndNeverRefused() {
+        a.register("1", MAIL);
+        String large = "x".repeat(300_000);
+
+        a.report(
+                a.take(JOB),
+                "'state':'failed','error':'%1$s','output':'%1$s','result':{'a':'%1$s'},'progress':7".formatted(large));
+
+        assertThat(output(only()).lines().findFirst().orElseThrow()).hasSize(1_000);
+        assertThat(only().output().truncated()).isTrue();
+        assertThat(only().result()).isEmpty();
+        assertThat(only().processorErrors()).singleElement().asString().contains("larger than 32 KiB");
     }
 
     @Test

@@ -212,7 +212,7 @@ public final class QueueDispatcher {
         scheduler.offer(
                 entry,
                 waiting.flatMap(own -> own.candidate(
-                                jobs.isSuspended(entry) || entry.definition().disabled()))
+                                jobs.isSuspended(entry) || entry.definition().disabledOrRetired()))
                         .filter(any -> !runs.placement().allCordoned(entry.definition())));
         timeouts.set(
                 entry.name(),
@@ -253,7 +253,7 @@ public final class QueueDispatcher {
     private void judge(JobQueue waiting, Instant now) {
         JobEntry entry = waiting.entry();
         Overlap overlap = entry.definition().get(JobFields.OVERLAP);
-        if (entry.definition().disabled()) {
+        if (entry.definition().disabledOrRetired()) {
             Predicate<QueuedRun> ends = run -> !run.evenDisabled() && run.run().trigger() != Trigger.BACKFILL;
             dropAll(waiting.all().stream().filter(ends), Cause.JOB_DISABLED, now);
         }

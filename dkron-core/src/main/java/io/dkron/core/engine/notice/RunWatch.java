@@ -42,7 +42,7 @@ public record RunWatch(Jobs jobs, Writes writes) {
                 .filter(child -> {
                     JobDefinition job = jobs.find(child).orElseThrow().definition();
                     Predicate<Need> usual = need -> need.on().isMetBySuccess();
-                    return !job.disabled()
+                    return !job.disabledOrRetired()
                             && (job.get(JobFields.JOIN) == Join.ALL
                                     ? job.needs().stream().allMatch(usual)
                                     : job.needs().stream()
@@ -93,7 +93,7 @@ public record RunWatch(Jobs jobs, Writes writes) {
     }
 
     private boolean change(JobEntry entry, Instant now, Function<WatchRules, JobWatch> rule) {
-        if (!entry.definition().expect().any() || entry.definition().disabled()) {
+        if (!entry.definition().expect().any() || entry.definition().disabledOrRetired()) {
             return false;
         }
         jobs.lookAgain(entry);

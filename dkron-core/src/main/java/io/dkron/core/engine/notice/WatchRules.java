@@ -9,7 +9,6 @@ import io.dkron.core.job.Alert.Kind;
 import io.dkron.core.job.Expectations;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
-import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.time.GoDuration;
 import io.dkron.core.time.Nanos;
 import java.time.Duration;
@@ -29,7 +28,7 @@ record WatchRules(JobEntry job, Instant now) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss VV");
 
     private Expectations expect() {
-        return job.definition().disabled() || WorkerTarget.isRetired(job.definition())
+        return job.definition().disabledOrRetired()
                 ? Expectations.NONE
                 : job.definition().expect();
     }

@@ -8,13 +8,17 @@ import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.job.Saving;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobField;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
-import io.dkron.core.job.JobRules;
+import io.dkron.core.job.JobState;
 import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
+import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.worker.Deployment;
 import java.time.Instant;
@@ -124,7 +128,12 @@ public final class JobDeclarer {
                 && stored.filter(job -> !WorkerTarget.isRetired(job)).isPresent()) {
             return Optional.empty();
         }
-        JobDefinition merged = stored.map(job -> merged(job, before, declared)).orElse(declared);
+        JobDefinition merged;
+        try {
+            merged = stored.map(job -> checked(merged(job, before, declared))).orElse(declared);
+        } catch (InvalidInputException e) {
+            return Optional.of(text(e.problems().get(0)));
+        }
         if (!stored.equals(Optional.of(merged))) {
             Optional<String> refusal = refusal(declared, merged, last);
             if (refusal.isPresent()) {
@@ -146,6 +155,13 @@ public final class JobDeclarer {
         return WorkerTarget.withRetired(merged.build(), false);
     }
 
+    /** Reads the job as a client's save is read: what a person set may not go with the new fields. */
+    private static JobDefinition checked(JobDefinition merged) {
+        Job job = new Job(merged, JobState.created("", Instant.EPOCH));
+        return JobJson.merge(job, Json.write(Map.of()), JobJson.Reading.of(Profile.V4, name -> true))
+                .definition();
+    }
+
     private static <T> void copyIfChanged(
             JobField<T> field, JobDefinition before, JobDefinition declared, JobDefinition.Builder job) {
         if (!before.get(field).equals(declared.get(field))) {
@@ -160,7 +176,6 @@ public final class JobDeclarer {
                 problems.add(new Problem("", "its parent " + parent + " could not be declared"));
             }
         }
-        problems.addAll(JobRules.check(merged, Profile.V4)); // what a person set may not go with the new fields
         return problems.isEmpty()
                 ? saving.refuse(merged, List.of(), Condition.NONE).map(JobDeclarer::text)
                 : Optional.of(text(problems.get(0)));
