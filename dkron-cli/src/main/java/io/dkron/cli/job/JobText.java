@@ -4,6 +4,7 @@ import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobParents;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.When;
+import io.dkron.core.job.WorkerTarget;
 import java.time.LocalDate;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -68,7 +69,10 @@ final class JobText {
 
     /** The tags, such as {@code role=web:1,dc=dc1}, or {@code all}. */
     String targets(Map<String, Object> job) {
-        return pairs(Fields.texts(job, "tags"), "all");
+        String app = Fields.texts(job, "executor_config").get("app");
+        return Fields.text(job, "executor").equals(WorkerTarget.EXECUTOR) && app != null
+                ? Safe.text("app:" + app)
+                : pairs(Fields.texts(job, "tags"), "all");
     }
 
     static String pairs(Map<String, String> map, String none) {

@@ -9,6 +9,7 @@ import io.dkron.core.engine.Request;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -97,10 +98,21 @@ public class ManualRuns {
         } else if (answer.outcome() instanceof Outcome.Invalid invalid) {
             throw RunBody.invalid(invalid.problems());
         } else {
-            return OutcomeMapper.of(call, answer.outcome());
+            return refusal(call, name, answer.outcome());
         }
         wait.applied().ifPresent(applied -> response.header("Preference-Applied", applied));
         return response.header("Location", call.prefix().link(Headers.location(name) + spelling))
                 .build();
+    }
+
+    private Response refusal(Call call, JobName name, Outcome outcome) {
+        return jobs.find(name)
+                .filter(found -> outcome instanceof Outcome.NoTarget)
+                .flatMap(found -> WorkerTarget.of(found.job().definition()))
+                .map(target -> ProblemAnswers.of(
+                        call,
+                        ProblemType.NO_TARGET,
+                        "No worker of the application " + target.app() + " has the method " + target.method() + "."))
+                .orElseGet(() -> OutcomeMapper.of(call, outcome));
     }
 }

@@ -1,9 +1,11 @@
 package io.dkron.tests.workers;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dkron.tests.support.LoginServer;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,8 @@ class WorkerProtocolIT {
         assertThat(app.at("/runs/0/message").asText()).isEqualTo("two of four");
         assertThat(app.at("/workers/0/host").asText()).isEqualTo("pod-1");
         assertThat(LoginServer.dkron("", "app", "list").output()).containsPattern("by-hand +1\\.2 +1 +1 +1 +0");
+        assertThat(LoginServer.dkron("", "job", "get", "by-hand-mail").output())
+                .containsPattern("Runs on +app:by-hand");
 
         post("/reports", "{'reports':[{'id':'" + run + "','state':'success','output':'half\\nall\\n'}]}");
         assertThat(admin.get(execution).path("output").asText()).isEqualTo("half\nall\n");
@@ -79,6 +83,19 @@ class WorkerProtocolIT {
         pod.expect(400, "POST", WORKER + "/claims", "{'token':'short','runs':[1]}");
         pod.expect(400, "POST", WORKER + "/reports", "{'reports':[{'id':'a/1','state':'lost'}]}");
         admin.expect(404, "GET", "/v1/apps/" + APP, "");
+    }
+
+    @Test
+    void aManualRunWithoutAWorkerIsRefusedWithTheReason() {
+        pod.expect(200, "PUT", WORKER, "{'jobs':[{'name':'mail'}]}");
+        pod.expect(204, "DELETE", WORKER, "");
+
+        // For a moment after its election, the leader expects workers to come back.
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(admin.expect(404, "POST", JOB + "/run", "")
+                                .path("detail")
+                                .asText())
+                        .isEqualTo("No worker of the application by-hand has the method mail."));
     }
 
     @Test
