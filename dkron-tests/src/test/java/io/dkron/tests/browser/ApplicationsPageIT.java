@@ -1,0 +1,89 @@
+package io.dkron.tests.browser;
+
+import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Node;
+import java.nio.charset.StandardCharsets;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Applications, and a running method on the pages of its job and its run. All requests go through a follower. */
+@ResourceLock(Chromium.ONE_AT_A_TIME)
+@ResourceLock(Site.USED)
+class ApplicationsPageIT {
+    private static final String JOB = "/v1/jobs/pages-invoices";
+
+    private final Node server = Site.get().follower();
+    private final Api api = server.api();
+    private final Visitor visitor = new Visitor(server.url());
+
+    @AfterEach
+    void close() {
+        visitor.close();
+        api.delete("/v1/apps/pages/workers/old");
+        api.delete("/v1/apps/pages/workers/new");
+        api.delete(JOB);
+        api.delete("/v1/jobs/pages-export");
+    }
+
+    @Test
+    void workersProgressAndOutputAreShownLiveAndTheJobCanBeEdited() {
+        send("PUT", "old", "{'version':'1.0','jobs':[{'name':'invoices'},{'name':'export'}]}");
+        send("PUT", "new", "{'version':'<b>2.0</b>','jobs':[{'name':'invoices'}]}");
+        api.post(JOB + "/run", "", "Prefer", "respond-async");
+        String run = send("POST", "new/poll", "{'slots':4}").at("/offers/0/id").asText();
+        send("POST", "new/claims", "{'token':'12345678','runs':['" + run + "']}");
+        report(run, "'progress':0.25,'message':'<i>first</i>','output':'one\\n'");
+
+        visitor.open("/ui/apps");
+        assertThat(visitor.at(".app-versions td.c-release"))
+                .hasText(new String[] {"<b>2.0</b> current", "1.0 not current"});
+        assertThat(visitor.at("dk-apps")).containsText("pages-export (retired)");
+        assertThat(visitor.at(".method-progress")).hasText("25 %<i>first</i>");
+        report(run, "'progress':0.5,'message':'second'");
+        assertThat(visitor.at("progress")).hasAttribute("value", "0.5");
+        visitor.findsItAccessible();
+        visitor.photograph("applications");
+
+        visitor.at(".app-runs a").click();
+        assertThat(visitor.at(".method-progress")).hasText("50 %second");
+        assertThat(visitor.at(".output")).containsText("one");
+        report(run, "'output':'two\\n','output_offset':4");
+        assertThat(visitor.at(".output")).containsText("two");
+        visitor.photograph("method-run");
+
+        visitor.open("/ui/jobs/pages-invoices");
+        assertThat(visitor.at(".method-note")).containsText("Declared in code");
+        assertThat(visitor.at(".method-progress")).isVisible();
+        visitor.photograph("method-job");
+        report(run, "'state':'success'");
+        assertThat(visitor.at(".method-progress")).hasCount(0);
+
+        JsonNode declared = api.job("pages-invoices");
+        visitor.open("/ui/jobs/pages-invoices/edit");
+        visitor.at("main input").and(visitor.page.getByLabel("Schedule")).fill("@daily");
+        visitor.photograph("method-editor");
+        visitor.at("button:text-is('Save')").click();
+        assertThat(visitor.at(".method-note")).isVisible();
+        JsonNode saved = api.job("pages-invoices");
+        Assertions.assertThat(saved.path("schedule").asText()).isEqualTo("@daily");
+        Assertions.assertThat(saved.path("executor_config")).isEqualTo(declared.path("executor_config"));
+        visitor.heardNoComplaint();
+    }
+
+    private void report(String run, String fields) {
+        send("POST", "new/reports", "{'reports':[{'id':'" + run + "'," + fields + "}]}");
+    }
+
+    /** @param body JSON with single quotes */
+    private JsonNode send(String method, String path, String body) {
+        byte[] json = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        Api.Answer answer = api.send(method, "/v1/apps/pages/workers/" + path, json);
+        Assertions.assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
+        return answer.json();
+    }
+}
