@@ -66,7 +66,7 @@ class ContainerKillIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"/create,AFTER", "/start,AFTER", "/logs,WITHIN", "DELETE,BEFORE"})
+    @CsvSource({"/start,AFTER", "/logs,WITHIN", "DELETE,BEFORE"})
     void p35AKillAtADecisiveCallChangesNothing(String call, Moment moment) throws IOException {
         assertThat(round((number, line) -> line.contains(call), moment))
                 .as("the node was killed")

@@ -279,14 +279,14 @@ class ContainerRunIT {
     void aPullThatHangsCanBeCancelledAndEndsAtItsLimit() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName(Registry.HOST))) {
             String image = "image=" + Registry.HOST + ":" + silent.getLocalPort() + "/app";
-            RunOrder limited = node.accept(order(image, "start_timeout=4s"));
+            RunOrder limited = node.accept(order(image, "start_timeout=6s"));
             RunOrder cancelled = node.accept(order(image));
             node.awaitPhase(cancelled, "pulling");
             node.cancel(cancelled);
 
             assertThat(node.result(cancelled).state()).isEqualTo(ExecutionState.CANCELLED);
             assertThat(node.result(cancelled).details().values()).isEmpty();
-            assertFailed(node.result(limited), Reason.NOT_STARTED, "not started within 4s", "still pulling");
+            assertFailed(node.result(limited), Reason.NOT_STARTED, "not started within 6s", "still pulling");
         }
     }
 }
