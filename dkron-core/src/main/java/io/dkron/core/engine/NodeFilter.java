@@ -77,10 +77,7 @@ public final class NodeFilter {
             case TAGS -> missingTags(member, job);
             case TOO_SMALL ->
                 "has slots: " + member.slots() + ", less than the job's weight of " + job.get(JobFields.WEIGHT);
-            case UNSUPPORTED ->
-                WorkerTarget.of(job).isPresent()
-                        ? "is a node, but an application's workers run this job"
-                        : "cannot run this job";
+            case UNSUPPORTED -> "cannot run this job";
             case NO_EXECUTOR -> "has no executor " + job.executor() + ": it needs container-socket";
             case REGION -> "is in region " + member.tags().get("region") + ", but the leader is in " + region;
             case CORDONED ->

@@ -52,6 +52,7 @@ class NodeFilterTest {
                 .executorConfig(Map.of("app", "billing", "method", "send"))
                 .build();
 
-        assertThat(verdict(Map.of(), MemberStatus.ALIVE, job)).startsWith("unsupported: is a node");
+        assertThat(verdict(Map.of(), MemberStatus.ALIVE, job))
+                .isEqualTo("unsupported: is no worker of the application billing");
     }
 }
