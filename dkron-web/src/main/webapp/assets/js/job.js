@@ -508,7 +508,7 @@ class Job extends Page {
         const { command } = config;
         delete config.command;
         const when = (text) => (instant(text) === null ? say('never') : agoNode(instant(text), job.timezone));
-        const showNodes = async ({ currentTarget }) => (await import('./job-nodes.js')).showNodes(job.name, currentTarget);
+        const showNodes = async ({ currentTarget }) => (await import(`./job-nodes.js`)).showNodes(job.name, currentTarget);
         const rows = [
             command !== undefined ? fact(say('fact.command'), code(command)) : null,
             fact(say('fact.executor'), bdi(job.executor || say('none')), ' ', pairs(config)),
