@@ -335,11 +335,12 @@ class Job extends Page {
         if (!canBackfill(job) || roleRefusal('run', job) || record.reason === 'rollback' || record.first.includes('.')) {
             return null;
         }
-        const button = actionButton('run', say('backfills.missed.run'), async () => {
+        const button = actionButton('run', say('action.run'), async () => {
             if (await (await import(`./job-backfills.js`)).runMissed(job, record, button)) {
                 this.#go({ tab: 'backfills' });
             }
-        }, true);
+        });
+        button.classList.add('small', 'nowrap');
         return button;
     }
 

@@ -6,7 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.tests.support.Api;
-import io.dkron.tests.support.Node;
+import io.dkron.tests.support.DkronProcess;
+import io.dkron.tests.support.SharedServer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -16,9 +17,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The tabs Backfills and Webhook of a job's page. */
 @ResourceLock(Chromium.ONE_AT_A_TIME)
-@ResourceLock(Site.USED)
+@ResourceLock(SharedServer.ONE_AT_A_TIME)
 class BackfillsTabIT {
-    private final Node server = Site.get().follower();
+    private final DkronProcess server = SharedServer.get();
     private final Api api = server.api();
     private final Jobs jobs = new Jobs(api);
     private final Visitor visitor = new Visitor(server.url());
@@ -30,9 +31,14 @@ class BackfillsTabIT {
         api.delete("/v1/secrets/tab-hook");
     }
 
+    private void save(ObjectNode job) {
+        job.putObject("tags");
+        jobs.save(job);
+    }
+
     @Test
     void aBackfillIsPreviewedStartedAndFollowed() {
-        jobs.save(Api.shell("tab-backfill", "0 0 6 1 1 *", "test $DKRON_SCHEDULED_DATE != 2021-01-01"));
+        save(Api.shell("tab-backfill", "0 0 6 1 1 *", "test $DKRON_SCHEDULED_DATE != 2021-01-01"));
         visitor.open("/ui/jobs/tab-backfill");
         visitor.at(".tabs >> text=Backfills").click();
         visitor.at("button:has-text('New backfill')").click();
@@ -55,8 +61,7 @@ class BackfillsTabIT {
                 .json()
                 .path("id")
                 .asText();
-        jobs.save(
-                Api.shell("tab-missed", "@at " + Instant.now().plusSeconds(3).truncatedTo(ChronoUnit.SECONDS), "true"));
+        save(Api.shell("tab-missed", "@at " + Instant.now().plusSeconds(3).truncatedTo(ChronoUnit.SECONDS), "true"));
         await("the miss")
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> !api.get("/v1/jobs/tab-missed/missed").json().isEmpty());
@@ -76,7 +81,7 @@ class BackfillsTabIT {
     void deliveriesAreListedAsText() {
         api.send("PUT", "/v1/secrets/tab-hook", "{\"value\":\"open-sesame\"}".getBytes(UTF_8));
         ObjectNode job = Api.shell("tab-hook", "@manually", "true");
-        jobs.save(job.set(
+        save(job.set(
                 "hook", Api.parse("{\"secret\":\"tab-hook\",\"verify\":\"token\",\"when\":{\"/a\":\"<i>b</i>\"}}")));
         api.post("/v1/hooks/tab-hook", "{\"a\":\"<i>b</i>\"}", "X-Gitlab-Token", "open-sesame");
         api.post("/v1/hooks/tab-hook", "{}", "X-Gitlab-Token", "open-sesame", "Idempotency-Key", "<img src=x>");
