@@ -31,6 +31,7 @@ public final class BackfillRunner implements QueueListener {
     private final RunAdmission admission;
     private final Placement placement;
     private boolean jobDeleted;
+    private boolean halted;
 
     public BackfillRunner(
             BackfillRegistry registry, Jobs jobs, Writes writes, RunAdmission admission, Placement placement) {
@@ -53,6 +54,11 @@ public final class BackfillRunner implements QueueListener {
         }
     }
 
+    /** Submits nothing more, as another node may lead by now. */
+    public void halt() {
+        halted = true;
+    }
+
     /** Submits the instants for which there is room, each in a step of its own. Returns whether there were any. */
     public boolean advance(Instant now) {
         boolean submitted = false;
@@ -61,7 +67,7 @@ public final class BackfillRunner implements QueueListener {
             registry.deleteUnless(backfill -> jobOf(backfill).isPresent());
         }
         for (String id : registry.active()) {
-            while (!writes.full() && submitNext(registry.find(id).orElseThrow(), now)) {
+            while (!halted && !writes.full() && submitNext(registry.find(id).orElseThrow(), now)) {
                 writes.endStep();
                 submitted = true;
             }

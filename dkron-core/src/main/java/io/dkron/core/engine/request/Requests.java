@@ -13,9 +13,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
-import io.dkron.core.problem.Problem;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -34,15 +32,7 @@ public final class Requests {
     private final Replies replies;
     private final ChangeTargets targets;
     private final Permissions permissions;
-    private final AccessRequests accessRequests;
-    private final RecordRequests recordRequests;
-    private final SuspensionRequests suspensionRequests;
-    private final JobRequests jobRequests;
-    private final ChainRunRequests chainRunRequests;
-    private final RunRequests runRequests;
-    private final QueueRequests queueRequests;
-    private final HookRequests hookRequests;
-    private final BackfillRequests backfillRequests;
+    private final CommandRouter router;
 
     /** @param jobsHeap most bytes of memory that all jobs together may take */
     public Requests(
@@ -52,30 +42,14 @@ public final class Requests {
             Replies replies,
             ChangeTargets targets,
             Permissions permissions,
-            AccessRequests accessRequests,
-            RecordRequests recordRequests,
-            SuspensionRequests suspensionRequests,
-            JobRequests jobRequests,
-            ChainRunRequests chainRunRequests,
-            RunRequests runRequests,
-            QueueRequests queueRequests,
-            HookRequests hookRequests,
-            BackfillRequests backfillRequests) {
+            CommandRouter router) {
         this.memory = memory;
         this.jobsHeap = jobsHeap;
         this.jobs = jobs;
         this.replies = replies;
         this.targets = targets;
         this.permissions = permissions;
-        this.accessRequests = accessRequests;
-        this.recordRequests = recordRequests;
-        this.suspensionRequests = suspensionRequests;
-        this.jobRequests = jobRequests;
-        this.chainRunRequests = chainRunRequests;
-        this.runRequests = runRequests;
-        this.queueRequests = queueRequests;
-        this.hookRequests = hookRequests;
-        this.backfillRequests = backfillRequests;
+        this.router = router;
     }
 
     /**
@@ -97,55 +71,7 @@ public final class Requests {
         } else if (asked.request().clientKey() && memory.clientBytes() > jobsHeap / KEYS_SHARE) {
             replies.answer(asked, noRoomForKeys());
         } else {
-            carryOut(asked, now);
-        }
-    }
-
-    /** Takes the command to its handler. A new command needs a branch here. */
-    private void carryOut(Event.Command asked, Instant now) {
-        if (asked instanceof Event.ChangeAccess change) {
-            replies.answer(asked, accessRequests.change(change));
-        } else if (asked instanceof Event.ChangeRecord change) {
-            replies.answer(asked, recordRequests.change(change, now));
-        } else if (asked instanceof Event.AcknowledgeAlert seen) {
-            replies.answer(asked, runRequests.acknowledge(seen));
-        } else if (asked instanceof Event.Suspend suspend) {
-            replies.answer(asked, suspensionRequests.suspend(suspend, now));
-        } else if (asked instanceof Event.Resume resume) {
-            replies.answer(asked, suspensionRequests.resume(resume, now));
-        } else if (asked instanceof Event.Note note) {
-            replies.answer(asked, jobRequests.note(note));
-        } else if (asked instanceof Event.Save save) {
-            List<Problem> missing = missing(save.definition(), asked);
-            replies.answer(asked, missing.isEmpty() ? jobRequests.save(save) : new Outcome.Invalid(missing));
-        } else if (asked instanceof Event.Delete delete) {
-            jobRequests.delete(delete);
-        } else if (asked instanceof Event.Toggle toggle) {
-            replies.answer(asked, jobRequests.toggle(toggle));
-        } else if (asked instanceof Event.Run run) {
-            replies.answer(asked, runRequests.run(run));
-        } else if (asked instanceof Event.CancelQueued cancel) {
-            replies.answer(asked, queueRequests.cancel(cancel));
-        } else if (asked instanceof Event.StartQueued start) {
-            replies.answer(asked, queueRequests.start(start));
-        } else if (asked instanceof Event.DeleteExecutions delete) {
-            runRequests.deleteExecutions(delete);
-        } else if (asked instanceof Event.Restore restore) {
-            replies.answer(asked, jobRequests.restore(restore, job -> missing(job, asked)));
-        } else if (asked instanceof Event.ResumeChainRun resume) {
-            replies.answer(asked, chainRunRequests.resume(resume));
-        } else if (asked instanceof Event.DeliverHook delivery) {
-            replies.answer(asked, hookRequests.deliver(delivery));
-        } else if (asked instanceof Event.StartBackfill start) {
-            replies.answer(asked, backfillRequests.start(start));
-        } else if (asked instanceof Event.StopBackfill stop) {
-            replies.answer(asked, backfillRequests.stop(stop));
-        } else if (asked instanceof Event.Pause pause) {
-            replies.answer(asked, jobRequests.pause(pause));
-        } else if (asked instanceof Event.CancelExecutions cancel) {
-            replies.answer(asked, runRequests.cancel(cancel));
-        } else {
-            throw new IllegalArgumentException("no handler for " + asked.getClass());
+            router.route(asked, now);
         }
     }
 
@@ -157,11 +83,6 @@ public final class Requests {
                 || affected.isEmpty()
                 || affected.get().stream()
                         .anyMatch(target -> memory.changedSince(target, position.get(), Replies.changeId(asked)));
-    }
-
-    /** What the job refers to, but cannot have. */
-    private List<Problem> missing(JobDefinition job, Event.Command asked) {
-        return recordRequests.problems(job, asked.request().caller());
     }
 
     private Outcome noRoomForKeys() {

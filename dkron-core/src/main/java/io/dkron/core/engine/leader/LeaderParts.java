@@ -1,0 +1,290 @@
+package io.dkron.core.engine.leader;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.engine.EngineSettings;
+import io.dkron.core.engine.RemainingWork;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.Takeover;
+import io.dkron.core.engine.Timetable;
+import io.dkron.core.engine.admission.PendingRuns;
+import io.dkron.core.engine.admission.QueueDispatcher;
+import io.dkron.core.engine.admission.RunAdmission;
+import io.dkron.core.engine.backfill.BackfillRegistry;
+import io.dkron.core.engine.backfill.BackfillRunner;
+import io.dkron.core.engine.chain.ChainRunner;
+import io.dkron.core.engine.commit.CommitQueue;
+import io.dkron.core.engine.commit.RequestMemory;
+import io.dkron.core.engine.firing.Firing;
+import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.job.DayClosing;
+import io.dkron.core.engine.job.HourCloser;
+import io.dkron.core.engine.job.MaintenanceHandler;
+import io.dkron.core.engine.job.Removal;
+import io.dkron.core.engine.job.Restoring;
+import io.dkron.core.engine.job.Saving;
+import io.dkron.core.engine.notice.Alerts;
+import io.dkron.core.engine.notice.MissedRunReporter;
+import io.dkron.core.engine.notice.NotificationPolicy;
+import io.dkron.core.engine.notice.Outbox;
+import io.dkron.core.engine.request.AccessRequests;
+import io.dkron.core.engine.request.BackfillRequests;
+import io.dkron.core.engine.request.CalendarHooks;
+import io.dkron.core.engine.request.ChainRunRequests;
+import io.dkron.core.engine.request.ChangeTargets;
+import io.dkron.core.engine.request.CommandRouter;
+import io.dkron.core.engine.request.CordonHooks;
+import io.dkron.core.engine.request.HookRequests;
+import io.dkron.core.engine.request.JobRequests;
+import io.dkron.core.engine.request.Permissions;
+import io.dkron.core.engine.request.PoolHooks;
+import io.dkron.core.engine.request.QueueRequests;
+import io.dkron.core.engine.request.RecordRequests;
+import io.dkron.core.engine.request.Replies;
+import io.dkron.core.engine.request.Requests;
+import io.dkron.core.engine.request.RunRequests;
+import io.dkron.core.engine.request.SecretHooks;
+import io.dkron.core.engine.request.SuspensionRequests;
+import io.dkron.core.engine.run.ExecutionCanceller;
+import io.dkron.core.engine.run.GroupListener;
+import io.dkron.core.engine.run.Retention;
+import io.dkron.core.engine.run.Runs;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.KeptIds;
+import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.engine.state.ManagedRecords;
+import io.dkron.core.engine.state.Members;
+import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.engine.state.SizeLimits;
+import io.dkron.core.engine.state.Timers;
+import io.dkron.core.engine.worker.Applications;
+import io.dkron.core.engine.worker.JobDeclarer;
+import io.dkron.core.engine.worker.Workers;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureSet;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.store.Layout;
+import io.dkron.core.store.Stored;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Constructs and connects the parts that decide during one {@link Leadership}, and loads them from its takeover. */
+final class LeaderParts {
+    private static final FeatureSet QUEUES = FeatureSet.of(Set.of(Feature.QUEUES));
+
+    private final LeaderContext context;
+    final CommitQueue commits;
+    final RequestMemory memory = new RequestMemory();
+    final Timers timers = new Timers();
+    final Jobs jobs;
+    final Outbox outbox;
+    final Retention retention;
+    final Runs runs;
+    final Applications applications;
+    final Workers workers;
+    final ChainRunner chains;
+    final BackfillRunner backfills;
+    final Firing firing;
+    final QueueDispatcher queue;
+    final RunAdmission admission;
+    final Removal removal;
+    final Saving saving;
+    final MaintenanceHandler maintenance;
+    final Requests requests;
+    final Alerts alerts;
+    final DayClosing days;
+    final HourCloser hours;
+
+    /**
+     * @param uids random texts, never the same twice
+     * @param tickets numbers for questions to the store, never the same twice
+     */
+    LeaderParts(
+            LeaderContext context,
+            Takeover takeover,
+            Members members,
+            Timetable.Factory timetables,
+            Supplier<String> uids,
+            LongSupplier tickets) {
+        EngineSettings settings = context.settings();
+        Layout layout = context.layout();
+        SizeLimits sizes = new SizeLimits(takeover.limits());
+        this.context = context;
+        commits = new CommitQueue(layout, settings, memory, takeover);
+        ManagedRecords records = new ManagedRecords(takeover, commits);
+        jobs = new Jobs(
+                timetables,
+                records.all(StoredKinds.CALENDARS),
+                records.all(StoredKinds.SUSPENSIONS),
+                settings.jobsHeap(),
+                commits);
+        outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
+        retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
+        NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
+        applications = new Applications(context, jobs);
+        runs = new Runs(
+                context,
+                jobs,
+                members,
+                records.all(StoredKinds.CORDONS),
+                timers,
+                commits,
+                sizes,
+                retention,
+                notifications,
+                applications,
+                new GroupEvents());
+        PendingRuns pending = new PendingRuns(commits);
+        MissedRunReporter misses = new MissedRunReporter(commits, notifications, outbox);
+        queue = new QueueDispatcher(
+                context, jobs, commits, runs, records.all(StoredKinds.POOLS), misses, () -> commits.found(QUEUES));
+        commits.onJobWrite(queue::jobChanged);
+        admission = new RunAdmission(context, jobs, commits, runs.placement(), pending, queue);
+        chains = new ChainRunner(takeover, jobs, commits, sizes, admission);
+        admission.listen(chains);
+        BackfillRegistry registry = new BackfillRegistry(
+                commits, takeover.records(StoredKinds.BACKFILLS), takeover.records(StoredKinds.BACKFILL_PLANS));
+        backfills = new BackfillRunner(registry, jobs, commits, admission, runs.placement());
+        admission.listen(backfills);
+        chains.onEnd(backfills::chainEnded);
+        firing = new Firing(context, jobs, commits, admission, pending, misses);
+        removal = new Removal(
+                layout.keys(),
+                jobs,
+                commits,
+                sizes,
+                runs.delivery(),
+                pending,
+                chains,
+                outbox,
+                retention,
+                takeover.purges());
+        saving = new Saving(
+                layout.jobs(),
+                uids,
+                jobs,
+                commits,
+                sizes,
+                firing,
+                runs.lostNodes(),
+                runs.results(),
+                removal,
+                takeover.paused());
+        maintenance = new MaintenanceHandler(records, jobs, commits, admission, firing);
+        ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
+        RecordRequests recordRequests = new RecordRequests(
+                records,
+                jobs,
+                sizes,
+                changes,
+                List.of(
+                        new SecretHooks(members),
+                        new PoolHooks(jobs, queue),
+                        new CordonHooks(maintenance),
+                        new CalendarHooks(commits, jobs, firing)));
+        requests = requests(sizes, records, recordRequests, registry, changes, takeover);
+        JobDeclarer declarer =
+                new JobDeclarer(jobs, saving, commits, job -> recordRequests.problems(job, Caller.NOBODY));
+        workers = new Workers(
+                context, applications, jobs, timers, commits, runs, changes, declarer, admission::membersChanged);
+        load(takeover);
+        alerts = new Alerts(context, jobs, commits, notifications);
+        days = new DayClosing(layout.keys(), jobs, commits, takeover.days(), context.electedAt());
+        hours = new HourCloser(
+                layout.keys(), jobs, commits, takeover.single(StoredKinds.CLOSED_HOURS), context.electedAt());
+    }
+
+    private Requests requests(
+            SizeLimits sizes,
+            ManagedRecords records,
+            RecordRequests recordRequests,
+            BackfillRegistry registry,
+            ChangeLog changes,
+            Takeover takeover) {
+        Layout layout = context.layout();
+        ChangeTargets targets = new ChangeTargets(jobs, removal);
+        Replies replies = new Replies(commits, targets);
+        return new Requests(
+                memory,
+                context.settings().jobsHeap(),
+                jobs,
+                replies,
+                targets,
+                new Permissions(jobs, removal),
+                new CommandRouter(
+                        replies,
+                        new AccessRequests(
+                                layout.keys(),
+                                commits,
+                                changes,
+                                takeover.records(StoredKinds.ACCOUNTS).values()),
+                        recordRequests,
+                        new SuspensionRequests(records, jobs, maintenance, replies, changes),
+                        new JobRequests(
+                                layout.keys().paused(),
+                                replies,
+                                jobs,
+                                commits,
+                                sizes,
+                                admission,
+                                saving,
+                                new Restoring(layout.jobs(), jobs, commits, sizes, saving),
+                                removal,
+                                changes),
+                        new ChainRunRequests(replies, chains.resumer(), changes),
+                        new RunRequests(
+                                replies,
+                                jobs,
+                                commits,
+                                sizes,
+                                admission,
+                                new ExecutionCanceller(commits, runs.results(), runs.cancellations()),
+                                retention,
+                                outbox,
+                                changes),
+                        new QueueRequests(jobs, admission, replies, changes),
+                        new HookRequests(
+                                replies, jobs, commits, admission, changes, takeover.records(StoredKinds.HOOK_LOGS)),
+                        new BackfillRequests(jobs, runs.placement(), sizes, registry, backfills, changes)));
+    }
+
+    private void load(Takeover takeover) {
+        takeover.requests().forEach(memory::bucket);
+        for (Stored<Job> stored : takeover.jobs()) {
+            commits.known(stored.value().name(), stored.version());
+            jobs.add(stored.value(), KeptIds.unknown());
+        }
+        takeover.broken().forEach(commits::known); // a job saved under this name replaces the record
+        for (Execution execution : takeover.executions()) {
+            jobs.find(execution.job()).ifPresent(entry -> entry.add(execution));
+        }
+        queue.load(takeover.records(StoredKinds.QUEUED_RUNS).values(), context.electedAt());
+    }
+
+    private void prune(JobEntry entry) {
+        retention.prune(entry);
+    }
+
+    /** Breaks a cycle: the parts that start and end groups are constructed before those that learn of it. */
+    private final class GroupEvents implements GroupListener {
+        @Override
+        public RunInput starting(JobEntry entry, RemainingWork.Start group) {
+            return chains.starting(entry, group);
+        }
+
+        @Override
+        public void ended(JobEntry entry, RunGroup group, Instant now) {
+            backfills.groupEnded(group);
+            chains.ended(entry, group, now);
+            if (group.status() == JobStatus.SUCCESS && !group.isBackfill()) {
+                removal.removeEphemeral(entry);
+            }
+        }
+    }
+}
