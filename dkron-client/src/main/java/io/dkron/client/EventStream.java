@@ -40,6 +40,9 @@ public final class EventStream implements AutoCloseable {
             do {
                 if (broken && !closed) {
                     reconnect();
+                    if (lastId.isEmpty() && !closed) { // no server can know what this reader has missed
+                        return Optional.of(new Event("reset", JsonMap.view(null)));
+                    }
                 }
                 if (closed) {
                     connection.close();

@@ -145,6 +145,15 @@ class DkronClientTest {
     }
 
     @Test
+    void aStreamThatBreaksBeforeItsFirstEventSaysThatSomeMayBeLost() {
+        first.then(200, ": hello\n\n").thenStall(": hello\n\n");
+
+        try (EventStream events = client.events(Map.of())) {
+            assertThat(events.next(LONG).orElseThrow().type()).isEqualTo("reset");
+        }
+    }
+
+    @Test
     void closingAStreamEndsTheWaitOfItsReader() {
         first.thenStall(": hello\n\n");
         EventStream events = client.events(Map.of());
