@@ -10,7 +10,7 @@ import java.util.Set;
 /** Keeps the worker registered and one poll open. An interrupt makes it poll anew; only {@link #stop} ends it. */
 final class OfferPoller implements Runnable {
     private static final System.Logger LOG = System.getLogger(DkronWorker.class.getName());
-    private static final Set<Integer> REFUSALS = Set.of(400, 401, 403, 413);
+    private static final Set<Integer> REFUSALS = Set.of(400, 401, 403);
     private static final long IDLE_PAUSE_MS = 20;
 
     private final WorkerApi api;
