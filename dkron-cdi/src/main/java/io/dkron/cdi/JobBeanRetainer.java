@@ -9,11 +9,15 @@ import jakarta.inject.Named;
 
 /** Quarkus removes beans that nothing injects, unless they have a name. So this names those that have jobs. */
 public final class JobBeanRetainer implements BuildCompatibleExtension {
+    /** Elsewhere the name is not needed, and would replace one that a stereotype gives for pages. */
+    private static final boolean QUARKUS =
+            JobBeanRetainer.class.getClassLoader().getResource("io/quarkus/arc/Arc.class") != null;
+
     public JobBeanRetainer() {}
 
     @Enhancement(types = Object.class, withSubtypes = true, withAnnotations = DkronJob.class)
     public void name(ClassConfig bean) {
-        if (!bean.info().hasAnnotation(Named.class)) {
+        if (QUARKUS && !bean.info().hasAnnotation(Named.class)) {
             bean.addAnnotation(NamedLiteral.of("dkron_" + bean.info().name().replace('.', '_')));
         }
     }
