@@ -1,0 +1,149 @@
+package io.dkron.tests.libraries;
+
+import io.dkron.tests.support.Command;
+import io.dkron.tests.support.Distribution;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Builds and starts releases of the example applications, each with a class of the test's jobs added. */
+enum Framework {
+    SPRING_BOOT_4("spring-boot", "dkronHealth=UP"),
+    SPRING_BOOT_3("spring-boot", "dkronHealth=UP"),
+    OPEN_LIBERTY("open-liberty", "transaction=true request=true thread=Default Executor"),
+    QUARKUS("quarkus", "transaction=true request=true thread=executor-thread");
+
+    private static final String ACTUATOR = """
+            <dependencies>
+                <dependency>
+                    <groupId>org.springframework.boot</groupId>
+                    <artifactId>spring-boot-starter-actuator</artifactId>
+                </dependency>""";
+
+    /** By reflection, since the indicator's type differs between the versions. */
+    private static final String SPRING_PROBE = """
+            @org.springframework.beans.factory.annotation.Autowired
+            org.springframework.context.ApplicationContext context;
+
+            @DkronJob
+            void probe(JobRun run) throws Exception {
+                Object indicator = context.getBean("dkronHealthIndicator");
+                Object health = indicator.getClass().getInterfaces()[0].getMethod("health").invoke(indicator);
+                run.output().print("dkronHealth=" + health);
+            }""";
+
+    /** A call of such a bean throws outside its context. */
+    private static final String CDI_PROBE = """
+            @jakarta.enterprise.context.RequestScoped
+            static class Request {
+                boolean isActive() {
+                    return true;
+                }
+            }
+
+            @jakarta.transaction.TransactionScoped
+            static class Transaction implements java.io.Serializable {
+                boolean isActive() {
+                    return true;
+                }
+            }
+
+            @jakarta.inject.Inject Request request;
+            @jakarta.inject.Inject Transaction transaction;
+
+            @DkronJob
+            @jakarta.transaction.Transactional
+            void probe(JobRun run) {
+                run.output().print("transaction=" + transaction.isActive()
+                        + " request=" + request.isActive() + " thread=" + Thread.currentThread().getName());
+            }""";
+
+    private final String example;
+    private final String probeOutput;
+
+    Framework(String example, String probeOutput) {
+        this.example = example;
+        this.probeOutput = probeOutput;
+    }
+
+    String app() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** How the output of the job {@code probe} begins if the framework's services apply. */
+    String probeOutput() {
+        return probeOutput;
+    }
+
+    boolean isSpring() {
+        return example.equals("spring-boot");
+    }
+
+    /** Builds a folder for each release, all in one run of Maven. The values are members of a bean. */
+    void build(Path folder, LibraryInstallation libraries, Map<String, String> releases) throws Exception {
+        StringBuilder modules = new StringBuilder();
+        for (Map.Entry<String, String> release : releases.entrySet()) {
+            write(folder.resolve(release.getKey()), libraries, release.getValue());
+            modules.append("<module>").append(release.getKey()).append("</module>");
+        }
+        Files.writeString(folder.resolve("pom.xml"), """
+                <project><modelVersion>4.0.0</modelVersion><groupId>test</groupId><artifactId>releases</artifactId>
+                <version>1</version><packaging>pom</packaging><modules>%s</modules></project>""".formatted(modules));
+        libraries.maven(folder, "-Dmaven.test.skip", "package");
+        if (this == OPEN_LIBERTY) {
+            Command.run("unzip", "-q", LibraryInstallation.libertyArchive().toString(), "-d", folder.toString());
+        }
+    }
+
+    private void write(Path project, LibraryInstallation libraries, String members) throws IOException {
+        Path source = Distribution.root().resolve("examples").resolve(example);
+        Files.createDirectories(project);
+        Command.run("cp", "-R", source.resolve("src").toString(), project.toString());
+        String pom = libraries
+                .use(Files.readString(source.resolve("pom.xml")))
+                .replace("<artifactId>billing-", "<artifactId>" + project.getFileName() + "-");
+        if (isSpring()) {
+            String boot = this == SPRING_BOOT_3 ? "version.spring-boot3" : "version.spring-boot4";
+            pom = pom.replaceFirst("<version>[^<]+", "<version>" + LibraryInstallation.ofRootPom(boot))
+                    .replace("<dependencies>", ACTUATOR);
+        }
+        Files.writeString(project.resolve("pom.xml"), pom);
+        String scope = isSpring()
+                ? "org.springframework.stereotype.Component"
+                : "jakarta.enterprise.context.ApplicationScoped";
+        Files.writeString(project.resolve("src/main/java/com/example/billing/Release.java"), """
+                package com.example.billing;
+                import io.dkron.worker.*;
+                import java.nio.file.*;
+                @%s
+                class Release {
+                %s
+                %s
+                }""".formatted(
+                        scope, members, isSpring() ? SPRING_PROBE : CDI_PROBE));
+    }
+
+    Application start(Path project, Map<String, String> settings) throws IOException {
+        Map<String, String> environment = new HashMap<>(settings);
+        List<String> arguments = List.of("-jar", "target/billing.jar");
+        if (this == QUARKUS) {
+            arguments = List.of("-jar", "target/quarkus-app/quarkus-run.jar");
+        } else if (this == OPEN_LIBERTY) {
+            Path user = Files.createTempDirectory(project, "usr");
+            Path apps = Files.createDirectories(user.resolve("servers/defaultServer/apps"));
+            Files.copy(project.resolve("target/billing.war"), apps.resolve("billing.war"));
+            Files.copy(project.resolve("src/main/liberty/config/server.xml"), apps.resolveSibling("server.xml"));
+            environment.put("WLP_USER_DIR", user.toString());
+            arguments = List.of(
+                    "@../wlp/lib/platform/java/java9.options",
+                    "-jar",
+                    "../wlp/bin/tools/ws-server.jar",
+                    "defaultServer");
+        }
+        return new Application(project, arguments, environment);
+    }
+}

@@ -1,0 +1,299 @@
+package io.dkron.tests.libraries;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.client.ApiRequest;
+import io.dkron.client.DkronClient;
+import io.dkron.client.Execution;
+import io.dkron.client.Job;
+import io.dkron.client.JsonMap;
+import io.dkron.core.testing.WholeRun;
+import io.dkron.tests.support.LoginServer;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Real applications that reach a server through nginx, with a token that may only work. */
+@ResourceLock(LoginServer.ONE_AT_A_TIME)
+class JavaApplicationsIT {
+    private static final Duration LIMIT = Duration.ofMinutes(4);
+    private static final String IN_BOTH_RELEASES = """
+            @DkronJob(schedule = "@every 1s")
+            void kept(JobRun run) throws Exception {
+                Files.writeString(Path.of(System.getenv("SHARED"), "instants"), run.scheduledAt() + "\\n",
+                        StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            }
+
+            @DkronJob
+            void slow() throws Exception {
+                Files.createFile(Path.of(System.getenv("SHARED"), "begun"));
+                while (!Files.exists(Path.of(System.getenv("SHARED"), "gate"))) {
+                    Thread.sleep(20);
+                }
+            }
+            """;
+    private static final String FIRST = IN_BOTH_RELEASES + """
+            @DkronJob(schedule = "${changed.schedule:@daily}") void changed() {}
+            @DkronJob(schedule = "@every 1s") void removed() {}""";
+    private static final String SECOND = IN_BOTH_RELEASES + """
+            @DkronJob(schedule = "@weekly", retries = 3) void changed() {}
+            @DkronJob(schedule = "@every 1s") void added() {}""";
+
+    private static LibraryInstallation libraries;
+    private static ReverseProxy proxy;
+    private static DkronClient admin;
+
+    @TempDir
+    Path folder;
+
+    private final List<Application> started = new ArrayList<>();
+    private final String tokenName = "worker-" + UUID.randomUUID();
+    private final Map<String, String> settings = new HashMap<>();
+    private String app;
+
+    @BeforeAll
+    static void install() throws IOException {
+        proxy = ReverseProxy.before(LoginServer.get().url());
+        admin = DkronClient.builder(proxy.url()).token(LoginServer.admin()).build();
+        libraries = new LibraryInstallation();
+    }
+
+    @AfterAll
+    static void uninstall() throws IOException {
+        Optional.ofNullable(proxy).ifPresent(ReverseProxy::close);
+        if (libraries != null) {
+            libraries.close();
+        }
+    }
+
+    private void createToken(String application) {
+        app = application;
+        JsonMap grant = JsonMap.of(Map.of("name", tokenName, "grants", List.of("work:" + app)));
+        JsonMap token =
+                admin.send(ApiRequest.of("POST", "/v1/tokens").withBody(grant)).object();
+        settings.putAll(Map.of(
+                "DKRON_APP", app,
+                "DKRON_SERVERS", proxy.url(),
+                "DKRON_TOKEN", token.string("token").orElseThrow(),
+                "DKRON_SHUTDOWN_TIMEOUT", "3m",
+                "SHARED", folder.toString()));
+    }
+
+    @AfterEach
+    void cleanUp() {
+        started.forEach(Application::close);
+        admin.jobs().stream()
+                .filter(job -> job.name().startsWith(app + "-"))
+                .filter(job -> job.fields().string("parent_job").orElse("").isEmpty())
+                .forEach(job -> admin.send(
+                        ApiRequest.of("DELETE", "/v1/jobs/{job}", job.name()).withQuery("cascade", "true")));
+        admin.send(ApiRequest.of("DELETE", "/v1/tokens/{name}", tokenName));
+    }
+
+    @Test
+    void theManualsDependencyAndTenLinesRunAJobInANewProject() throws Exception {
+        createToken("hello");
+        List<String> jars = resolve(Manual.blocks("java.md", "xml").get(0));
+        Files.writeString(folder.resolve("Main.java"), Manual.javaWith("class Main"));
+
+        Application main = java(jars, "Main.java");
+
+        assertThat(awaitSuccess("hello", Instant.EPOCH).output()).startsWith("Hello at 20");
+        main.terminate();
+        main.awaitEnd();
+        assertThat(workers()).isEmpty();
+        assertThat(jars)
+                .as("the worker and the client, and nothing that could clash")
+                .hasSize(2);
+        assertThatOnlyOurPackagesAreIn(jars);
+    }
+
+    @Test
+    void theManualsTestRunsWithoutTheServersClasses() throws Exception {
+        createToken("tested");
+        List<String> jars =
+                resolve(Manual.blocks("java.md", "xml").get(0).replace("dkron-worker", "dkron-worker-test"));
+        Files.writeString(folder.resolve("Check.java"), """
+                import io.dkron.worker.*; import io.dkron.worker.test.*; import java.time.*; import java.util.*;
+                class Check { public static void main(String[] args) {
+                    JobRegistry jobs = new JobRegistry().add("a", "*/20 * * * * *", run -> {});
+                    %s
+                    System.out.print(attempts.size());
+                } }""".formatted(Manual.javaWith("TestWorker")));
+
+        Application check = java(jars, "Check.java");
+
+        check.awaitEnd();
+        assertThat(check.printed()).endsWith("3");
+        assertThat(jars).hasSize(3);
+        assertThatOnlyOurPackagesAreIn(jars);
+    }
+
+    private List<String> resolve(String dependency) throws Exception {
+        Files.writeString(folder.resolve("pom.xml"), """
+                <project><modelVersion>4.0.0</modelVersion><groupId>test</groupId><artifactId>new</artifactId>
+                <version>1</version><dependencies>%s</dependencies></project>""".formatted(libraries.use(dependency)));
+        String plugin = "org.apache.maven.plugins:maven-dependency-plugin:"
+                + LibraryInstallation.ofRootPom("version.plugin.dependency");
+        libraries.maven(folder, plugin + ":build-classpath", "-Dmdep.outputFile=classpath");
+        return List.of(Files.readString(folder.resolve("classpath")).split(File.pathSeparator));
+    }
+
+    private Application java(List<String> jars, String source) throws IOException {
+        started.add(new Application(folder, List.of("-cp", String.join(File.pathSeparator, jars), source), settings));
+        return started.get(started.size() - 1);
+    }
+
+    private static void assertThatOnlyOurPackagesAreIn(List<String> jars) throws IOException {
+        for (String jar : jars) {
+            try (ZipFile zip = new ZipFile(jar)) {
+                assertThat(zip.stream().map(ZipEntry::getName).filter(name -> name.endsWith(".class")))
+                        .isNotEmpty()
+                        .allMatch(name -> name.matches("io/dkron/(client|worker)/.*"));
+            }
+        }
+    }
+
+    @Test
+    void springBootGoesThroughADeploymentAndARollback() throws Exception {
+        deployAndRollBack(Framework.SPRING_BOOT_4);
+    }
+
+    @WholeRun
+    @ParameterizedTest
+    @EnumSource(names = "SPRING_BOOT_4", mode = EnumSource.Mode.EXCLUDE)
+    void otherFrameworksGoThroughADeploymentAndARollback(Framework framework) throws Exception {
+        deployAndRollBack(framework);
+    }
+
+    @WholeRun
+    @ParameterizedTest
+    @EnumSource(names = "SPRING_BOOT_3", mode = EnumSource.Mode.EXCLUDE)
+    void aDeclarationThatTheServerRefusesFailsTheStart(Framework framework) throws Exception {
+        createToken("invalid_" + framework.app());
+        framework.build(folder, libraries, Map.of("v1", FIRST));
+        settings.put("CHANGED_SCHEDULE", "0 0 25 * * *");
+
+        Application application = start(framework, "v1");
+
+        Awaitility.await("the start to fail").atMost(LIMIT).until(application::hasFailed);
+        assertThat(application.printed()).contains("above maximum (23)");
+        assertThat(admin.job(app + "-kept")).isEmpty();
+    }
+
+    private void deployAndRollBack(Framework framework) throws Exception {
+        createToken(framework.app());
+        framework.build(folder, libraries, Map.of("v1", FIRST, "v2", SECOND));
+        settings.put("INVOICES_SCHEDULE", "@manually");
+        Application first = start(framework, "v1");
+        awaitSuccess("removed", Instant.EPOCH);
+        admin.patch(app + "-changed", Map.of("disabled", true));
+        List.of("invoices", "probe", "slow").forEach(method -> admin.run(app + "-" + method));
+        await("the slow method").until(() -> Files.exists(folder.resolve("begun")));
+
+        Application second = start(framework, "v2");
+        awaitSuccess("added", Instant.EPOCH);
+        assertThat(awaitSuccess("probe", Instant.EPOCH).output()).startsWith(framework.probeOutput());
+        assertThat(awaitSuccess("mail", Instant.EPOCH).output()).isEqualTo("mailed 3 invoices\n");
+        assertThat(admin.job(app + "-reminders-send").isPresent()).as("adopted").isEqualTo(framework.isSpring());
+        assertThatRules("@weekly", 3, "removed");
+        first.terminate();
+        awaitWorker("v1", worker -> worker.integer("slots").orElseThrow() == 0);
+        Files.createFile(folder.resolve("gate"));
+        first.awaitEnd();
+        assertThat(admin.executions(app + "-slow")).map(Execution::state).containsExactly("success");
+
+        Application again = start(framework, "v1");
+        awaitWorker("v1", worker -> true);
+        assertThatRules("@weekly", 3, "removed");
+        second.terminate();
+        second.awaitEnd();
+        awaitSuccess("removed", Instant.now());
+        assertThatRules("@daily", 0, "added");
+
+        awaitSuccess("kept", Instant.now());
+        assertThat(job("kept").fields().integer("error_count")).hasValue(0);
+        again.terminate();
+        again.awaitEnd();
+        assertThat(Files.readAllLines(folder.resolve("instants"))).isNotEmpty().doesNotHaveDuplicates();
+    }
+
+    private void assertThatRules(String schedule, int retries, String retired) {
+        Job changed = job("changed");
+        assertThat(changed.schedule()).isEqualTo(schedule);
+        assertThat(changed.fields().integer("retries")).hasValue(retries);
+        assertThat(changed.isDisabled()).as("as a person set it").isTrue();
+        assertThat(job(retired).fields().object("executor_config").string("retired"))
+                .contains("true");
+        assertThat(job(retired).next()).isEmpty();
+        assertThat(admin.executions(app + "-" + retired)).as("its history").isNotEmpty();
+    }
+
+    private Application start(Framework framework, String release) throws IOException {
+        settings.put("DKRON_VERSION", release);
+        started.add(framework.start(folder.resolve(release), settings));
+        return started.get(started.size() - 1);
+    }
+
+    private Job job(String method) {
+        return admin.job(app + "-" + method).orElseThrow();
+    }
+
+    private List<JsonMap> workers() {
+        return admin.send(ApiRequest.of("GET", "/v1/apps")).objects().stream()
+                .filter(each -> each.string("name").orElseThrow().equals(app))
+                .flatMap(each -> each.objects("workers").stream())
+                .toList();
+    }
+
+    private void awaitWorker(String version, Predicate<JsonMap> condition) {
+        await("a worker of " + version)
+                .until(() -> workers().stream()
+                        .filter(worker -> worker.string("version").orElseThrow().equals(version))
+                        .anyMatch(condition));
+    }
+
+    private Execution awaitSuccess(String method, Instant after) {
+        String job = app + "-" + method;
+        await("the job " + job).until(() -> admin.job(job).isPresent());
+        Predicate<Execution> wanted =
+                run -> run.isSuccess() && run.startedAt().orElseThrow().isAfter(after);
+        return await("a success of " + job)
+                .until(() -> admin.executions(job), runs -> runs.stream().anyMatch(wanted))
+                .stream()
+                .filter(wanted)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private ConditionFactory await(String what) {
+        return Awaitility.await(what)
+                .atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(250))
+                .failFast(() -> started.forEach(application -> assertThat(application.hasFailed())
+                        .as(application::printed)
+                        .isFalse()));
+    }
+}

@@ -1,0 +1,28 @@
+package com.example.billing;
+
+import io.dkron.worker.DkronJob;
+import io.dkron.worker.JobRun;
+import io.dkron.worker.Overlap;
+import java.util.List;
+import org.springframework.stereotype.Component;
+
+@Component
+class Invoices {
+    private static final List<String> CUSTOMERS = List.of("C-1001", "C-1002", "C-1003");
+
+    @DkronJob(name = "invoices", schedule = "${invoices.schedule:@every 30s}", overlap = Overlap.SKIP, retries = 2)
+    void write(JobRun run) throws InterruptedException {
+        int done = 0;
+        for (String customer : CUSTOMERS) {
+            Thread.sleep(1000); // stands for the work
+            run.output().println("wrote the invoice of " + customer + " for " + run.scheduledAt());
+            run.progress((double) ++done / CUSTOMERS.size(), customer);
+        }
+        run.result("count", String.valueOf(done));
+    }
+
+    @DkronJob(after = "invoices")
+    void mail(JobRun run) {
+        run.output().println("mailed " + run.parentResult("invoices").get("count") + " invoices");
+    }
+}
