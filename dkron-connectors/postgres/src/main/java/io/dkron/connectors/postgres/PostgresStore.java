@@ -13,9 +13,7 @@ import io.dkron.core.store.StoreRequest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
@@ -25,10 +23,9 @@ import org.hibernate.StatelessSession;
 
 /**
  * Stores data in a table of PostgreSQL. Reads go through Hibernate, without a session cache, at READ COMMITTED on the
- * primary. A commit is one call of the function {@code dkron_commit} (see {@code V2__commit.sql} and {@code
- * V3__commit_of_few.sql}). This single statement is its own transaction: it takes one round trip, holds no locks while
- * it waits for this client, and its answer is either complete or lost. The version of a key is the number of the commit
- * that put it.
+ * primary. A commit is one call of a function (see {@link CommitCall}). This single statement is its own transaction:
+ * it takes one round trip, holds no locks while it waits for this client, and its answer is either complete or lost.
+ * The version of a key is the number of the commit that put it.
  *
  * <p>A commit that conflicts with another one (serialization failure, deadlock) is repeated until the timeout. Safe for
  * many threads.
@@ -39,11 +36,6 @@ final class PostgresStore implements StoreClient {
     /** A server with a heap of 256 MB has memory for many such batches, and the database can handle larger ones. */
     private static final Limits LIMITS = new Limits(10_000, 16 << 20, 8 << 20);
 
-    /** Up to this number of keys, generic query plans are faster than custom ones. */
-    private static final int FEW = 250;
-
-    private static final String COMMIT = commit("dkron_commit");
-    private static final String COMMIT_FEW = commit("dkron_commit_few");
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
 
     private final Connections connections;
@@ -114,16 +106,17 @@ final class PostgresStore implements StoreClient {
         batch.expected().keySet().forEach(KeyRange::checked);
         batch.writes().keySet().forEach(KeyRange::checked);
         Deadline deadline = Deadline.in(timeout, System::nanoTime);
-        Optional<CommitResult> result = tryCommit(batch, deadline);
+        CommitCall call = new CommitCall(batch);
+        Optional<CommitResult> result = tryCommit(call, deadline);
         while (result.isEmpty()) {
             LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(LONGEST_PAUSE.toNanos()));
-            result = tryCommit(batch, deadline);
+            result = tryCommit(call, deadline);
         }
         return result.get();
     }
 
     /** @return empty if another commit conflicted, and there is time to try again */
-    private Optional<CommitResult> tryCommit(Batch batch, Deadline deadline) {
+    private Optional<CommitResult> tryCommit(CommitCall call, Deadline deadline) {
         Connection connection;
         try {
             connection = connections.take(deadline);
@@ -131,11 +124,11 @@ final class PostgresStore implements StoreClient {
             return Optional.of(new CommitResult.Failed(away(e)));
         }
         boolean usable = false;
-        try (StatelessSession session = sessions.openStatelessSession(connection)) {
-            CommitResult result = call(session, batch, deadline).result();
+        try {
+            CommitResult result = call.run(connection, deadline);
             usable = true;
             return Optional.of(result);
-        } catch (RuntimeException e) {
+        } catch (SQLException | RuntimeException e) {
             Optional<SQLException> answer = Failures.sql(e).filter(Failures::isAnswer);
             usable = !Failures.isConnectionGone(e);
             if (answer.filter(Failures::isToBeRunAgain).isPresent() && !deadline.isOver()) {
@@ -148,37 +141,6 @@ final class PostgresStore implements StoreClient {
         } finally {
             release(connection, usable);
         }
-    }
-
-    private static String commit(String function) {
-        return "select refused, actual, version from " + function + "(cast(:expected as text[]), cast(:versions as"
-                + " bigint[]), cast(:puts as text[]), cast(:values"
-                + " as bytea[]), cast(:deletes as text[]),"
-                + " :patience)";
-    }
-
-    private static Verdict call(StatelessSession session, Batch batch, Deadline deadline) {
-        List<String> puts = new ArrayList<>();
-        List<byte[]> values = new ArrayList<>();
-        List<String> deletes = new ArrayList<>();
-        for (Map.Entry<String, Optional<byte[]>> write : batch.writes().entrySet()) {
-            write.getValue()
-                    .ifPresentOrElse(
-                            value -> {
-                                puts.add(write.getKey());
-                                values.add(value);
-                            },
-                            () -> deletes.add(write.getKey()));
-        }
-        boolean few = batch.expected().size() + batch.writes().size() <= FEW;
-        return session.createNativeQuery(few ? COMMIT_FEW : COMMIT, Verdict.class)
-                .setParameter("expected", batch.expected().keySet().toArray(String[]::new))
-                .setParameter("versions", batch.expected().values().toArray(Long[]::new))
-                .setParameter("puts", puts.toArray(String[]::new))
-                .setParameter("values", values.toArray(byte[][]::new))
-                .setParameter("deletes", deletes.toArray(String[]::new))
-                .setParameter("patience", (int) deadline.left().toMillis())
-                .getSingleResult();
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.flywaydb.core.api.configuration.FluentConfiguration;
  */
 final class Schema {
     /** The newest script. If the database has it, Flyway is not needed, which would send about fifty queries. */
-    static final String NEWEST = "3";
+    static final String NEWEST = "4";
 
     private static final String HISTORY = "dkron_schema_history";
 

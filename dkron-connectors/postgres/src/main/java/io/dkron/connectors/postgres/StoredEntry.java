@@ -9,7 +9,7 @@ import org.hibernate.annotations.Immutable;
 import org.hibernate.annotations.SQLRestriction;
 
 /**
- * A row of the table, only for reading: writes go through the function {@code dkron_commit}. Every query fails on a
+ * A row of the table, only for reading: writes go through {@link CommitCall}. Every query fails on a
  * standby, which shows an older state (protocol P15). A pooler or a host name may lead to one after a fail-over.
  */
 @Entity

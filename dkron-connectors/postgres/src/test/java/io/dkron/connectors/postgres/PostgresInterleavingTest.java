@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
+import io.dkron.core.store.Deadline;
 import io.dkron.core.store.StoreClient;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -23,17 +24,26 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two sessions at READ COMMITTED in an order that is forced: one has done its part and not committed, the other waits for
  * it, then the first one ends. Protocol P4.
  */
+@ParameterizedClass(name = "the first session is of an older server: {0}")
+@ValueSource(booleans = {false, true})
 class PostgresInterleavingTest {
     private static final String LEADER = "dkron/_dkron/leader";
 
     private static PostgresServer server;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    @Parameter
+    boolean olderServer;
+
     private StoreClient store;
     private Connection first;
 
@@ -154,6 +164,25 @@ class PostgresInterleavingTest {
         assertThat(text("a")).isEqualTo("3");
     }
 
+    @Test
+    void aKeyThatIsOnlyExpectedCannotChangeMeanwhile() throws Exception {
+        long version = committed(new Batch().put("a", bytes("1")).put("b", bytes("1")));
+        long changed = firstCommits(new Batch().expect("a", version).put("b", bytes("since a is 1")));
+        Future<CommitResult> second = second(new Batch().expect("b", version).put("a", bytes("since b is 1")));
+        first.commit();
+        assertThat(ended(second)).isEqualTo(new CommitResult.Refused("b", changed));
+        assertThat(text("a")).isEqualTo("1");
+    }
+
+    @Test
+    void ofTwoWhoCreateAKeyWithoutAConditionTheSecondWins() throws Exception {
+        firstCommits(new Batch().put("a", bytes("first")));
+        Future<CommitResult> second = second(new Batch().put("a", bytes("second")));
+        first.commit();
+        assertThat(ended(second)).isInstanceOf(CommitResult.Committed.class);
+        assertThat(text("a")).isEqualTo("second");
+    }
+
     @Tag("F49")
     @Test
     void aDeadlockWithAForeignSessionEndsInACommit() throws Exception {
@@ -185,6 +214,14 @@ class PostgresInterleavingTest {
 
     /** Runs the batch in the first session, and leaves its transaction open. */
     private long firstCommits(Batch batch) throws SQLException {
+        if (olderServer) {
+            return firstCommitsAsAnOlderServer(batch);
+        }
+        CommitResult result = new CommitCall(batch).run(first, Deadline.in(Duration.ofSeconds(20), System::nanoTime));
+        return ((CommitResult.Committed) result).version();
+    }
+
+    private long firstCommitsAsAnOlderServer(Batch batch) throws SQLException {
         List<String> puts = batch.writes().entrySet().stream()
                 .filter(write -> write.getValue().isPresent())
                 .map(write -> write.getKey())
@@ -226,7 +263,7 @@ class PostgresInterleavingTest {
                 .until(() -> {
                     try (ResultSet waiting =
                             query("select count(*) from pg_stat_activity where wait_event_type = 'Lock'"
-                                    + " and query like '%dkron_commit%' and pid <> pg_backend_pid()")) {
+                                    + " and query like '%dkron%commit%' and pid <> pg_backend_pid()")) {
                         waiting.next();
                         return waiting.getInt(1) == 1;
                     }

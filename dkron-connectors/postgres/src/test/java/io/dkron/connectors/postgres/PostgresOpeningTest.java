@@ -69,6 +69,28 @@ class PostgresOpeningTest {
         }
     }
 
+    /** A wrong condition in the first function would go unnoticed otherwise, since the second one takes over. */
+    @Test
+    void aBatchThatAppliesNeedsOnlyOneCall() throws SQLException {
+        server.execute("create database one_call");
+        try (StoreClient store = new PostgresConnector().open(request("one_call"));
+                var connection = server.connect("one_call")) {
+            connection.createStatement().execute("drop function dkron_commit");
+            Batch before = new Batch();
+            List.of("put", "put-if", "delete", "delete-if", "guard").forEach(key -> before.put(key, new byte[] {1}));
+            long version = ((CommitResult.Committed) store.commit(before)).version();
+            Batch batch = new Batch();
+            List.of("put-if", "delete-if", "guard").forEach(key -> batch.expect(key, version));
+            List.of("new-if", "missing-if", "missing-guard").forEach(key -> batch.expect(key, Batch.ABSENT));
+            List.of("put", "put-if", "new", "new-if").forEach(key -> batch.put(key, new byte[] {2}));
+            List.of("delete", "delete-if", "missing", "missing-if").forEach(batch::delete);
+            assertThat(store.commit(batch)).isEqualTo(new CommitResult.Committed(version + 1));
+            assertThat(store.list("", "", 20).entries())
+                    .extracting(entry -> entry.key() + "=" + entry.value()[0] + "@" + (entry.version() - version))
+                    .containsExactly("guard=1@0", "new=2@1", "new-if=2@1", "put=2@1", "put-if=2@1");
+        }
+    }
+
     @Test
     void tablesOfOthersInTheSameSchemaAreLeftAlone() throws SQLException {
         server.execute("create database shared");
