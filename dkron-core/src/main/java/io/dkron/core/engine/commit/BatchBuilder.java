@@ -9,6 +9,7 @@ import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +35,10 @@ final class BatchBuilder {
     private Optional<byte[]> rest = Optional.empty();
     private boolean empty = true;
     private int weight;
+    private Size size = new Size(0, 0, "[]".length());
+
+    /** Numbers of keys, of bytes in keys and values, and of bytes in the list of requests. */
+    private record Size(int keys, long bytes, long requests) {}
 
     BatchBuilder(Layout layout, Limits limits) {
         this.layout = layout;
@@ -59,7 +64,7 @@ final class BatchBuilder {
         if (!fits(step, 0)) {
             return false;
         }
-        step.forEach(this::add);
+        add(step);
         return true;
     }
 
@@ -70,7 +75,7 @@ final class BatchBuilder {
      */
     int takePart(List<UnitOfWork> step) {
         if (step.size() == 1) { // cannot happen, parts are made to fit; the store would refuse it
-            add(step.get(0));
+            add(step);
             return 1;
         }
         int taken = 1;
@@ -83,7 +88,7 @@ final class BatchBuilder {
             left = then;
             taken++;
         }
-        step.subList(0, taken).forEach(this::add);
+        add(step.subList(0, taken));
         rest = Optional.of(left);
         return taken;
     }
@@ -94,12 +99,15 @@ final class BatchBuilder {
         return remaining.isEmpty() ? new byte[0] : RemainingWorkJson.CODEC.write(remaining);
     }
 
-    private void add(UnitOfWork unit) {
+    private void add(List<UnitOfWork> units) {
         empty = false;
-        weight += unit.weight();
-        merge(unit.writes(), writes);
-        held.addAll(unit.held());
-        requests.addAll(unit.requests());
+        size = sizeWith(units);
+        for (UnitOfWork unit : units) {
+            weight += unit.weight();
+            merge(unit.writes(), writes);
+            held.addAll(unit.held());
+            requests.addAll(unit.requests());
+        }
     }
 
     private static void merge(Map<String, UnitOfWork.Write> from, Map<String, UnitOfWork.Write> to) {
@@ -116,18 +124,37 @@ final class BatchBuilder {
         if (limits.equals(Limits.NONE)) {
             return true;
         }
-        Map<String, UnitOfWork.Write> all = new LinkedHashMap<>(writes);
-        List<RequestRecord> records = new ArrayList<>(requests);
-        more.forEach(unit -> {
-            merge(unit.writes(), all);
-            records.addAll(unit.requests());
-        });
-        long asked = RequestRecordJson.REQUESTS.write(records).length;
-        long sum = OWN_BYTES + left + asked;
-        for (Map.Entry<String, UnitOfWork.Write> write : all.entrySet()) {
-            sum += write.getKey().getBytes(StandardCharsets.UTF_8).length + bytes(write.getValue()).length;
+        Size all = sizeWith(more);
+        return all.keys() + OWN_KEYS <= limits.operations()
+                && OWN_BYTES + left + all.requests() + all.bytes() <= limits.bytes()
+                && all.requests() <= limits.value();
+    }
+
+    /** Measures only what these units change, so that filling a batch takes linear time. */
+    private Size sizeWith(List<UnitOfWork> more) {
+        if (limits.equals(Limits.NONE)) {
+            return size;
         }
-        return all.size() + OWN_KEYS <= limits.operations() && sum <= limits.bytes() && asked <= limits.value();
+        int keys = size.keys();
+        long sum = size.bytes();
+        long asked = size.requests();
+        Map<String, UnitOfWork.Write> changes = new HashMap<>();
+        for (UnitOfWork unit : more) {
+            merge(unit.writes(), changes);
+            for (RequestRecord request : unit.requests()) {
+                asked += RequestRecordJson.REQUESTS.write(List.of(request)).length - 1; // a comma for two brackets
+            }
+        }
+        for (Map.Entry<String, UnitOfWork.Write> change : changes.entrySet()) {
+            UnitOfWork.Write before = writes.get(change.getKey());
+            if (before == null) {
+                keys++;
+                sum += change.getKey().getBytes(StandardCharsets.UTF_8).length + bytes(change.getValue()).length;
+            } else if (!(change.getValue() instanceof UnitOfWork.Guard)) {
+                sum += bytes(change.getValue()).length - bytes(before).length;
+            }
+        }
+        return new Size(keys, sum, asked);
     }
 
     /** The value as it is stored; none for a delete. Written once, however often it is asked for. */
