@@ -11,13 +11,14 @@ public final class JobHealth {
 
     /** Whether the job is enabled and its last result is a failure on any node. A cancelled run is no result. */
     public static boolean isFailing(Job job) {
-        return !job.definition().disabled()
-                && job.state().recent().stream()
-                        .map(RecentGroup::status)
-                        .filter(status -> status != JobStatus.RUNNING && status != JobStatus.CANCELLED)
-                        .reduce((older, newer) -> newer)
-                        .filter(last -> last != JobStatus.SUCCESS)
-                        .isPresent();
+        List<RecentGroup> recent = job.state().recent();
+        for (int i = recent.size() - 1; i >= 0; i--) { // no stream: the metrics ask this of every job
+            JobStatus status = recent.get(i).status();
+            if (status != JobStatus.RUNNING && status != JobStatus.CANCELLED) {
+                return status != JobStatus.SUCCESS && !job.definition().disabled();
+            }
+        }
+        return false;
     }
 
     /** The newest record of missed runs. */
@@ -28,7 +29,8 @@ public final class JobHealth {
     /** Whether the job is enabled, has missed a run, and has not started one since. */
     public static boolean isMissed(Job job) {
         List<RecentGroup> recent = job.state().recent();
-        return !job.definition().disabled()
+        return !job.state().missed().isEmpty()
+                && !job.definition().disabled()
                 && lastMiss(job.state()).isPresent()
                 && (recent.isEmpty() || missedAfter(job.state(), recent.size() - 1) > 0);
     }

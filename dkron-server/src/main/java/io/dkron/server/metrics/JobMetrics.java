@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
 /**
  * Metrics of single jobs. Jobs get a place as they come, until there are no more, and keep it. The last success and the
@@ -79,26 +80,39 @@ public final class JobMetrics {
         places.clear();
     }
 
-    /** The jobs that have a place. */
-    private synchronized List<Map.Entry<Job, Runs>> placed(List<Job> jobs) {
-        List<Map.Entry<Job, Runs>> placed = new ArrayList<>();
-        for (Job job : jobs) {
-            if (hasPlace(job.name())) {
-                placed.add(Map.entry(job, places.get(job.name())));
-            }
-        }
-        return placed;
+    private synchronized Map<JobName, Runs> places() {
+        return new HashMap<>(places);
     }
 
-    /** Adds the totals of these jobs, and the metrics of those that have a place. */
-    void write(MetricSet out, List<Job> jobs) {
-        List<Map.Entry<Job, Runs>> shown = placed(jobs);
+    /** The job's runs, if it has a place or gets one now. */
+    private synchronized Optional<Runs> place(JobName job) {
+        return hasPlace(job) ? Optional.of(places.get(job)) : Optional.empty();
+    }
+
+    /**
+     * Adds the totals of these jobs, and the metrics of those that have a place. Visits each job once, and holds no lock
+     * meanwhile, since commits wait for it.
+     */
+    void write(MetricSet out, Stream<Job> jobs) {
+        Map<JobName, Runs> taken = places();
+        List<Map.Entry<Job, Runs>> shown = new ArrayList<>();
+        JobTotals totals = new JobTotals();
+        jobs.forEach(job -> {
+            totals.add(job);
+            if (taken.size() < most) {
+                place(job.name()).ifPresent(runs -> taken.put(job.name(), runs));
+            }
+            Runs runs = taken.get(job.name());
+            if (runs != null) {
+                shown.add(Map.entry(job, runs));
+            }
+        });
         out.single(
                 Kind.GAUGE,
                 "dkron_jobs_without_metrics",
                 "Jobs beyond the setting metrics-jobs.",
-                jobs.size() - shown.size());
-        writeTotals(out, jobs);
+                totals.jobs() - shown.size());
+        totals.write(out);
         writeAlerts(out, shown);
         Writer each = new Writer(out, shown);
         each.add("executions_succeeded_total", "Executions that succeeded.", (job, runs) -> number(runs.succeeded()));
@@ -130,30 +144,6 @@ public final class JobMetrics {
                 "exit_code",
                 "Of the last execution; -1 if it failed without one.",
                 (job, runs) -> runs.last().flatMap(last -> number(last.exit())));
-    }
-
-    /** Of all jobs, so that an alert rule does not depend on {@code metrics-jobs}. */
-    private static void writeTotals(MetricSet out, List<Job> jobs) {
-        out.single(
-                Kind.GAUGE,
-                "dkron_jobs_failing",
-                "Enabled jobs whose last result is a failure.",
-                jobs.stream().filter(JobHealth::isFailing).count());
-        out.single(
-                Kind.GAUGE,
-                "dkron_jobs_missed",
-                "Enabled jobs that have not run since they missed a run.",
-                jobs.stream().filter(JobHealth::isMissed).count());
-        out.metric(Kind.GAUGE, "dkron_alerts_open", "Open alerts, acknowledged ones too.");
-        for (Alert.Kind kind : Alert.Kind.values()) {
-            out.sample(
-                    "dkron_alerts_open",
-                    "kind",
-                    kind.text(),
-                    jobs.stream()
-                            .filter(job -> job.state().watch().isOpen(kind))
-                            .count());
-        }
     }
 
     private static void writeAlerts(MetricSet out, List<Map.Entry<Job, Runs>> shown) {

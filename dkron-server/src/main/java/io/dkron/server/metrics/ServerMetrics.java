@@ -207,7 +207,7 @@ public final class ServerMetrics {
         writeCluster(out);
         out.runtime().build(version);
         writeGauges(out);
-        jobs.write(out, ledJobs.get().filter(visible).toList());
+        jobs.write(out, ledJobs.get().filter(visible));
         return out;
     }
 

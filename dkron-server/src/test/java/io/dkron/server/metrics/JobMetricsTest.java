@@ -15,6 +15,7 @@ import io.dkron.core.job.RecentGroup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class JobMetricsTest {
@@ -38,7 +39,7 @@ class JobMetricsTest {
 
     private static List<String> lines(int limit, Job... jobs) {
         MetricSet out = new MetricSet();
-        new JobMetrics(limit).write(out, List.of(jobs));
+        new JobMetrics(limit).write(out, Stream.of(jobs));
         return out.toString().lines().toList();
     }
 
