@@ -2,12 +2,11 @@ package io.dkron.core.engine;
 
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Progress;
-import io.dkron.core.job.Job;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.store.ParsedJob;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * Who takes the leadership, and on what grounds.
@@ -21,7 +20,7 @@ import java.util.function.UnaryOperator;
  *     shows less went back in time, and gets no leader (protocol P14)
  * @param accepted an operator accepted that the store went back in time: the new term is higher than all that were
  *     seen, and earlier firings count as missed, since nobody knows which of them ran
- * @param known returns an equal job that is already in memory, or else the given one, so that no job is in memory twice
+ * @param known the jobs that are already in memory, which need not be parsed again if their records are unchanged
  */
 public record Claim(
         String node,
@@ -30,7 +29,7 @@ public record Claim(
         Predicate<Optional<LeaderRecord>> follows,
         Progress seen,
         boolean accepted,
-        UnaryOperator<Job> known) {
+        ParsedJob.Cache known) {
     public Claim {
         Objects.requireNonNull(node, "node");
         Objects.requireNonNull(cluster, "cluster");
@@ -42,7 +41,7 @@ public record Claim(
 
     /** The claim of a node that has seen nothing yet. */
     public static Claim of(String node, MissedFirings.Reason gap) {
-        return new Claim(node, gap, Optional.empty(), found -> true, Progress.NONE, false, job -> job);
+        return new Claim(node, gap, Optional.empty(), found -> true, Progress.NONE, false, ParsedJob.Cache.EMPTY);
     }
 
     /** This claim for the cluster that the servers agreed on. */
@@ -61,7 +60,7 @@ public record Claim(
     }
 
     /** This claim with {@code known}. */
-    public Claim knowing(UnaryOperator<Job> jobs) {
+    public Claim knowing(ParsedJob.Cache jobs) {
         return new Claim(node, gap, cluster, follows, seen, accepted, jobs);
     }
 

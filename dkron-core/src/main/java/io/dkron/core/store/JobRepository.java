@@ -35,23 +35,39 @@ public final class JobRepository {
      * @throws StoreException if the store cannot be read
      */
     public void forEach(Consumer<Stored<Job>> consumer) {
-        forEach(consumer, broken -> {});
+        forEach(
+                ParsedJob.Cache.EMPTY,
+                read -> consumer.accept(new Stored<>(read.job(), read.source().version())),
+                broken -> {});
     }
 
     /**
-     * As {@link #forEach(Consumer)}.
+     * As {@link #forEach(Consumer)}. Reads every record, but parses only those that differ from the source of the cached
+     * job (protocol P15). A cached job also replaces an equal one, so that no job is in memory twice.
      *
      * @param broken receives the entries that are ignored, after the warning
      * @throws StoreException if the store cannot be read
      */
-    public void forEach(Consumer<Stored<Job>> consumer, Consumer<Entry> broken) {
+    public void forEach(ParsedJob.Cache cache, Consumer<ParsedJob> consumer, Consumer<Entry> broken) {
         new Entries(store, keys.jobs(), "", PAGE)
-                .forEachRemaining(entry -> readable(entry).ifPresentOrElse(consumer, () -> broken.accept(entry)));
+                .forEachRemaining(entry -> read(entry, cache).ifPresentOrElse(consumer, () -> broken.accept(entry)));
     }
 
     /** Adds the job to a batch. */
     public void put(Batch batch, Job job) {
         batch.put(keys.job(job.name()), codec.write(job));
+    }
+
+    private Optional<ParsedJob> read(Entry entry, ParsedJob.Cache cache) {
+        Fingerprint source = Fingerprint.of(entry.value(), entry.version());
+        Optional<ParsedJob> cached = keys.jobOf(entry.key()).flatMap(cache::find);
+        if (cached.isPresent() && cached.get().source().equals(source)) {
+            return cached;
+        }
+        return readable(entry)
+                .map(Stored::value)
+                .map(job -> new ParsedJob(
+                        cached.map(ParsedJob::job).filter(job::equals).orElse(job), source));
     }
 
     private Optional<Stored<Job>> readable(Entry entry) {

@@ -5,8 +5,9 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Profile;
+import io.dkron.core.store.Fingerprint;
+import io.dkron.core.store.ParsedJob;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -19,13 +20,15 @@ public final class CatalogJob {
     private final JsonRoom room;
     private volatile Job job;
     private volatile Optional<Kept> kept = Optional.empty();
+    private final Fingerprint source;
     private final long footprint;
     private boolean replaced;
 
     private record Kept(Profile profile, byte[] json) {}
 
-    CatalogJob(Job job, List<JobName> dependents, JsonRoom room) {
-        this.job = Objects.requireNonNull(job, "job");
+    CatalogJob(ParsedJob read, List<JobName> dependents, JsonRoom room) {
+        this.job = read.job();
+        this.source = read.source();
         this.dependents = List.copyOf(dependents);
         this.room = room;
         this.footprint = Footprint.of(job.definition());
@@ -33,6 +36,10 @@ public final class CatalogJob {
 
     public Job job() {
         return job;
+    }
+
+    ParsedJob parsed() {
+        return new ParsedJob(job, source);
     }
 
     /** How many bytes of memory the job takes. */

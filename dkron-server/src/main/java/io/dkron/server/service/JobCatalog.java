@@ -2,6 +2,7 @@ package io.dkron.server.service;
 
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.store.ParsedJob;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 
 /**
  * All jobs in memory, ordered by name, as the newest commits left them. One thread changes it, many read it. A reader
@@ -87,16 +89,37 @@ public final class JobCatalog {
         return page(found, query);
     }
 
-    /** Replaces everything. */
-    void reset(List<Job> all) {
+    /** Replaces everything. Unchanged jobs keep their entries. */
+    void reset(List<ParsedJob> all) {
         children.clear();
-        for (Job job : all) {
-            job.definition().parents().forEach(parent -> attach(parent, job.name()));
+        for (ParsedJob read : all) {
+            read.job()
+                    .definition()
+                    .parents()
+                    .forEach(parent -> attach(parent, read.job().name()));
         }
-        Map<JobName, Job> byName = new HashMap<>();
-        all.forEach(job -> byName.put(job.name(), job));
+        for (ParsedJob read : all) {
+            if (!isCurrent(read)) {
+                store(read);
+            }
+        }
+        if (index.size() > all.size()) {
+            retain(all.stream().map(read -> read.job().name()).collect(Collectors.toSet()));
+        }
+        size = index.size();
+    }
+
+    private boolean isCurrent(ParsedJob read) {
+        CatalogJob known = index.get(read.job().name());
+        return known != null
+                && known.job() == read.job()
+                && known.parsed().source().equals(read.source())
+                && known.dependents().equals(dependents(read.job().name()));
+    }
+
+    private void retain(Set<JobName> names) {
         jobs.values().removeIf(known -> {
-            boolean gone = !byName.containsKey(known.job().name());
+            boolean gone = !names.contains(known.job().name());
             if (gone) {
                 index.remove(known.job().name());
                 footprint -= known.footprint();
@@ -104,12 +127,11 @@ public final class JobCatalog {
             }
             return gone;
         });
-        byName.values().forEach(this::store);
-        size = jobs.size();
     }
 
     /** Takes a new or changed job. */
-    void put(Job job) {
+    void put(ParsedJob read) {
+        Job job = read.job();
         CatalogJob before = index.get(job.name());
         List<JobName> old =
                 before == null ? List.of() : before.job().definition().parents();
@@ -118,7 +140,7 @@ public final class JobCatalog {
             old.stream().filter(p -> !parents.contains(p)).forEach(p -> detach(p, job.name()));
             parents.forEach(p -> attach(p, job.name()));
         }
-        store(job);
+        store(read);
         if (!old.equals(parents)) {
             old.forEach(this::refresh);
             parents.forEach(this::refresh);
@@ -150,8 +172,9 @@ public final class JobCatalog {
         }
     }
 
-    private void store(Job job) {
-        CatalogJob stored = new CatalogJob(job, List.copyOf(children.getOrDefault(job.name(), Set.of())), room);
+    private void store(ParsedJob read) {
+        Job job = read.job();
+        CatalogJob stored = new CatalogJob(read, dependents(job.name()), room);
         index.put(job.name(), stored);
         CatalogJob before = jobs.put(job.name(), stored);
         footprint += stored.footprint();
@@ -161,8 +184,12 @@ public final class JobCatalog {
         }
     }
 
+    private List<JobName> dependents(JobName parent) {
+        return List.copyOf(children.getOrDefault(parent, Set.of()));
+    }
+
     private void refresh(JobName name) {
-        find(name).ifPresent(known -> store(known.job()));
+        find(name).ifPresent(known -> store(known.parsed()));
     }
 
     private void attach(JobName parent, JobName child) {

@@ -16,6 +16,7 @@ import io.dkron.core.store.Batch;
 import io.dkron.core.store.BatchListener;
 import io.dkron.core.store.ExecutionRepository;
 import io.dkron.core.store.Layout;
+import io.dkron.core.store.ParsedJob;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.UnreadableException;
@@ -113,18 +114,15 @@ public final class ReadModel implements BatchListener {
     }
 
     /**
-     * The job in memory if it equals the one that was just read, else the latter.
+     * The job in memory, as a {@link ParsedJob.Cache} for a reader of the store.
      *
      * @throws StoreException if the jobs do not fit into memory, so that the caller stops reading them
      */
-    public Job known(Job read) {
+    public Optional<ParsedJob> known(JobName name) {
         tooMuch.ifPresent(why -> {
             throw new StoreException(why);
         });
-        return catalog.find(read.name())
-                .map(CatalogJob::job)
-                .filter(read::equals)
-                .orElse(read);
+        return catalog.find(name).map(CatalogJob::parsed);
     }
 
     /** Whether new jobs are refused. */
@@ -191,7 +189,7 @@ public final class ReadModel implements BatchListener {
         if (!loaded || index <= parts.applied.get()) {
             return; // a replacement has read this batch already, or will read it
         }
-        StoreChange change = StoreChange.of(parts.layout, batch);
+        StoreChange change = StoreChange.of(parts.layout, batch, version);
         change.leader().ifPresent(record -> leader(Optional.of(record)));
         boolean counts = change.leader().filter(parts.counts).isPresent();
         List<LiveEvent.Draft> events = new ArrayList<>();
@@ -200,7 +198,7 @@ public final class ReadModel implements BatchListener {
         // An execution is new if its number is above the last one that the job had before.
         Set<Execution> fresh = Collections.newSetFromMap(new IdentityHashMap<>());
         change.executions().stream().filter(e -> counts && isNew(e)).forEach(fresh::add);
-        change.jobs().forEach(job -> change(job, counts, events));
+        change.jobs().forEach(read -> change(read, counts, events));
         change.paused().ifPresent(now -> paused = now);
         List<Execution> results = change.executions().stream()
                 .filter(e -> counts
@@ -209,8 +207,8 @@ public final class ReadModel implements BatchListener {
                 .toList();
         change.executions().forEach(e -> execution(e, events));
         count(results);
-        change.jobs().forEach(job -> keep(job.name(), job.state().live()));
-        change.jobs().forEach(job -> lookAgain(job.name()));
+        change.jobs().forEach(read -> keep(read.job().name(), read.job().state().live()));
+        change.jobs().forEach(read -> lookAgain(read.job().name()));
         change.leader()
                 .ifPresentOrElse(
                         record -> parts.live.publish(record.term(), record.sequence(), events), () -> foreign(events));
@@ -269,25 +267,30 @@ public final class ReadModel implements BatchListener {
     private void read(long index) {
         int[] count = {0};
         long[] bytes = {0};
-        List<Job> jobs = new ArrayList<>();
+        List<ParsedJob> jobs = new ArrayList<>();
         List<Execution> executions = new ArrayList<>();
         ExecutionRepository runs = parts.layout.executions(parts.copy);
-        parts.layout.jobs(parts.copy).forEach(stored -> {
-            count[0]++;
-            bytes[0] += Footprint.of(stored.value().definition());
-            if (bytes[0] > parts.heap) { // the rest is only counted, to say how much it is
-                jobs.clear();
-                executions.clear();
-            } else {
-                Job job = known(stored.value());
-                jobs.add(job);
-                job.state()
-                        .live()
-                        .forEach(id -> find(runs, job.name(), id)
-                                .filter(e -> !e.state().settled())
-                                .ifPresent(executions::add));
-            }
-        });
+        parts.layout
+                .jobs(parts.copy)
+                .forEach(
+                        this::known,
+                        read -> {
+                            Job job = read.job();
+                            count[0]++;
+                            bytes[0] += footprint(job);
+                            if (bytes[0] > parts.heap) { // the rest is only counted, to say how much it is
+                                jobs.clear();
+                                executions.clear();
+                            } else {
+                                jobs.add(read);
+                                job.state()
+                                        .live()
+                                        .forEach(id -> find(runs, job.name(), id)
+                                                .filter(e -> !e.state().settled())
+                                                .ifPresent(executions::add));
+                            }
+                        },
+                        broken -> {});
         if (bytes[0] > parts.heap) {
             throw new TooMuchException(count[0], bytes[0]);
         }
@@ -306,6 +309,13 @@ public final class ReadModel implements BatchListener {
         parts.waits.awaited().forEach(this::lookAgain);
         parts.live.replaced(term(), leader.map(LeaderRecord::sequence).orElse(0L));
         parts.applied.advanced(index);
+    }
+
+    private long footprint(Job job) {
+        return catalog.find(job.name())
+                .filter(known -> known.job() == job)
+                .map(CatalogJob::footprint)
+                .orElseGet(() -> Footprint.of(job.definition()));
     }
 
     private void leader(Optional<LeaderRecord> newest) {
@@ -365,7 +375,8 @@ public final class ReadModel implements BatchListener {
                 .build());
     }
 
-    private void change(Job job, boolean counts, List<LiveEvent.Draft> events) {
+    private void change(ParsedJob read, boolean counts, List<LiveEvent.Draft> events) {
+        Job job = read.job();
         long missedBefore = catalog.find(job.name())
                 .map(known -> known.job().state().missedCount())
                 .orElse(0L);
@@ -373,7 +384,7 @@ public final class ReadModel implements BatchListener {
         if (!job.state().watch().alerts().isEmpty()) {
             newAlerts(job, events);
         }
-        catalog.put(job);
+        catalog.put(read);
         events.add(new LiveEvent.Draft(LiveEvent.Type.JOB, job.name(), parts.text.job(job)));
         if (missedNow > 0) {
             events.add(new LiveEvent.Draft(LiveEvent.Type.MISSED, job.name(), parts.text.missed(job)));

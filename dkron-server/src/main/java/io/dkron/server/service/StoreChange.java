@@ -4,11 +4,12 @@ import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.ExecutionId;
-import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.store.Batch;
+import io.dkron.core.store.Fingerprint;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.Layout;
+import io.dkron.core.store.ParsedJob;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -26,27 +27,29 @@ import java.util.function.Supplier;
  */
 record StoreChange(
         Optional<LeaderRecord> leader,
-        List<Job> jobs,
+        List<ParsedJob> jobs,
         List<JobName> deleted,
         List<Execution> executions,
         Optional<Boolean> paused) {
     private static final Logger LOG = System.getLogger(StoreChange.class.getName());
 
-    static StoreChange of(Layout layout, Batch batch) {
-        return new Reading(layout).read(batch);
+    static StoreChange of(Layout layout, Batch batch, long version) {
+        return new Reading(layout, version).read(batch);
     }
 
     /** Reads one batch. */
     private static final class Reading {
         private final Layout layout;
         private final Keys keys;
-        private final List<Job> jobs = new ArrayList<>();
+        private final long version;
+        private final List<ParsedJob> jobs = new ArrayList<>();
         private final List<JobName> deleted = new ArrayList<>();
         private final List<Execution> executions = new ArrayList<>();
         private Optional<LeaderRecord> leader = Optional.empty();
         private Optional<Boolean> paused = Optional.empty();
 
-        Reading(Layout layout) {
+        Reading(Layout layout, long version) {
+            this.version = version;
             this.layout = layout;
             this.keys = layout.keys();
         }
@@ -63,14 +66,18 @@ record StoreChange(
                 value.flatMap(bytes -> execution(key, bytes)).ifPresent(executions::add);
             } else if (key.startsWith(keys.jobs()) && key.length() > keys.jobs().length()) {
                 JobName name = new JobName(key.substring(keys.jobs().length()));
-                value.flatMap(bytes -> readable(key, () -> layout.jobs().read(bytes)))
-                        .filter(job -> job.name().equals(name))
+                value.flatMap(bytes -> readable(key, () -> job(bytes)))
+                        .filter(read -> read.job().name().equals(name))
                         .ifPresentOrElse(jobs::add, () -> deleted.add(name));
             } else if (key.equals(keys.leader())) {
                 leader = value.flatMap(bytes -> readable(key, () -> LeaderRecords.JSON.read(bytes)));
             } else if (key.equals(keys.paused())) {
                 paused = Optional.of(value.isPresent());
             }
+        }
+
+        private ParsedJob job(byte[] bytes) {
+            return new ParsedJob(layout.jobs().read(bytes), Fingerprint.of(bytes, version));
         }
 
         private Optional<Execution> execution(String key, byte[] bytes) {

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.json.Profile;
+import io.dkron.core.store.Fingerprint;
+import io.dkron.core.store.ParsedJob;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -48,10 +51,23 @@ class JobCatalogTest {
     void aResetReplacesEverything() {
         put("gone");
         child("c", "p");
-        catalog.reset(List.of(job("p", b -> b), job("d", b -> b.parent(new JobName("p")))));
+        catalog.reset(List.of(parsed("p", b -> b), parsed("d", b -> b.parent(new JobName("p")))));
         assertThat(names(catalog.list(JobQuery.ALL))).containsExactly("d", "p");
         assertThat(dependents("p")).containsExactly("d");
         assertThat(catalog.size()).isEqualTo(2);
+    }
+
+    @Test
+    void aResetKeepsTheEntryOfAnUnchangedJobUnlessItsDependentsChange() {
+        put("alone");
+        put("p");
+        child("c", "p");
+        CatalogJob alone = find("alone");
+        catalog.reset(List.of(alone.parsed(), find("p").parsed()));
+        assertThat(find("alone")).isSameAs(alone);
+        assertThat(dependents("p")).isEmpty();
+        assertThat(names(catalog.list(JobQuery.ALL))).containsExactly("alone", "p");
+        assertThat(catalog.footprint()).isEqualTo(2 * alone.footprint());
     }
 
     @Test
@@ -79,15 +95,15 @@ class JobCatalogTest {
     void jsonIsKeptWhileThereIsRoomAndGivesItBack() {
         JsonRoom room = new JsonRoom(1_000); // for one of these and not for two
         JobCatalog small = new JobCatalog(room);
-        small.put(job("a", b -> b));
-        small.put(job("b", b -> b));
+        small.put(parsed("a", b -> b));
+        small.put(parsed("b", b -> b));
         CatalogJob kept = small.find(new JobName("a")).orElseThrow();
         CatalogJob not = small.find(new JobName("b")).orElseThrow();
         assertThat(kept.json(Profile.V4)).isSameAs(kept.json(Profile.V4)).hasSizeBetween(501, 1_000);
         assertThat(kept.json(Profile.V1)).isNotEqualTo(kept.json(Profile.V4));
         assertThat(room.taken()).isEqualTo(kept.json(Profile.V4).length);
         assertThat(not.json(Profile.V4)).isEqualTo(not.json(Profile.V4)).isNotSameAs(not.json(Profile.V4));
-        small.put(job("a", b -> b.owner("o")));
+        small.put(parsed("a", b -> b.owner("o")));
         kept.json(Profile.V4); // by somebody who still has the old one
         small.remove(new JobName("b"));
         assertThat(room.taken()).isZero();
@@ -121,9 +137,10 @@ class JobCatalogTest {
 
     @Test
     void conditionsAreJoinedByAnd() {
-        catalog.put(job("a", b -> b.owner("ops").metadata(Map.of("team", "x"))));
-        catalog.put(job("b", b -> b.owner("ops").metadata(Map.of("team", "y")).disabled(true)));
-        catalog.put(job("c", b -> b.displayName("needle")));
+        catalog.put(parsed("a", b -> b.owner("ops").metadata(Map.of("team", "x"))));
+        catalog.put(
+                parsed("b", b -> b.owner("ops").metadata(Map.of("team", "y")).disabled(true)));
+        catalog.put(parsed("c", b -> b.displayName("needle")));
         assertThat(names(catalog.list(query(Map.of("team", "x"), "ops", "")))).containsExactly("a");
         assertThat(names(catalog.list(query(Map.of(), "ops", "")))).containsExactly("a", "b");
         assertThat(names(catalog.list(query(Map.of(), null, "eedl")))).containsExactly("c");
@@ -131,9 +148,9 @@ class JobCatalogTest {
 
     @Test
     void aSortBreaksTiesByName() {
-        catalog.put(job("b", b -> b.owner("x")));
-        catalog.put(job("a", b -> b.owner("x")));
-        catalog.put(job("c", b -> b.owner("a")));
+        catalog.put(parsed("b", b -> b.owner("x")));
+        catalog.put(parsed("a", b -> b.owner("x")));
+        catalog.put(parsed("c", b -> b.owner("a")));
         JobQuery byOwner = new JobQuery(
                 Map.of(),
                 Map.of(),
@@ -153,7 +170,7 @@ class JobCatalogTest {
     void f70TenThousandJobsAreReadInPages() {
         for (int i = 0; i < 10_000; i++) {
             int number = i;
-            catalog.put(job("job" + i, b -> b.owner("owner" + number % 100)));
+            catalog.put(parsed("job" + i, b -> b.owner("owner" + number % 100)));
         }
         JobPage page = catalog.list(new JobQuery(
                 Map.of(),
@@ -174,10 +191,10 @@ class JobCatalogTest {
 
     @Test
     void aSearchLooksAtNamesAndOwnersWhateverTheirCase() {
-        catalog.put(job("nightly-backup", b -> b.owner("Data")));
-        catalog.put(job("b", b -> b.displayName("Backup of the shop")));
-        catalog.put(job("c", b -> b.owner("BACKUPS and More")));
-        catalog.put(job("d", b -> b.owner("Shop")));
+        catalog.put(parsed("nightly-backup", b -> b.owner("Data")));
+        catalog.put(parsed("b", b -> b.displayName("Backup of the shop")));
+        catalog.put(parsed("c", b -> b.owner("BACKUPS and More")));
+        catalog.put(parsed("d", b -> b.owner("Shop")));
         assertThat(names(catalog.list(searched("BackUp")))).containsExactly("b", "c", "nightly-backup");
         assertThat(names(catalog.list(searched("SHOP")))).containsExactly("b", "d");
         assertThat(catalog.list(searched("nobody")).total()).isZero();
@@ -205,12 +222,17 @@ class JobCatalogTest {
                 Integer.MAX_VALUE);
     }
 
+    private static ParsedJob parsed(String name, UnaryOperator<JobDefinition.Builder> change) {
+        Job job = job(name, change);
+        return new ParsedJob(job, Fingerprint.of(JobJson.store(job), 1));
+    }
+
     private void put(String name) {
-        catalog.put(job(name, b -> b));
+        catalog.put(parsed(name, b -> b));
     }
 
     private void child(String name, String parent) {
-        catalog.put(job(name, b -> b.parent(new JobName(parent))));
+        catalog.put(parsed(name, b -> b.parent(new JobName(parent))));
     }
 
     private CatalogJob find(String name) {

@@ -19,8 +19,11 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
+import io.dkron.core.store.Entry;
+import io.dkron.core.store.Fingerprint;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.MemoryStore;
+import io.dkron.core.store.ParsedJob;
 import io.dkron.core.store.StoreException;
 import io.dkron.server.live.EventFilter;
 import io.dkron.server.live.EventId;
@@ -83,15 +86,23 @@ class ReadModelTest {
         assertThat(small.model.loaded()).isFalse();
         assertThat(small.model.jobs().size()).isZero();
         assertThat(small.model.tooMuch().orElseThrow()).contains("-Xmx");
-        assertThatThrownBy(() -> small.model.known(large)).isInstanceOf(StoreException.class);
+        assertThatThrownBy(() -> small.model.known(JOB)).isInstanceOf(StoreException.class);
 
         apply(jobs(job())); // somebody made it smaller, on another server
         small.model.replaced(sequence + 1);
         assertThat(small.model.loaded()).isTrue();
         assertThat(small.model.tooMuch()).isEmpty();
         assertThat(small.model.jobs().footprint()).isEqualTo(1_000);
-        assertThat(small.model.known(job()))
+        assertThat(small.model.known(JOB).orElseThrow().job())
                 .isSameAs(small.model.jobs().find(JOB).orElseThrow().job());
+    }
+
+    @Test
+    void aJobFromABatchHasTheFingerprintOfItsRecord() {
+        apply(jobs(job()));
+        Entry stored = store.get(layout.keys().job(JOB)).orElseThrow();
+        assertThat(follower.model.known(JOB))
+                .contains(new ParsedJob(job(), Fingerprint.of(stored.value(), stored.version())));
     }
 
     @Test

@@ -24,6 +24,7 @@ import io.dkron.core.store.Entry;
 import io.dkron.core.store.ExecutionRepository;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
+import io.dkron.core.store.ParsedJob;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.Stored;
@@ -41,7 +42,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Reads all that a new leader must know, after it raised the term. It skips records that it cannot read, and logs them. */
@@ -53,7 +53,7 @@ final class TakeoverReader {
     private final Layout layout;
     private final Limits limits;
     private final SizeLimits sizes;
-    private final UnaryOperator<Job> known;
+    private final ParsedJob.Cache known;
     private final ExecutionRepository runs;
     private final List<Stored<Job>> jobs = new ArrayList<>();
     private final List<Execution> executions = new ArrayList<>();
@@ -62,7 +62,7 @@ final class TakeoverReader {
     private final Set<String> leaving = new HashSet<>(); // keys of deleted executions with open notifications
 
     /** @param known see {@link Claim#known} */
-    TakeoverReader(Store store, Layout layout, UnaryOperator<Job> known) {
+    TakeoverReader(Store store, Layout layout, ParsedJob.Cache known) {
         this.known = known;
         this.store = store;
         this.layout = layout;
@@ -87,6 +87,7 @@ final class TakeoverReader {
                         layout.keys().execution(n.subject().job(), n.subject().execution())));
         layout.jobs(store)
                 .forEach(
+                        known,
                         job -> take(job, remaining),
                         entry ->
                                 name(entry, layout.keys().jobs()).ifPresent(name -> broken.put(name, entry.version())));
@@ -123,10 +124,10 @@ final class TakeoverReader {
                 kind, entry.key(), kind.nameOf(layout.keys(), entry.key()).orElseThrow(), entry.value());
     }
 
-    private void take(Stored<Job> read, List<RemainingWork> remaining) {
-        Job job = known.apply(read.value());
-        Stored<Job> stored = new Stored<>(job, read.version());
-        if (!sizes.holds(job, layout.jobs())) {
+    private void take(ParsedJob read, List<RemainingWork> remaining) {
+        Job job = read.job();
+        Stored<Job> stored = new Stored<>(job, read.source().version());
+        if (!sizes.holds(read, layout.jobs())) {
             LOG.log(
                     Level.WARNING,
                     "job ignored: its record is too large for this store, make it smaller: {0}",

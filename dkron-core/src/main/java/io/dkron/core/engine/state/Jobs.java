@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,8 @@ import java.util.function.Consumer;
 
 /** All jobs in memory: by name, by parent, and by when they are due. */
 public final class Jobs {
-    private final Map<JobName, JobEntry> entries = new HashMap<>();
+    // A takeover adds jobs in the order of their names. Keeping that order makes sorting them cheap.
+    private final Map<JobName, JobEntry> entries = new LinkedHashMap<>();
     private final Map<JobName, TreeSet<JobName>> children = new HashMap<>();
     private final List<Consumer<JobEntry>> removalListeners = new ArrayList<>();
     private final DueQueue due = new DueQueue();

@@ -11,6 +11,7 @@ import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.Limits;
+import io.dkron.core.store.ParsedJob;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collection;
@@ -29,6 +30,8 @@ public final class SizeLimits {
     private static final int MOST_UPSTREAM = 256 << 10;
     private static final int MOST_DELETES = 1_000;
     private static final int REMEMBERED = 64 << 10; // of a deleted job, for a repeated request
+    /** How many times longer another program's record can get in our form, with escapes and default values. */
+    private static final int MAX_GROWTH = 32;
 
     private final Limits limits;
     private final int record;
@@ -109,6 +112,11 @@ public final class SizeLimits {
     /** Whether the job's record leaves enough room for its state to grow. */
     public boolean holds(Job job, Codec<Job> codec) {
         return !bounded() || codec.write(job).length <= record - STATE / 2;
+    }
+
+    /** As {@link #holds(Job, Codec)}, but does not encode a job whose record is far below the limit. */
+    public boolean holds(ParsedJob read, Codec<Job> codec) {
+        return (long) MAX_GROWTH * read.source().length() <= record - STATE || holds(read.job(), codec);
     }
 
     /** Whether a record of another kind fits into a batch, together with its audit record. */
