@@ -515,7 +515,7 @@ class Job extends Page {
             fact(say('fact.executor'), bdi(job.executor || say('none')), ' ', pairs(config)),
             job.owner ? fact(say('fact.owner'), bdi(job.owner), job.owner_email ? el('span', { class: 'muted' }, ' ', bdi(job.owner_email)) : null) : null,
             pairs(job.tags).length ? fact(say('fact.tags'), pairs(job.tags)) : null,
-            fact(say('fact.nodes'), el('button', { type: 'button', class: 'link', on: { click: showNodes } }, say('nodes.show'))),
+            job.executor === 'worker' && config.app ? null : fact(say('fact.nodes'), el('button', { type: 'button', class: 'link', on: { click: showNodes } }, say('nodes.show'))),
             pairs(job.metadata).length ? fact(say('fact.metadata'), metadataLinks(job.metadata)) : null,
             (job.parent_job || job.needs) && job.schedule ? fact(say('fact.parent'), parentLinks(job)) : null,
             job.dependent_jobs?.length ? fact(say('fact.dependents'), job.dependent_jobs.map((name) => el('a', { class: 'pair', href: jobPage(name) }, bdi(name)))) : null,

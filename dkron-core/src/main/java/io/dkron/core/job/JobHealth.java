@@ -15,7 +15,7 @@ public final class JobHealth {
         for (int i = recent.size() - 1; i >= 0; i--) { // no stream: the metrics ask this of every job
             JobStatus status = recent.get(i).status();
             if (status != JobStatus.RUNNING && status != JobStatus.CANCELLED) {
-                return status != JobStatus.SUCCESS && !job.definition().disabled();
+                return status != JobStatus.SUCCESS && !job.definition().disabledOrRetired();
             }
         }
         return false;
@@ -30,7 +30,7 @@ public final class JobHealth {
     public static boolean isMissed(Job job) {
         List<RecentGroup> recent = job.state().recent();
         return !job.state().missed().isEmpty()
-                && !job.definition().disabled()
+                && !job.definition().disabledOrRetired()
                 && lastMiss(job.state()).isPresent()
                 && (recent.isEmpty() || missedAfter(job.state(), recent.size() - 1) > 0);
     }
