@@ -58,12 +58,12 @@ public record BackfillRequest(
         return text;
     }
 
-    Instant start(ZoneId zone) {
+    public Instant start(ZoneId zone) {
         return Rfc3339.parse(from)
                 .orElseGet(() -> LocalDate.parse(from).atStartOfDay(zone).toInstant());
     }
 
-    Instant end(ZoneId zone) {
+    public Instant end(ZoneId zone) {
         return Rfc3339.parse(to)
                 .orElseGet(() -> LocalDate.parse(to)
                         .plusDays(1)

@@ -58,6 +58,7 @@ class ArrowsIT {
                                     "run",
                                     "admission",
                                     "chain",
+                                    "backfill",
                                     "firing",
                                     "job",
                                     "worker",

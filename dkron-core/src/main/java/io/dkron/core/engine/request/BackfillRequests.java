@@ -2,10 +2,10 @@ package io.dkron.core.engine.request;
 
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillPlan;
-import io.dkron.core.backfill.BackfillPlanner;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.backfill.BackfillPlanner;
 import io.dkron.core.engine.backfill.BackfillRegistry;
 import io.dkron.core.engine.backfill.BackfillRunner;
 import io.dkron.core.engine.job.ChangeLog;

@@ -1,5 +1,7 @@
-package io.dkron.core.backfill;
+package io.dkron.core.engine.backfill;
 
+import io.dkron.core.backfill.BackfillPlan;
+import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
