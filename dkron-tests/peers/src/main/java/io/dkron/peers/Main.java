@@ -15,6 +15,7 @@ import java.util.logging.Logger;
  * <ul>
  *   <li>{@code store N}: no-ops that are all due, of a scheduler that pauses
  *   <li>{@code run}: goes on until all are recorded as ended; seconds since the first started
+ *   <li>{@code warm SECONDS}: stores and runs no-ops for so long
  *   <li>{@code together N TIMES}: N no-ops due at one second, some times; how late, as below
  *   <li>{@code every N}: so many no-ops in each second from now on; {@code false} if that cannot be had
  *   <li>{@code ran}: no-ops that ran so far
@@ -26,6 +27,7 @@ public final class Main {
     private static final int SECONDS_APART = 7;
 
     private static final int SECONDS_TO_STORE = 10;
+    private static final int WARM_BACKLOG = 500;
     private static final Duration LONGEST_SILENCE = Duration.ofSeconds(60);
 
     private final Peer peer;
@@ -70,6 +72,7 @@ public final class Main {
         return switch (words[0]) {
             case "store" -> store(Integer.parseInt(words[1]));
             case "run" -> run();
+            case "warm" -> warmUp(Duration.ofSeconds(Long.parseLong(words[1])));
             case "together" -> together(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
             case "every" -> every(Integer.parseInt(words[1]));
             case "ran" -> Long.toString(Runs.count());
@@ -90,6 +93,24 @@ public final class Main {
         peer.resume();
         awaitAll();
         return Double.toString(Runs.seconds());
+    }
+
+    /** Keeps about two seconds of work stored ahead, so that a scheduler that polls rarely is busy too. */
+    private String warmUp(Duration length) throws Exception {
+        long start = System.nanoTime();
+        long ranBefore = Runs.count();
+        for (long nanos = 1; nanos < length.toNanos(); nanos = System.nanoTime() - start) {
+            double perSecond = (Runs.count() - ranBefore) * 1e9 / nanos;
+            if (once - Runs.count() < WARM_BACKLOG + 2 * perSecond) {
+                peer.once(WARM_BACKLOG, Instant.now());
+                once += WARM_BACKLOG;
+                Runs.forget();
+            } else {
+                Thread.sleep(5);
+            }
+        }
+        awaitAll();
+        return "warm";
     }
 
     private String together(int count, int times) throws Exception {

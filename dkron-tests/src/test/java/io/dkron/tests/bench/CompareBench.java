@@ -18,18 +18,26 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 
 /**
  * Servers with Dkron's API, one after the other: {@code CompareBench URL COMMAND [URL COMMAND]}. Each command starts a
- * server in a new directory. Prints a table, for two servers with the ratio of the first to the second.
+ * server in a new directory. Each server gets the same round of loads twice: cold, after its start, and warm, after a
+ * {@link WarmPhase}. Prints a table, for two servers with the ratio of the first to the second.
  */
 public final class CompareBench {
     private static final int BURST_SECONDS = 2;
-    private static final int BURSTS = 5;
+    private static final int BURSTS = 4;
+    private static final Duration SETTLE = Duration.ofSeconds(4);
+    private static final Duration IDLE = Duration.ofSeconds(12);
+    private static final Duration READING = Duration.ofSeconds(4);
 
     private final URI server;
     private final Path directory;
-    private final Map<String, Double> figures = new LinkedHashMap<>();
+    private final Map<String, Double> cold = new LinkedHashMap<>();
+    private final Map<String, Double> warm = new LinkedHashMap<>();
+    /** The round that is being measured. */
+    private Map<String, Double> figures = cold;
 
     private CompareBench(URI server) throws IOException {
         this.server = server;
@@ -42,23 +50,42 @@ public final class CompareBench {
             System.err.println("usage: compare URL COMMAND [URL COMMAND]");
             System.exit(2);
         }
-        Map<String, Double> first = new CompareBench(URI.create(args[0])).measure(args[1]);
-        if (args.length == 2) {
-            first.forEach((what, value) -> System.out.printf(Locale.ROOT, "| %s | %,.1f |%n", what, value));
-            return;
+        List<CompareBench> servers = new ArrayList<>();
+        for (int i = 0; i < args.length; i += 2) {
+            CompareBench bench = new CompareBench(URI.create(args[i]));
+            bench.measure(args[i + 1]);
+            servers.add(bench);
         }
-        Map<String, Double> second = new CompareBench(URI.create(args[2])).measure(args[3]);
-        System.out.println("| what | first | second | ratio |\n|---|---|---|---|");
-        first.forEach((what, value) -> System.out.printf(
-                Locale.ROOT,
-                "| %s | %,.1f | %,.1f | %.2f |%n",
-                what,
-                value,
-                second.get(what),
-                value / second.get(what)));
+        System.out.println(
+                servers.size() == 1
+                        ? "| what | cold | warm |\n|---|---|---|"
+                        : "| what | cold | ratio | warm | ratio |\n|---|---|---|---|---|");
+        for (String what : servers.get(0).cold.keySet()) {
+            System.out.printf(
+                    "| %s | %s | %s |%n",
+                    what,
+                    cells(servers, bench -> bench.cold.get(what)),
+                    cells(servers, bench -> bench.warm.getOrDefault(what, Double.NaN)));
+        }
     }
 
-    private Map<String, Double> measure(String command) throws IOException, InterruptedException {
+    private static String cells(List<CompareBench> servers, ToDoubleFunction<CompareBench> figure) {
+        double first = figure.applyAsDouble(servers.get(0));
+        if (servers.size() == 1) {
+            return text(first);
+        }
+        double second = figure.applyAsDouble(servers.get(1));
+        return Double.isNaN(first)
+                ? "|"
+                : String.format(Locale.ROOT, "%s : %s | %.2f", text(first), text(second), first / second);
+    }
+
+    private static String text(double value) {
+        String format = value >= 100 ? "%,.0f" : value >= 1 ? "%.1f" : "%.2f";
+        return Double.isNaN(value) ? "" : String.format(Locale.ROOT, format, value);
+    }
+
+    private void measure(String command) throws IOException, InterruptedException {
         Path log = directory.resolve("log");
         long before = System.nanoTime();
         Process process = new ProcessBuilder("sh", "-c", "exec " + command)
@@ -74,10 +101,13 @@ public final class CompareBench {
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(this::leads);
             figures.put("start until it leads, s", (System.nanoTime() - before) / 1e9);
-            figures.put("cold: resident memory, MB", (double) Memory.resident(process.pid()));
-            load();
-            figures.put("resident memory at the end, MB", (double) Memory.resident(process.pid()));
-            return figures;
+            figures.put("resident memory after the start, MB", (double) Memory.resident(process.pid()));
+            idle(process.pid());
+            round(process.pid());
+            warmUp();
+            figures = warm;
+            round(process.pid());
+            idle(process.pid());
         } finally {
             process.destroy();
             if (!process.waitFor(1, TimeUnit.MINUTES)) {
@@ -92,23 +122,56 @@ public final class CompareBench {
         }
     }
 
-    private void load() throws IOException, InterruptedException {
-        create("cold: ", 16, 1_000);
-        runNow("cold: ", 8);
+    private void idle(long pid) {
+        Clock.sleepUntil(Instant.now().plus(SETTLE));
+        double before = ProcessorTime.of(List.of(pid));
+        Clock.sleepUntil(Instant.now().plus(IDLE));
+        figures.put("idle, % of a core", (ProcessorTime.of(List.of(pid)) - before) * 100 / IDLE.toSeconds());
+    }
+
+    /** Leaves no job behind, so that both rounds start alike. */
+    private void round(long pid) throws IOException, InterruptedException {
+        create(16, 1_000);
+        runNow(1);
+        runNow(8);
         shellRuns();
-        burst(100);
         burst(200);
-        runNow("", 1);
-        runNow("", 8);
-        create("", 1, 400);
-        create("", 16, 2_500);
-        create("", 64, 2_500);
-        String job = "/v1/jobs/job-16-1000-0";
-        gets(job, 16, 20_000);
-        figures.put("one job read/s, 16 connections", gets(job, 16, 40_000).perSecond());
-        figures.put("list of 6,400 jobs, ms", gets("/v1/jobs", 1, 20).millis(0.5));
+        create(1, 300);
+        create(64, 1_700);
+        figures.put("reads of one job/s, connections: 16", reads("/v1/jobs/job-16-0", READING));
+        figures.put("list of 3,000 jobs, ms", gets("/v1/jobs", 1, 10).millis(0.5));
         figures.put(
-                "its first page, ms", gets("/v1/jobs?_start=0&_end=20", 1, 40).millis(0.5));
+                "its first page, ms", gets("/v1/jobs?_start=0&_end=20", 1, 20).millis(0.5));
+        figures.put("resident memory after the round, MB", (double) Memory.resident(pid));
+        delete("job-16-", 1_000);
+        delete("job-1-", 300);
+        delete("job-64-", 1_700);
+    }
+
+    /** Reads, saves and manual runs in turn, while 20 commands are due in each second. */
+    private void warmUp() throws InterruptedException {
+        int jobs = 20;
+        Instant end = Instant.now().plus(WarmPhase.length());
+        send(1, jobs, (wire, n) -> save(wire, Bench.job("due-" + n, "* * * * * *")));
+        while (Instant.now().isBefore(end)) {
+            send(16, 200, (wire, n) -> save(wire, Bench.job("warm-" + n, "@every 10h")));
+            gets("/v1/jobs/warm-0", 16, 5_000);
+            send(4, 40, (wire, n) -> wire.send("POST", "/v1/jobs/warm-" + n, "").status() / 100 == 2);
+            gets("/v1/jobs", 1, 2);
+            delete("warm-", 200);
+        }
+        delete("due-", jobs);
+    }
+
+    private double reads(String path, Duration length) throws InterruptedException {
+        long requests = 0;
+        long nanos = 0;
+        while (nanos < length.toNanos()) {
+            Load.Result result = gets(path, 16, 10_000);
+            requests += result.requests();
+            nanos += result.nanos();
+        }
+        return requests * 1e9 / nanos;
     }
 
     /** @throws IllegalStateException if a request fails, since errors may be fast */
@@ -130,15 +193,15 @@ public final class CompareBench {
 
     private void delete(String prefix, int count) throws InterruptedException {
         send(
-                8,
+                16,
                 count,
                 (wire, n) -> wire.send("DELETE", "/v1/jobs/" + prefix + n, "").status() == 200);
     }
 
-    private void create(String state, int connections, int count) throws InterruptedException {
-        String prefix = "job-" + connections + "-" + count + "-";
+    private void create(int connections, int count) throws InterruptedException {
+        String prefix = "job-" + connections + "-";
         figures.put(
-                state + "creations/s, connections: " + connections,
+                "saves/s, connections: " + connections,
                 send(connections, count, (wire, n) -> save(wire, Bench.job(prefix + n, "@every 10h")))
                         .perSecond());
     }
@@ -148,7 +211,7 @@ public final class CompareBench {
         return Api.shell(name, schedule, "date +%s%N >> " + stamps).toString();
     }
 
-    private void runNow(String state, int clients) throws IOException, InterruptedException {
+    private void runNow(int clients) throws IOException, InterruptedException {
         Path stamps = Files.createTempDirectory(directory, "stamps");
         Queue<Integer> free = new ConcurrentLinkedQueue<>();
         send(
@@ -168,14 +231,14 @@ public final class CompareBench {
             lines.forEach(line -> started.add((Long.parseLong(line) - asked) / 1e6));
             return free.add(job) && ran && lines.size() == 1;
         });
-        figures.put(state + "manual run started, ms, clients: " + clients, new Samples(started).median());
-        figures.put(state + "manual run answered, ms, clients: " + clients, new Samples(answered).median());
+        figures.put("manual run started, ms, clients: " + clients, new Samples(started).median());
+        figures.put("manual run answered, ms, clients: " + clients, new Samples(answered).median());
         delete("now-", clients);
     }
 
     private void shellRuns() throws IOException, InterruptedException {
         int jobs = 50;
-        int seconds = 8;
+        int seconds = 6;
         send(8, jobs, (wire, n) -> save(wire, Bench.job("each-" + n, "* * * * * *")));
         Clock.sleepUntil(Instant.now().plusSeconds(2));
         double before = ProcessorTime.ofOthers();

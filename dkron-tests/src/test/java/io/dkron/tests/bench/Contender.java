@@ -1,5 +1,6 @@
 package io.dkron.tests.bench;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
@@ -11,7 +12,13 @@ interface Contender extends AutoCloseable {
      * @param median of half of them at most
      * @param p99 of 99 of 100 at most
      */
-    record Lateness(double median, double p99) {}
+    record Lateness(double median, double p99) {
+        /** From two numbers with a space between them. */
+        static Lateness parse(String text) {
+            String[] both = text.split(" ");
+            return new Lateness(Double.parseDouble(both[0]), Double.parseDouble(both[1]));
+        }
+    }
 
     /** Stores so many no-ops that all fall due at once, when this returns or within a second after. */
     void store(int count);
@@ -21,6 +28,9 @@ interface Contender extends AutoCloseable {
      * scheduler looks for due ones only now and then.
      */
     double run();
+
+    /** Keeps it busy with no-ops for this long, and leaves none of them due. */
+    void warmUp(Duration length);
 
     /** So many no-ops due at one second, some times. */
     Lateness together(int count, int times);

@@ -18,16 +18,20 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/** One server of the distribution, whose jobs do nothing. */
+/** One server of the distribution, whose jobs do nothing: in the server itself, or in a worker. */
 final class DkronContender implements Contender {
     private static final Duration LONGEST_SILENCE = Duration.ofSeconds(60);
     private static final int MOST_ASKED = 1_000;
-    private static final int ABOVE_ANY_RATE = 15_000; // executions a second
+    private static final int ABOVE_ANY_RATE = 25_000; // executions a second
+    private static final int STORED_PER_SECOND = 2_000; // at least, on a cold server
+    private static final int WARM_JOBS = 3_000;
 
     private final Optional<OwnPostgres> postgres;
+    private final Optional<NoopWorker> worker;
     private final Cluster cluster;
     private final Node server;
     private final List<String> recurring = new ArrayList<>();
@@ -35,8 +39,11 @@ final class DkronContender implements Contender {
     private long expected;
     private int stored;
 
-    /** @param postgres where it keeps its records; empty: its embedded store */
-    DkronContender(Path base, Optional<OwnPostgres> postgres) {
+    /**
+     * @param postgres where it keeps its records; empty: its embedded store
+     * @param inWorker whether the no-op is a method of a worker, in a JVM of its own
+     */
+    DkronContender(Path base, Optional<OwnPostgres> postgres, boolean inWorker) {
         this.postgres = postgres;
         List<String> flags =
                 new ArrayList<>(List.of("--max-runs=1000000")); // more than the usual 10,000 are due at once
@@ -45,11 +52,15 @@ final class DkronContender implements Contender {
         cluster = Cluster.of(base, 1, 0, Optional.empty(), flags.toArray(String[]::new));
         cluster.start();
         server = cluster.leader();
+        worker = inWorker ? Optional.of(NoopWorker.start(server.url())) : Optional.empty();
     }
 
-    private static ObjectNode job(String schedule) {
-        ObjectNode job = Api.JSON.createObjectNode().put("schedule", schedule).put("executor", "noop");
-        job.put("misfire_grace", "10m").putObject("executor_config"); // however long it takes, all run
+    private ObjectNode job(String schedule) {
+        ObjectNode job = Api.JSON.createObjectNode().put("schedule", schedule);
+        job.put("misfire_grace", "10m"); // however long it takes, all run
+        ObjectNode config =
+                job.put("executor", worker.isPresent() ? "worker" : "noop").putObject("executor_config");
+        worker.ifPresent(unused -> config.put("app", NoopWorker.APP).put("method", NoopWorker.METHOD));
         return job;
     }
 
@@ -61,7 +72,7 @@ final class DkronContender implements Contender {
     @Override
     public void store(int count) {
         expected = ran() + count;
-        due = Instant.now().truncatedTo(SECONDS).plusSeconds(10 + count / 1_000);
+        due = Instant.now().truncatedTo(SECONDS).plusSeconds(4 + count / STORED_PER_SECOND);
         store(count, job("@at " + due));
         if (Instant.now().isAfter(due)) {
             throw new IllegalStateException("the server was too slow to store " + count + " jobs before " + due);
@@ -91,6 +102,20 @@ final class DkronContender implements Contender {
                         "nothing ran for " + LONGEST_SILENCE + ", " + (expected - ran) + " no-ops before the last");
             }
         }
+    }
+
+    /** A job is skipped while its last run is open, so a server that falls behind builds up no backlog. */
+    @Override
+    public void warmUp(Duration length) {
+        Instant end = Instant.now().plus(length);
+        ManyJobs jobs = store(WARM_JOBS, job("@every 1s").put("concurrency", "forbid"));
+        Clock.sleepUntil(end);
+        jobs.close();
+        AtomicLong last = new AtomicLong(-1);
+        await("the last runs to end")
+                .atMost(LONGEST_SILENCE)
+                .pollInterval(Duration.ofMillis(500))
+                .until(this::ran, now -> last.getAndSet(now) == now);
     }
 
     /** By jobs that a second of the clock starts, every five seconds. */
@@ -127,6 +152,9 @@ final class DkronContender implements Contender {
     }
 
     private Lateness lateness(List<String> jobs, Instant since) {
+        if (worker.isPresent()) {
+            return worker.get().lateSince(since); // the server knows only when a run was claimed
+        }
         DoubleStream.Builder late = DoubleStream.builder();
         try (Wire wire = new Wire(URI.create(server.url()))) {
             for (String job : jobs) {
@@ -154,12 +182,14 @@ final class DkronContender implements Contender {
 
     @Override
     public List<Long> processes() {
-        return Stream.concat(Stream.of(server.pid()), postgres.stream().map(OwnPostgres::pid))
+        return Stream.of(Optional.of(server.pid()), postgres.map(OwnPostgres::pid), worker.map(NoopWorker::pid))
+                .flatMap(Optional::stream)
                 .toList();
     }
 
     @Override
     public void close() {
+        worker.ifPresent(NoopWorker::close);
         cluster.close();
         server.wipe();
         postgres.ifPresent(OwnPostgres::close);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -52,11 +53,6 @@ final class PeerContender implements Contender {
         }
     }
 
-    private static Lateness lateness(String answer) {
-        String[] both = answer.split(" ");
-        return new Lateness(Double.parseDouble(both[0]), Double.parseDouble(both[1]));
-    }
-
     @Override
     public void store(int count) {
         ask("store " + count);
@@ -68,8 +64,13 @@ final class PeerContender implements Contender {
     }
 
     @Override
+    public void warmUp(Duration length) {
+        ask("warm " + length.toSeconds());
+    }
+
+    @Override
     public Lateness together(int count, int times) {
-        return lateness(ask("together " + count + " " + times));
+        return Lateness.parse(ask("together " + count + " " + times));
     }
 
     @Override
@@ -84,7 +85,7 @@ final class PeerContender implements Contender {
 
     @Override
     public Lateness late(Instant since) {
-        return lateness(ask("late " + since.toEpochMilli()));
+        return Lateness.parse(ask("late " + since.toEpochMilli()));
     }
 
     @Override

@@ -14,17 +14,22 @@ import java.util.stream.IntStream;
 
 /**
  * Dkron beside other schedulers for Java, one after the other on this machine: {@code PeersBench [EXECUTIONS [NAME...]]}.
- * Prints a table with a line for each, as soon as it is measured.
+ * Each runs a burst cold, and again after a {@link WarmPhase}. Prints a table with a line for each, as soon as it is measured.
  */
 public final class PeersBench {
-    private static final List<String> ALL = List.of("quartz", "db-scheduler", "jobrunr", "dkron", "dkron-postgres");
+    private static final List<String> ALL =
+            List.of("quartz", "db-scheduler", "jobrunr", "dkron", "dkron-postgres", "dkron-worker");
     private static final int TOGETHER = 1_000;
     private static final int TIMES = 3;
     /** Recurring no-ops a second, tried one after the other until a scheduler falls behind. */
-    private static final int[] STEPS = {100, 250, 500, TOGETHER, 1_500, 2_000, 3_000, 4_000, 6_000, 8_000};
+    private static final int[] STEPS = {100, 250, 500, TOGETHER, 2_000, 4_000, 8_000};
     /** Steps below this part of what a scheduler can do at once are left out: they only take time. */
     private static final double EASY = 0.125;
 
+    /** A first small burst loads the classes, and tells how large a burst a slow scheduler gets. */
+    private static final int FIRST_BURST = 1_000;
+
+    private static final int SECONDS_OF_A_BURST = 30;
     private static final int SETTLE_MILLIS = 2_950;
     private static final int STEP_SECONDS = 5;
     /** Of the no-ops that are due; the rest is what two readings of a counter may be off. */
@@ -46,10 +51,11 @@ public final class PeersBench {
         }
         PeersBench bench = new PeersBench(Files.createTempDirectory("dkron-bench"));
         line(
-                "| scheduler | executions/s | processor time each | %,d due at once: late, p50, p99 | %,d `@every 1s`:"
+                "| scheduler | burst | cold: executions/s | processor time each | warm: executions/s | processor time each"
+                        + " | %,d due at once: late, p50, p99 | %,d `@every 1s`:"
                         + " late, p50, p99 | `@every 1s` that it keeps up with |",
                 TOGETHER, TOGETHER);
-        line("|---|---|---|---|---|---|");
+        line("|---".repeat(9) + "|");
         names.forEach(name -> bench.measure(name, Integer.parseInt(count)));
         System.exit(0); // clients of the JDK keep threads
     }
@@ -60,28 +66,43 @@ public final class PeersBench {
 
     private Contender open(String name) {
         return switch (name) {
-            case "dkron" -> new DkronContender(base.resolve(name), Optional.empty());
-            case "dkron-postgres" -> new DkronContender(base.resolve(name), Optional.of(new OwnPostgres()));
+            case "dkron" -> new DkronContender(base.resolve(name), Optional.empty(), false);
+            case "dkron-worker" -> new DkronContender(base.resolve(name), Optional.empty(), true);
+            case "dkron-postgres" -> new DkronContender(base.resolve(name), Optional.of(new OwnPostgres()), false);
             default -> new PeerContender(name, Path.of(System.getProperty("dkron.peers")));
         };
     }
 
-    private void measure(String name, int executions) {
-        try (Contender contender = open(name)) {
-            contender.store(executions / 4); // for the JVMs to compile what they run most
-            contender.run();
+    private record Burst(double perSecond, double millisEach) {
+        static Burst of(Contender contender, int executions) {
             contender.store(executions);
             double before = ProcessorTime.of(contender.processes());
             double seconds = contender.run();
             double used = ProcessorTime.of(contender.processes()) - before;
+            return new Burst(executions / seconds, used * 1e3 / executions);
+        }
+
+        String cells() {
+            return String.format(Locale.ROOT, "%,.0f | %.2f ms", perSecond, millisEach);
+        }
+    }
+
+    private void measure(String name, int most) {
+        try (Contender contender = open(name)) {
+            Burst first = Burst.of(contender, Math.min(most, FIRST_BURST));
+            int executions = Math.min(most, (int) Math.ceil(first.perSecond() * SECONDS_OF_A_BURST / 1_000) * 1_000);
+            Burst cold = Burst.of(contender, executions);
+            contender.warmUp(WarmPhase.length());
+            Burst warm = Burst.of(contender, executions);
             Lateness together = contender.together(TOGETHER, TIMES);
             line(
-                    "| %s | %,.0f | %.2f ms | %s | %s |",
+                    "| %s | %,d | %s | %s | %s | %s |",
                     name,
-                    executions / seconds,
-                    used * 1e3 / executions,
+                    executions,
+                    cold.cells(),
+                    warm.cells(),
                     text(together),
-                    recurring(contender, executions / seconds));
+                    recurring(contender, warm.perSecond()));
         }
     }
 
