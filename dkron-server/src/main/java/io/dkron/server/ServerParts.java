@@ -11,6 +11,7 @@ import io.dkron.core.store.Layout;
 import io.dkron.server.cluster.ClusterPart;
 import io.dkron.server.leader.EngineLoop;
 import io.dkron.server.leader.OwnAgent;
+import io.dkron.server.service.Heap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -82,6 +83,7 @@ public record ServerParts(
         attributes.put(
                 Peer.EXECUTORS, agent.executors().keySet().stream().sorted().collect(Collectors.joining(",")));
         attributes.put(Peer.FEATURES, FeatureSet.SUPPORTED.text());
+        attributes.put(Peer.JOBS_HEAP, Long.toString(Heap.forJobs()));
         return new Peer(member, identity.starts(), Optional.empty(), attributes);
     }
 }

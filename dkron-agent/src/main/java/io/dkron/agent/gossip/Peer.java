@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,6 +35,8 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     public static final String EXECUTORS = "executors";
     /** Attribute of a server: its features as {@link FeatureSet#text}. Older versions lack it. */
     public static final String FEATURES = "features";
+    /** Attribute of a server: the bytes that it has for jobs. Older versions lack it. */
+    public static final String JOBS_HEAP = "jobs-heap";
 
     /** Attribute of a node whose RPC port speaks TLS; older versions lack it, and also nodes without key or certificate. */
     public static final String RPC_TLS = "rpc-tls";
@@ -53,6 +56,7 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     public static final String PREDECESSOR = "predecessor";
 
     private static final String SERVER_TAG = "dkron_server";
+    private static final Pattern BYTES = Pattern.compile("\\d{1,18}");
 
     public Peer {
         Objects.requireNonNull(member, "member");
@@ -75,15 +79,22 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     }
 
     /**
-     * The member with its executors, and the state that a leader has to know: {@code failed} also for one that was stopped, {@code none}
+     * The member with its executors, its heap, and the state that a leader has to know: {@code failed} also for one that was stopped, {@code none}
      * for one that was not heard of since this node started, {@code left} only for one that left for good.
      */
     public Member outlook() {
-        Member known = member.withExecutors(executors());
+        Member known = member.withExecutors(executors()).withJobsHeap(jobsHeap());
         if (attributes.containsKey(UNHEARD)) {
             return known.in(MemberStatus.NONE);
         }
         return member.status() == MemberStatus.LEFT && expectedBack() ? known.in(MemberStatus.FAILED) : known;
+    }
+
+    private long jobsHeap() {
+        return attribute(JOBS_HEAP)
+                .filter(BYTES.asMatchPredicate())
+                .map(Long::parseLong)
+                .orElse(0L);
     }
 
     /** The names of the executors that it announces. */

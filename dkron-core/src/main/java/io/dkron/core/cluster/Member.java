@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
  * @param tags used by jobs to select nodes: those of the user, and those that Dkron 1.x and 4.x set
  * @param journalId id of the agent's journal, new after each start (protocol P11)
  * @param executors names of those that it announces; empty if they are not known
+ * @param jobsHeap bytes that a server has for jobs; 0 if that is not known
  */
 public record Member(
         String id,
@@ -30,7 +31,8 @@ public record Member(
         SortedMap<String, String> tags,
         MemberStatus status,
         String journalId,
-        Set<String> executors) {
+        Set<String> executors,
+        long jobsHeap) {
     /** Has the value {@code false} on a node with {@code run-jobs: false}; other nodes lack it. */
     public static final String RUN_JOBS_TAG = "dkron_run_jobs";
 
@@ -42,7 +44,7 @@ public record Member(
     /** Has the value {@code true} on a node with {@code container-socket}; other nodes lack it. */
     public static final String CONTAINERS_TAG = "dkron_containers";
 
-    /** A member whose executors are not known. */
+    /** A member whose executors and heap are not known. */
     public Member(
             String id,
             String name,
@@ -53,7 +55,7 @@ public record Member(
             SortedMap<String, String> tags,
             MemberStatus status,
             String journalId) {
-        this(id, name, address, port, rpcPort, server, tags, status, journalId, Set.of());
+        this(id, name, address, port, rpcPort, server, tags, status, journalId, Set.of(), 0);
     }
 
     public Member {
@@ -104,16 +106,21 @@ public record Member(
 
     /** This member with another status. */
     public Member in(MemberStatus other) {
-        return new Member(id, name, address, port, rpcPort, server, tags, other, journalId, executors);
+        return new Member(id, name, address, port, rpcPort, server, tags, other, journalId, executors, jobsHeap);
     }
 
     /** This member with other tags. */
     public Member withTags(SortedMap<String, String> other) {
-        return new Member(id, name, address, port, rpcPort, server, other, status, journalId, executors);
+        return new Member(id, name, address, port, rpcPort, server, other, status, journalId, executors, jobsHeap);
     }
 
     /** This member with the executors that it announces. */
     public Member withExecutors(Set<String> names) {
-        return new Member(id, name, address, port, rpcPort, server, tags, status, journalId, names);
+        return new Member(id, name, address, port, rpcPort, server, tags, status, journalId, names, jobsHeap);
+    }
+
+    /** This member with the bytes for jobs that it announces. */
+    public Member withJobsHeap(long bytes) {
+        return new Member(id, name, address, port, rpcPort, server, tags, status, journalId, executors, bytes);
     }
 }

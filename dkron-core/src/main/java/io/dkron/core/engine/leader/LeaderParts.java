@@ -54,6 +54,7 @@ import io.dkron.core.engine.state.KeptIds;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.ManagedRecords;
 import io.dkron.core.engine.state.Members;
+import io.dkron.core.engine.state.MemoryLimit;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.engine.state.Timers;
@@ -122,7 +123,7 @@ final class LeaderParts {
                 timetables,
                 records.all(StoredKinds.CALENDARS),
                 records.all(StoredKinds.SUSPENSIONS),
-                settings.jobsHeap(),
+                new MemoryLimit(settings.jobsHeap(), members),
                 commits);
         outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);

@@ -38,17 +38,16 @@ public final class Jobs {
     /**
      * @param calendars a view of all calendars; after a change, call {@link #retime} for the jobs that use it
      * @param suspensions a view of all that are stored
-     * @param memory how many bytes all jobs together may take
      */
     public Jobs(
             Timetable.Factory timetables,
             Map<String, WorkCalendar> calendars,
             Map<String, Suspension> suspensions,
-            long memory,
+            MemoryLimit memory,
             Writes writes) {
         this.timetables = (job, anchor) -> timetables.of(job, anchor, calendars);
         this.suspensions = suspensions;
-        this.memory = new MemoryLimit(memory);
+        this.memory = memory;
         this.writes = writes;
     }
 

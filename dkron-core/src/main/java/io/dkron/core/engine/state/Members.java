@@ -4,6 +4,7 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.Execution;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.TreeSet;
 public final class Members {
     private final Map<String, Member> byName = new LinkedHashMap<>();
     private boolean anyHasSlots;
+    private Optional<Member> smallestServer = Optional.empty();
 
     public Collection<Member> all() {
         return Collections.unmodifiableCollection(byName.values());
@@ -22,6 +24,11 @@ public final class Members {
     /** Whether any member limits its load by {@code slots}. */
     public boolean anyHasSlots() {
         return anyHasSlots;
+    }
+
+    /** Of the present servers that announce their memory for jobs, the one with the least. */
+    public Optional<Member> smallestServer() {
+        return smallestServer;
     }
 
     public Optional<Member> find(String node) {
@@ -51,6 +58,9 @@ public final class Members {
         byName.clear();
         members.forEach(m -> byName.put(m.name(), m));
         anyHasSlots = members.stream().anyMatch(member -> member.slots() > 0);
+        smallestServer = members.stream()
+                .filter(member -> member.server() && member.present() && member.jobsHeap() > 0)
+                .min(Comparator.comparingLong(Member::jobsHeap));
         Set<String> changed = new TreeSet<>(before.keySet());
         changed.removeAll(byName.keySet());
         byName.forEach((name, member) -> {

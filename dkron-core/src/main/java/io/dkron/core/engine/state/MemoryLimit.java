@@ -1,5 +1,6 @@
 package io.dkron.core.engine.state;
 
+import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.job.Footprint;
 import io.dkron.core.job.JobDefinition;
@@ -10,18 +11,20 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Counts the memory that all jobs take together ({@link Footprint}), and refuses more than the leader has. It never
- * refuses what is stored already, nor a change that frees memory.
+ * Counts the memory that all jobs take together ({@link Footprint}), and refuses more than the smallest server has,
+ * since each must be able to take over. It never refuses what is stored already, nor a change that frees memory.
  */
-final class MemoryLimit {
+public final class MemoryLimit {
     private static final int MB = 1 << 20;
 
-    private final long most;
+    private final long own;
+    private final Members members;
     private long taken;
 
-    /** @param most bytes that all jobs together may take */
-    MemoryLimit(long most) {
-        this.most = most;
+    /** @param own bytes that this server has for jobs */
+    public MemoryLimit(long own, Members members) {
+        this.own = own;
+        this.members = members;
     }
 
     /** The jobs take so many bytes more, or fewer. */
@@ -38,11 +41,14 @@ final class MemoryLimit {
             JobEntry before = stored.get(job.getKey());
             more += job.getValue() - (before == null ? 0 : before.footprint());
         }
+        Optional<Member> smaller = members.smallestServer().filter(server -> server.jobsHeap() < own);
+        long most = smaller.map(Member::jobsHeap).orElse(own);
         if (more <= 0 || taken + more <= most) {
             return Optional.empty();
         }
         return Optional.of(new Outcome.CapacityExceeded("The " + stored.size() + " stored jobs count as " + taken / MB
-                + " MB of the leader's memory, and this as " + (more + MB - 1) / MB + " MB more; it has " + most / MB
+                + " MB of the leader's memory, and this as " + (more + MB - 1) / MB + " MB more; "
+                + smaller.map(server -> "the server " + server.name()).orElse("it") + " has " + most / MB
                 + " MB for jobs. Delete what is not needed, or " + Footprint.remedy(taken + more) + "."));
     }
 }
