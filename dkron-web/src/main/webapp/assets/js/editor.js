@@ -100,6 +100,10 @@ class Editor extends Page {
         const start = job === null ? blank : this.copied === null ? job : prefilled(editGrants(account), { ...job, name: '' });
         this.before = this.name === null ? blank : definitionOf(job);
         this.etag = this.name === null ? null : etag;
+        if (job?.executor === 'worker' && job.executor_config?.app) { // no node has it, so the server does not list it
+            const keys = ['app', 'method'].map((name) => ({ name, required: true, secret: false, text: say(`apps.editor.${name}`) }));
+            executors.push({ name: 'worker', members: [], keys });
+        }
         this.isSecret = secretKeysOf([...executors, ...processors]);
         this.draft = new Draft(start);
         this.form = new Form({ draft: this.draft, executors, processors, dependents: (this.name !== null && job.dependent_jobs) || [] }, () => this.#draw());

@@ -67,7 +67,7 @@ class ApplicationsPageIT {
         visitor.open("/ui/jobs/pages-invoices/edit");
         visitor.at("main input").and(visitor.page.getByLabel("Schedule")).fill("@daily");
         visitor.photograph("method-editor");
-        visitor.at("button:text-is('Save')").click();
+        visitor.at("button:has(span:text-is('Save'))").click();
         assertThat(visitor.at(".method-note")).isVisible();
         JsonNode saved = api.job("pages-invoices");
         Assertions.assertThat(saved.path("schedule").asText()).isEqualTo("@daily");
