@@ -312,6 +312,7 @@ function factsOf(execution) {
         fact(say('run.trigger'), trigger),
         execution.chain_run ? fact(say('chain.run'), el('a', { href: `${jobPage(execution.job_name)}?tab=chain&chain=${encodeURIComponent(execution.chain_run)}` }, say('chain.run.show'))) : null,
         execution.started_by ? fact(say('run.startedBy'), bdi(execution.started_by)) : null,
+        execution.queued_at ? fact(say('run.queuedAt'), timeNode(instant(execution.queued_at))) : null,
         execution.cancelled_by ? fact(say('run.cancelledBy'), bdi(execution.cancelled_by)) : null,
         execution.at && instant(execution.at) !== due ? fact(say('run.at'), timeNode(instant(execution.at))) : null,
         due === null ? null : fact(say('run.due'), timeNode(due)),
