@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Command.Outcome;
@@ -216,7 +218,11 @@ class QueueIT {
 
             visitor.open("/ui/jobs/line-mine/edit#queue");
             visitor.at("[data-field=pools] input").nth(1).fill("2");
-            visitor.at("button:text-is('Save')").click();
+            visitor.page
+                    .getByRole(
+                            AriaRole.BUTTON,
+                            new Page.GetByRoleOptions().setName("Save").setExact(true))
+                    .click();
             await().atMost(TIMEOUT)
                     .until(() -> read("/v1/jobs/line-mine").at("/pools/line").asInt() == 2);
             assertThat(visitor.complaintsButRequests()).isEmpty();
