@@ -2,6 +2,7 @@ package io.dkron.tests.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dkron.core.engine.QueueCostBenchmark;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -40,6 +41,10 @@ public final class Bench {
 
     /** See the class. */
     public static void main(String[] args) throws Exception {
+        if (List.of(args).equals(List.of("admission"))) {
+            QueueCostBenchmark.run();
+            return;
+        }
         if (args.length < 2) {
             System.err.println(
                     "usage: Bench URL all|create|fill|list|read|runnow|queue|dispatch N SECONDS|start COMMAND...");

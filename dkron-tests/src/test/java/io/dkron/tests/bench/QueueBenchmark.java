@@ -34,7 +34,7 @@ final class QueueBenchmark {
             for (int i = 0; i < JOBS; i++) {
                 save(wire, "queue-" + i, "true", POOL + ",\"priority\":0");
             }
-            for (int i = 0; i < 20; i++) {
+            for (int i = 0; i < 4; i++) {
                 admissions(wire); // so that the first figure is not that of cold code
             }
             int waiting = 0;
