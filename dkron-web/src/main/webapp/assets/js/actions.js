@@ -2,11 +2,9 @@
 
 import { ApiError, get, request } from './api.js';
 import { jobApi } from './address.js';
-import { followers } from './chain-model.js';
 import { confirmAction, confirmDelete } from './dialog.js';
 import { bdi, el } from './dom.js';
 import { note } from './news.js';
-import { confirmRun } from './run-confirmation.js';
 import { say } from './words.js';
 import { icon } from './icons.js';
 import { needsLeader } from './cluster.js';
@@ -46,8 +44,9 @@ export async function runJob(job, button, initial) {
     const start = async (input) => {
         done = await request(jobApi(name, 'run'), { method: 'POST', headers, body: input && JSON.stringify(input) });
     };
+    const { confirmRun } = await import(`./run-confirmation.js`); // backticks: not preloaded
     if (job.params || initial) {
-        const { runForm } = await import(`./run-form.js`); // backticks: not preloaded
+        const { runForm } = await import(`./run-form.js`);
         await confirmRun([job], 0, runForm(job.params ?? {}, initial ?? {}, start));
     } else if (await confirmRun([job])) {
         await doing(button, 'run.failed', name, start);
@@ -82,6 +81,7 @@ export async function deleteJob(name, button) {
 /** The dependents of a job; empty if they cannot be read, since the server's answer will name them. */
 async function followersOf(name) {
     try {
+        const { followers } = await import(`./chain-model.js`);
         return followers(await get(jobApi(name, 'chain')));
     } catch (failure) {
         if (!(failure instanceof ApiError)) {
