@@ -23,7 +23,6 @@ import { missedWords, shownStatus } from './missed.js';
 import { Page } from './page.js';
 import { applyExecution, applyJob, groups, putExecution } from './patch.js';
 import { navigate, prefixed } from './prefix.js';
-import { revisionsView } from './revisions-view.js';
 import { RANGE_NAMES, goSpan, inRange, readRange } from './scale.js';
 import { chip, setChip, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
@@ -90,7 +89,7 @@ class Job extends Page {
             get(`${jobApi(this.name, 'schedule')}?count=${FIRINGS}`, { signal }),
             get(`${jobApi(this.name, 'missed')}?_end=${MISSED}`, { signal }),
             this.tab === 'chain' ? this.#readChain(signal) : this.chain ?? null,
-            this.tab === 'changes' ? get(`${jobApi(this.name, 'revisions')}?_end=${REVISIONS}`, { signal }) : this.revisions ?? null,
+            this.tab === 'changes' ? this.#readRevisions(signal) : this.revisions ?? null,
             this.isSecret ?? Promise.all(['/v1/executors', '/v1/processors'].map((url) => installed(url, signal))).then((offers) => secretKeysOf(offers.flat())),
             LOADED_TABS.includes(this.tab) ? this.#readTab(this.tab, signal) : null,
             loadJobFields(signal),
@@ -103,6 +102,11 @@ class Job extends Page {
         const rows = await read(this.name, signal);
         this.reloadSoon(3000); // no event tells of them
         return { tab, rows, view };
+    }
+
+    async #readRevisions(signal) {
+        this.revisionsView ??= (await import(`./revisions-view.js`)).revisionsView; // backticks: not preloaded
+        return get(`${jobApi(this.name, 'revisions')}?_end=${REVISIONS}`, { signal });
     }
 
     async #readChain(signal) {
@@ -307,7 +311,7 @@ class Job extends Page {
         if (this.tab === 'definition') {
             setChildren(this.panes.definition, JSON.stringify([{ ...job, recent: 0, next: 0, status: 0 }, this.schedule.description, this.schedule.misfire_grace]), () => definitionView(job, this.schedule, this.isSecret));
         } else if (this.tab === 'changes' && this.revisions) {
-            setChildren(this.panes.changes, JSON.stringify(this.revisions), () => revisionsView(job, this.revisions, () => this.reload()));
+            setChildren(this.panes.changes, JSON.stringify(this.revisions), () => this.revisionsView(job, this.revisions, () => this.reload()));
         } else if (this.tab === this.loadedTab?.tab) {
             const { rows, view } = this.loadedTab;
             setChildren(this.panes[this.tab], JSON.stringify(rows), () => view(job, rows, () => this.reload()));
