@@ -1,7 +1,6 @@
 package io.dkron.server;
 
 import io.dkron.server.service.Consistency;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -9,11 +8,9 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Checks that this server's copy has caught up with the leader: after a start, and after each time without a leader.
- * Run it every {@link #EACH}. Safe for many threads.
+ * Run it several times a second. Safe for many threads.
  */
 final class CaughtUp implements Runnable {
-    static final Duration EACH = Duration.ofMillis(100);
-
     private final Consistency consistency;
     private final BooleanSupplier led;
     private final AtomicBoolean asking = new AtomicBoolean();

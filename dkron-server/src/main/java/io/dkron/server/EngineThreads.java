@@ -6,11 +6,13 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -39,11 +41,19 @@ final class EngineThreads extends EndlessExecutor {
 
     private final ThreadPoolExecutor threads;
     private final LongSupplier nanoTime;
-    private final Queue<Waiting> waiting = new ArrayDeque<>(); // guarded by this, as the next field
+    private final Consumer<Runnable> later;
+    private final Queue<Waiting> waiting = new ArrayDeque<>(); // guarded by this, as the next fields
     private int running;
+    private boolean recheckScheduled;
 
     /** @param container creates the threads, until its application stops */
     EngineThreads(ThreadFactory container, LongSupplier nanoTime) {
+        this(container, nanoTime, recheck -> {});
+    }
+
+    /** @param later runs a task once, after a pause; called only while work waits, so that an idle server sleeps */
+    EngineThreads(ThreadFactory container, LongSupplier nanoTime, Consumer<Runnable> later) {
+        this.later = Objects.requireNonNull(later, "later");
         Objects.requireNonNull(container, "container");
         this.nanoTime = Objects.requireNonNull(nanoTime, "nanoTime");
         threads = new ThreadPoolExecutor(
@@ -57,10 +67,13 @@ final class EngineThreads extends EndlessExecutor {
 
     /** A further set, without periodic work. @param timer lets work that has waited get more threads */
     static EngineThreads growingBy(ScheduledExecutorService timer, ThreadFactory container) {
-        EngineThreads threads = new EngineThreads(container, System::nanoTime);
-        var unused = timer.scheduleWithFixedDelay(
-                threads::admit, ADMIT_INTERVAL_MILLIS, ADMIT_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
-        return threads;
+        return new EngineThreads(container, System::nanoTime, recheck -> {
+            try {
+                var unused = timer.schedule(recheck, ADMIT_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException e) { // the waiting work still gets the next free thread
+                LOG.log(Level.DEBUG, "the timer has stopped", e);
+            }
+        });
     }
 
     private static Thread thread(ThreadFactory container, Runnable work) {
@@ -87,11 +100,29 @@ final class EngineThreads extends EndlessExecutor {
     }
 
     /** Begins the waiting work that may have a thread by now. */
-    void admit() {
+    private void admit() {
         long now = nanoTime.getAsLong();
         for (Optional<Runnable> next = admitted(now); next.isPresent(); next = admitted(now)) {
             begin(next.get());
         }
+        if (claimRecheck()) {
+            later.accept(this::recheck);
+        }
+    }
+
+    private synchronized boolean claimRecheck() {
+        if (recheckScheduled || waiting.isEmpty()) {
+            return false;
+        }
+        recheckScheduled = true;
+        return true;
+    }
+
+    private void recheck() {
+        synchronized (this) {
+            recheckScheduled = false;
+        }
+        admit();
     }
 
     /** The oldest work, if it may have one more thread. */

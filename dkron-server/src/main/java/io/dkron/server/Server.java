@@ -4,6 +4,7 @@ import io.dkron.agent.gossip.Peers;
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.LifeCycle;
 import io.dkron.agent.process.ProcessBridge;
+import io.dkron.agent.process.RepeatedTask;
 import io.dkron.agent.time.ClockService;
 import io.dkron.agent.web.HealthStatus;
 import io.dkron.core.cluster.LeaderRecord;
@@ -262,7 +263,6 @@ public final class Server {
                 this::stopAgent);
         OutputFollower follower = new OutputFollower(
                 copy.outputs(), source -> copy.model().unended(source.job(), source.id()), outputs, parts.answers());
-        every("live output", LOOK_EACH, follower, () -> {});
         life.start("cluster", () -> parts.cluster().start(parts.self()), parts.cluster()::stop);
         MemberNews news = new MemberNews(membership, leading.loop(), metrics, copy.live());
         AtomicReference<AutoCloseable> watching = new AtomicReference<>();
@@ -283,8 +283,13 @@ public final class Server {
                     leading.watchClock();
                 },
                 () -> {});
-        every("polls", DirectRoute.WATCH_INTERVAL, direct::watchLeader, () -> {});
-        every("copy", CaughtUp.EACH, caughtUp, () -> {});
+        // One task for these brief checks, since each task wakes two threads. Stalls are watched apart: a slow check
+        // must not count as one.
+        List<Runnable> checks = List.of(
+                new RepeatedTask("copy", caughtUp),
+                new RepeatedTask("live output", follower),
+                new RepeatedTask("polls", direct::watchLeader));
+        every("checks", LOOK_EACH, () -> checks.forEach(Runnable::run), () -> {});
         every(
                 "kept logs",
                 OutputCleanup.EACH,

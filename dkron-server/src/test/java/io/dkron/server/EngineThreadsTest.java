@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -18,12 +22,14 @@ class EngineThreadsTest {
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger created = new AtomicInteger();
     private final CountDownLatch blocked = new CountDownLatch(1);
+    private final Queue<Runnable> scheduled = new ConcurrentLinkedQueue<>();
     private final EngineThreads threads = new EngineThreads(
             work -> {
                 created.incrementAndGet();
                 return new Thread(work);
             },
-            nanos::get);
+            nanos::get,
+            scheduled::add);
 
     @AfterEach
     void release() {
@@ -82,6 +88,38 @@ class EngineThreadsTest {
         threads.execute(() -> {}); // the next periodic work
         next.get(20, SECONDS);
         assertThat(created.get()).isGreaterThan(EngineThreads.USUAL).isLessThanOrEqualTo(EngineThreads.USUAL + 12);
+    }
+
+    @Test
+    void theTimerIsUsedOnlyWhileWorkWaits() throws Exception {
+        block(EngineThreads.USUAL);
+        assertThat(scheduled).isEmpty();
+
+        CompletableFuture<Void> last = new CompletableFuture<>();
+        threads.execute(() -> hold(blocked));
+        threads.execute(() -> last.complete(null));
+        assertThat(scheduled).hasSize(1);
+        scheduled.remove().run(); // too early
+        assertThat(created).hasValue(EngineThreads.USUAL);
+
+        nanos.addAndGet(SECONDS.toNanos(1));
+        scheduled.remove().run();
+        last.get(20, SECONDS);
+        assertThat(scheduled).isEmpty();
+    }
+
+    @Test
+    void workIsTakenAfterTheTimerHasStopped() throws Exception {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        EngineThreads growing = EngineThreads.growingBy(timer, Thread::new);
+        timer.shutdownNow();
+        for (int i = 0; i < EngineThreads.USUAL; i++) {
+            growing.execute(() -> hold(blocked));
+        }
+        CompletableFuture<Void> last = new CompletableFuture<>();
+        growing.execute(() -> last.complete(null));
+        blocked.countDown();
+        assertThat(last).succeedsWithin(20, SECONDS);
     }
 
     @Test

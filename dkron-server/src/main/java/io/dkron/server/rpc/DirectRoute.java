@@ -22,9 +22,6 @@ import java.util.function.Function;
  * many threads.
  */
 public final class DirectRoute implements LeaderRoute {
-    /** How often to call {@link #watchLeader}. */
-    public static final Duration WATCH_INTERVAL = Duration.ofMillis(200);
-
     private static final Duration ANSWER_WITHIN = Duration.ofSeconds(28); // the longest poll, and a slow commit
     private static final Duration CONNECT_WITHIN = Duration.ofSeconds(2);
     private static final Outcome NO_LEADER = new Outcome.NoLeader(Duration.ofSeconds(1));
@@ -82,7 +79,10 @@ public final class DirectRoute implements LeaderRoute {
         return new Outcome.Unavailable(id, reason);
     }
 
-    /** Ends the requests to a former leader, which does not close its connections if it was stopped or cut off. */
+    /**
+     * Ends the requests to a former leader, which does not close its connections if it was stopped or cut off. Call it
+     * several times a second.
+     */
     public void watchLeader() {
         boolean here = parts.leads().getAsBoolean();
         Optional<Channel> leader = here ? Optional.empty() : parts.leader().get();
