@@ -128,6 +128,45 @@ class InstallationIT {
         return outcome.output();
     }
 
+    /** The flags of a server on a machine of so many MB, whose control group has this limit. */
+    private String flagsOn(long megabytes, String limit, String chosen) throws Exception {
+        assumeTrue(Command.attempt("unshare", "--mount", "true").ok(), "this machine makes no namespaces");
+        Path meminfo = Files.writeString(files.resolve("meminfo"), "MemTotal: " + (megabytes << 10) + " kB\n");
+        Path groups = Files.createDirectories(files.resolve("cgroup/memory")).getParent();
+        Files.writeString(groups.resolve("memory.max"), limit + "\n");
+        Files.writeString(groups.resolve("memory/memory.limit_in_bytes"), limit + "\n");
+        return Command.run(
+                "unshare",
+                "--mount",
+                "sh",
+                "-ec",
+                "mount --bind \"$1\" /proc/meminfo; mount --bind \"$2\" /sys/fs/cgroup; shift 2; exec env \"$@\"",
+                "sh",
+                meminfo.toString(),
+                groups.toString(),
+                javaThatDoes("echo \"$*\""),
+                "DKRON_JAVA_OPTS=" + chosen,
+                home.resolve("bin/dkron").toString(),
+                "agent",
+                "--server");
+    }
+
+    @Test
+    void aServerTakesAnEighthOfTheMachineOrOfItsLimit() throws Exception {
+        assertThat(flagsOn(8_192, "max", "")).contains("-Xmx1024m", "+UseG1GC", "G1PeriodicGCInterval");
+        assertThat(flagsOn(262_144, "max", "")).contains("-Xmx2048m");
+        assertThat(flagsOn(262_144, Long.toString(4L << 30), "")).contains("-Xmx512m");
+        assertThat(flagsOn(1_024, "max", "")).contains("-Xmx256m", "+UseParallelGC");
+        assertThat(flagsOn(8_192, "max", "-Xmx300m")).contains("+UseParallelGC").doesNotContain("-Xmx1024m", "G1");
+    }
+
+    @Test
+    void aServerUsesTheOptimisingCompilerIfItHasTheMemoryAndTheOperatorChoseNone() throws Exception {
+        assertThat(flagsOn(1_024, "max", "")).contains("Tier4").doesNotContain("TieredStopAtLevel");
+        assertThat(flagsOn(8_192, Long.toString(512L << 20), "")).contains("TieredStopAtLevel=1");
+        assertThat(flagsOn(8_192, "max", "-XX:TieredStopAtLevel=1")).doesNotContain("Tier4");
+    }
+
     /** With less of the heap, a store that was nearly full would no longer open. */
     @Test
     void aServerCollectsInParallelAndCanUseAsMuchOfItsHeapAsBefore() throws Exception {

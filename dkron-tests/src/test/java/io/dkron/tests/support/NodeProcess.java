@@ -17,6 +17,10 @@ import java.util.Map;
  * Its console goes to a file beside the data, over all its starts. Not thread-safe.
  */
 abstract class NodeProcess implements AutoCloseable {
+    /** The flags of a server on a small machine. Those of tests share one, and end before the second compiler pays off. */
+    private static final String SHORT_LIVED =
+            "-Xms64m -Xmx256m -XX:TieredStopAtLevel=1 -XX:CICompilerCount=4 -XX:Tier3LoadFeedback=1000";
+
     private static final int LAST = 4_000;
 
     private final String name;
@@ -41,6 +45,9 @@ abstract class NodeProcess implements AutoCloseable {
                     new ProcessBuilder(command).directory(base.toFile()).redirectErrorStream(true);
             builder.environment().keySet().removeIf(k -> k.startsWith("DKRON_"));
             builder.environment().putAll(environment);
+            if (command.contains("--server") && !Boolean.getBoolean("dkron.default-flags")) {
+                builder.environment().merge("DKRON_JAVA_OPTS", SHORT_LIVED, (own, common) -> common + " " + own);
+            }
             builder.redirectOutput(ProcessBuilder.Redirect.appendTo(console().toFile()));
             process = builder.start();
             NodeStarts.add();
