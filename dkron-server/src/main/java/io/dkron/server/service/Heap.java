@@ -4,7 +4,7 @@ import io.dkron.core.job.Footprint;
 import java.time.Duration;
 
 /**
- * Divides the heap. The application server and this program themselves take a quarter of the default heap (256 MB);
+ * Divides the heap. The application server and this program themselves take a quarter of the smallest heap (256 MB);
  * requests, commits and answers need memory too.
  */
 public final class Heap {
