@@ -45,7 +45,7 @@ final class Application implements AutoCloseable {
 
     /** Open Liberty goes on when its application has failed, and says so. */
     boolean hasFailed() {
-        return !terminated && (!process.isAlive() || printed().contains("CWWKZ0002E"));
+        return !terminated && (!process.isAlive() || printed().matches("(?s).*CWWKZ00(02E|12I).*"));
     }
 
     /** Sends SIGTERM, and does not wait. */
