@@ -39,7 +39,8 @@
 
     <httpDispatcher enableWelcomePage="false"/>
     <webContainer disableXPoweredBy="true" decodeUrlAsUTF8="true" skipEncodedCharVerification="true"/>
-    <applicationMonitor updateTrigger="disabled"/>
+    <!-- Liberty would list the directory dropins twice a second, even with this trigger. -->
+    <applicationMonitor updateTrigger="disabled" dropinsEnabled="false"/>
     <config updateTrigger="disabled"/>
     <!-- Beans are where a beans.xml is. To look for them in each library too takes a sixth of a start. -->
     <cdi enableImplicitBeanArchives="false"/>
