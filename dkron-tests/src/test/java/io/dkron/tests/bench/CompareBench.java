@@ -100,8 +100,8 @@ public final class CompareBench {
                     .failFast("the server ended, see " + log, () -> !process.isAlive())
                     .ignoreExceptionsInstanceOf(IOException.class)
                     .until(this::leads);
-            figures.put("start until it leads, s", (System.nanoTime() - before) / 1e9);
-            figures.put("resident memory after the start, MB", (double) Memory.resident(process.pid()));
+            note("start until it leads, s", (System.nanoTime() - before) / 1e9);
+            note("resident memory after the start, MB", (double) Memory.resident(process.pid()));
             idle(process.pid());
             round(process.pid());
             warmUp();
@@ -116,6 +116,12 @@ public final class CompareBench {
         }
     }
 
+    /** Also reports the figure at once, since a comparison takes minutes. */
+    private void note(String what, double value) {
+        figures.put(what, value);
+        System.err.println(server + (warm.isEmpty() ? " cold: " : " warm: ") + what + ": " + text(value));
+    }
+
     private boolean leads() throws IOException {
         try (Wire wire = new Wire(server)) {
             return wire.send("GET", "/v1/isleader", "").status() == 200;
@@ -126,7 +132,7 @@ public final class CompareBench {
         Clock.sleepUntil(Instant.now().plus(SETTLE));
         double before = ProcessorTime.of(List.of(pid));
         Clock.sleepUntil(Instant.now().plus(IDLE));
-        figures.put("idle, % of a core", (ProcessorTime.of(List.of(pid)) - before) * 100 / IDLE.toSeconds());
+        note("idle, % of a core", (ProcessorTime.of(List.of(pid)) - before) * 100 / IDLE.toSeconds());
     }
 
     /** Leaves no job behind, so that both rounds start alike. */
@@ -138,11 +144,10 @@ public final class CompareBench {
         burst(200);
         create(1, 300);
         create(64, 1_700);
-        figures.put("reads of one job/s, connections: 16", reads("/v1/jobs/job-16-0", READING));
-        figures.put("list of 3,000 jobs, ms", gets("/v1/jobs", 1, 10).millis(0.5));
-        figures.put(
-                "its first page, ms", gets("/v1/jobs?_start=0&_end=20", 1, 20).millis(0.5));
-        figures.put("resident memory after the round, MB", (double) Memory.resident(pid));
+        note("reads of one job/s, connections: 16", reads("/v1/jobs/job-16-0", READING));
+        note("list of 3,000 jobs, ms", gets("/v1/jobs", 1, 10).millis(0.5));
+        note("its first page, ms", gets("/v1/jobs?_start=0&_end=20", 1, 20).millis(0.5));
+        note("resident memory after the round, MB", (double) Memory.resident(pid));
         delete("job-16-", 1_000);
         delete("job-1-", 300);
         delete("job-64-", 1_700);
@@ -200,7 +205,7 @@ public final class CompareBench {
 
     private void create(int connections, int count) throws InterruptedException {
         String prefix = "job-" + connections + "-";
-        figures.put(
+        note(
                 "saves/s, connections: " + connections,
                 send(connections, count, (wire, n) -> save(wire, Bench.job(prefix + n, "@every 10h")))
                         .perSecond());
@@ -231,8 +236,8 @@ public final class CompareBench {
             lines.forEach(line -> started.add((Long.parseLong(line) - asked) / 1e6));
             return free.add(job) && ran && lines.size() == 1;
         });
-        figures.put("manual run started, ms, clients: " + clients, new Samples(started).median());
-        figures.put("manual run answered, ms, clients: " + clients, new Samples(answered).median());
+        note("manual run started, ms, clients: " + clients, new Samples(started).median());
+        note("manual run answered, ms, clients: " + clients, new Samples(answered).median());
         delete("now-", clients);
     }
 
@@ -243,7 +248,7 @@ public final class CompareBench {
         Clock.sleepUntil(Instant.now().plusSeconds(2));
         double before = ProcessorTime.ofOthers();
         Clock.sleepUntil(Instant.now().plusSeconds(seconds));
-        figures.put(
+        note(
                 "processor time of a shell run at 50 a second, ms",
                 (ProcessorTime.ofOthers() - before) * 1e3 / (jobs * seconds));
         delete("each-", jobs);
@@ -264,8 +269,8 @@ public final class CompareBench {
             int burst = i / jobs;
             late.add(i < starts.size() ? starts.get(i) / 1e6 - burst * BURST_SECONDS * 1e3 : Double.POSITIVE_INFINITY);
         }
-        figures.put(jobs + " commands due at once: late, p50, ms", new Samples(late).median());
-        figures.put(jobs + " commands due at once: late, p99, ms", new Samples(late).quantile(0.99));
+        note(jobs + " commands due at once: late, p50, ms", new Samples(late).median());
+        note(jobs + " commands due at once: late, p99, ms", new Samples(late).quantile(0.99));
         delete("burst-", jobs);
     }
 }

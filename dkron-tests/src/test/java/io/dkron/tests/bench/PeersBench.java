@@ -29,7 +29,7 @@ public final class PeersBench {
     /** A first small burst loads the classes, and tells how large a burst a slow scheduler gets. */
     private static final int FIRST_BURST = 1_000;
 
-    private static final int SECONDS_OF_A_BURST = 30;
+    private static final int SECONDS_OF_A_BURST = 20;
     private static final int SETTLE_MILLIS = 2_950;
     private static final int STEP_SECONDS = 5;
     /** Of the no-ops that are due; the rest is what two readings of a counter may be off. */
