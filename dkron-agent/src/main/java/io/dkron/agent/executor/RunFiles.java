@@ -58,7 +58,8 @@ final class RunFiles {
     }
 
     /**
-     * Writes everything that the supervisor reads.
+     * Writes everything that the supervisor reads. The files are written in place, so no supervisor may be able to
+     * start the run meanwhile: either none knows of it yet, or the caller holds the claim.
      *
      * @param opensOutput whether the output has to go through a pipe for the command's sake
      */
@@ -84,9 +85,8 @@ final class RunFiles {
             Files.deleteIfExists(pipe); // of a node that ended before the run began
             SystemPrograms.mkfifo(pipe, "622"); // the job may run as any user; others cannot get into the directory
         }
-        Path unfinished = directory.resolve("order.new");
-        PrivateFiles.write(unfinished, script.of(command, secret.wrapped()).getBytes(StandardCharsets.UTF_8));
-        Files.move(unfinished, directory.resolve("order"));
+        PrivateFiles.write(
+                directory.resolve("order"), script.of(command, secret.wrapped()).getBytes(StandardCharsets.UTF_8));
     }
 
     /** What the supervisor reads from its pipe: secrets, which stand in no file, then the directory. */
@@ -123,10 +123,15 @@ final class RunFiles {
         Files.deleteIfExists(directory.resolve("claim"));
     }
 
+    /** When the claim was written. @throws NoSuchFileException if there is none */
+    Instant claimedAt() throws IOException {
+        return Files.getLastModifiedTime(directory.resolve("claim")).toInstant();
+    }
+
     Optional<Claim> readClaim() throws IOException {
         Path path = directory.resolve("claim");
         try {
-            Instant at = Files.getLastModifiedTime(path).toInstant();
+            Instant at = claimedAt();
             String text = new String(Files.readAllBytes(path), StandardCharsets.ISO_8859_1);
             int line = text.indexOf('\n');
             Optional<ProcessTable.Entry> process =

@@ -11,7 +11,6 @@ import io.dkron.core.job.SecretUse;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -77,6 +76,11 @@ public final class ShellExecutor implements Executor, AutoCloseable {
 
     @Override
     public Run start(RunContext context) {
+        return start(context, false);
+    }
+
+    /** @param claimed whether this node holds the run's claim, which it gives up once the files are complete */
+    private Run start(RunContext context, boolean claimed) {
         RunFiles files = new RunFiles(context.directory());
         try {
             SupervisorPool shells = supervisors(context);
@@ -85,6 +89,9 @@ public final class ShellExecutor implements Executor, AutoCloseable {
             ShellRun run = run(context, files, command, inspection.windows());
             SecretScript secrets = SecretScript.of(context.order());
             files.prepare(command, inspection.opensOutput(), shells.orderScript(), secrets);
+            if (claimed) {
+                files.unclaim();
+            }
             track(run);
             shells.submit(run);
             run.arm(Duration.ZERO);
@@ -156,9 +163,7 @@ public final class ShellExecutor implements Executor, AutoCloseable {
         if (missing.isPresent()) {
             return failed(context, files, Reason.NOT_STARTED, "never started: " + missing.get());
         }
-        Files.deleteIfExists(files.directory().resolve("order"));
-        files.unclaim();
-        return start(context);
+        return start(context, true); // a supervisor from before the restart may still have the run in its pipe
     }
 
     private ShellCommand command(RunContext context) throws ShellCommand.CannotRunException {

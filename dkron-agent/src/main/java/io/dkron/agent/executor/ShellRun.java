@@ -177,7 +177,7 @@ final class ShellRun implements Run {
 
     private Instant startedAt(Instant end) {
         try {
-            Instant at = files.readClaim().map(c -> byClock(c.at())).orElse(end);
+            Instant at = byClock(files.claimedAt());
             if (foundAgain) {
                 return at.isAfter(end) ? end : at;
             }
@@ -185,7 +185,7 @@ final class ShellRun implements Run {
             boolean possible = !at.isBefore(orderedAt) && !at.isAfter(end);
             return possible || end.isBefore(orderedAt) ? at : orderedAt;
         } catch (IOException e) {
-            return end;
+            return end; // without a claim, it never started
         }
     }
 

@@ -22,9 +22,16 @@ final class RunDirectories {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 if (!stay.contains(file.getFileName().toString())) {
-                    Files.deleteIfExists(file);
+                    deleteIfExists(file);
                 }
             }
+        }
+    }
+
+    /** {@link Files} looks at each file before it deletes it, so it is called only to learn why deleting failed. */
+    private static void deleteIfExists(Path path) throws IOException {
+        if (!path.toFile().delete()) {
+            Files.deleteIfExists(path);
         }
     }
 
@@ -46,7 +53,7 @@ final class RunDirectories {
     private static boolean removed(Path directory, boolean last) throws IOException {
         deleteAllBut(directory, Set.of());
         try {
-            Files.deleteIfExists(directory);
+            deleteIfExists(directory);
             return true;
         } catch (DirectoryNotEmptyException e) {
             if (last) {

@@ -176,6 +176,21 @@ class AdoptionTest {
     }
 
     @Test
+    void p13AnOrderThatWasWrittenOnlyInPartIsReplaced() throws Exception {
+        try (TestNode node = new TestNode(directory)) {
+            node.journal.admit(TestNode.FENCE);
+            node.journal.accept(List.of(RunnerHost.order(1, "echo whole")));
+        }
+        Path run = Files.createDirectory(directory.resolve("runs/1"));
+        Files.writeString(run.resolve("order"), "echo part\n".repeat(1_000));
+        try (TestNode node = new TestNode(directory)) {
+            RunReport report = node.result(order(1));
+            assertThat(report.state()).isEqualTo(ExecutionState.SUCCESS);
+            assertThat(TestNode.text(report)).isEqualTo("whole\n");
+        }
+    }
+
+    @Test
     void p13AnAcceptedRunThatNobodyClaimedIsStartedAfterAll() throws Exception {
         Process host = host("echo once >> " + directory + "/count");
         awaitFile("count");

@@ -70,7 +70,7 @@ class JobIsolationTest {
         RunOrder order = direct("sleep 309", "env", "x.y=seen-1,PATH=/seen-2,UID=seen-3,PLAIN=seen-4");
         node.accept(order);
         Path written = directory.resolve("runs/1/order");
-        await("the order").until(() -> Files.exists(written));
+        await("the claim").until(() -> Files.exists(written.resolveSibling("claim")));
         List<String> executed = Files.readAllLines(written).stream()
                 .dropWhile(line -> !line.startsWith("exec "))
                 .toList();
