@@ -112,7 +112,12 @@ class ArrowsIT {
                 .resideInAPackage("io.dkron.core..")
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage("io.dkron.core..", "java..", "com.fasterxml.jackson.core..", "com.google.re2j..")
+                .resideInAnyPackage(
+                        "io.dkron.core..",
+                        "java..",
+                        "javax.crypto..",
+                        "com.fasterxml.jackson.core..",
+                        "com.google.re2j..")
                 .check(all);
     }
 

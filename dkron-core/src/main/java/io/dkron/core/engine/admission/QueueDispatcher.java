@@ -3,7 +3,6 @@ package io.dkron.core.engine.admission;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.admission.QueueListener.Cause;
 import io.dkron.core.engine.commit.Writes;
-import io.dkron.core.engine.firing.ClockRules;
 import io.dkron.core.engine.notice.MissedRunReporter;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.run.ExecutionCanceller;
@@ -38,6 +37,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -106,16 +106,20 @@ public final class QueueDispatcher {
      *
      * @param unknown whether the store may lack what became of a run (protocol P14, P27)
      */
-    public void recover(Collection<QueuedRun> stored, Predicate<QueuedRun> unknown, ClockRules clock) {
+    public void recover(
+            Collection<QueuedRun> stored,
+            Predicate<QueuedRun> unknown,
+            UnaryOperator<Instant> toNewClock,
+            Instant now) {
         List<QueuedRun> oldestFirst = stored.stream()
                 .sorted(Comparator.comparingLong(QueuedRun::position))
                 .toList();
         for (QueuedRun run : oldestFirst) {
             refresh();
-            Instant queuedAt = clock.adjust(run.queuedAt());
+            Instant queuedAt = toNewClock.apply(run.queuedAt());
             boolean waits = queue.find(run.id()).isPresent();
             if (waits && unknown.test(run)) {
-                drop(run, Cause.ROLLBACK, clock.now());
+                drop(run, Cause.ROLLBACK, now);
             } else if (waits && !queuedAt.equals(run.queuedAt())) {
                 queue.add(entryOf(run), run.withQueuedAt(queuedAt));
                 review(entryOf(run));

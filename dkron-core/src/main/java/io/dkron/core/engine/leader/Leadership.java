@@ -64,7 +64,11 @@ final class Leadership {
                         parts.removal,
                         parts.outbox)
                 .run(clock);
-        parts.queue.recover(takeover.records(StoredKinds.QUEUED_RUNS).values(), mayHaveStarted(takeover), clock);
+        parts.queue.recover(
+                takeover.records(StoredKinds.QUEUED_RUNS).values(),
+                mayHaveStarted(takeover),
+                clock::adjust,
+                clock.now());
         parts.maintenance.recover(clock.now());
         parts.backfills.recover(context.afterRollback(), clock.now());
         parts.admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
