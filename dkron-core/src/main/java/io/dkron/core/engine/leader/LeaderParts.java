@@ -58,9 +58,9 @@ import io.dkron.core.engine.state.MemoryLimit;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.engine.state.Timers;
-import io.dkron.core.engine.worker.Applications;
+import io.dkron.core.engine.worker.ApplicationRegistry;
 import io.dkron.core.engine.worker.JobDeclarer;
-import io.dkron.core.engine.worker.Workers;
+import io.dkron.core.engine.worker.WorkerCoordinator;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.feature.Feature;
@@ -87,8 +87,8 @@ final class LeaderParts {
     final Outbox outbox;
     final Retention retention;
     final Runs runs;
-    final Applications applications;
-    final Workers workers;
+    final ApplicationRegistry applications;
+    final WorkerCoordinator workers;
     final ChainRunner chains;
     final BackfillRunner backfills;
     final Firing firing;
@@ -128,7 +128,7 @@ final class LeaderParts {
         outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
-        applications = new Applications(context, jobs);
+        applications = new ApplicationRegistry(context, jobs);
         runs = new Runs(
                 context,
                 jobs,
@@ -192,7 +192,7 @@ final class LeaderParts {
         requests = requests(sizes, records, recordRequests, registry, changes, takeover);
         JobDeclarer declarer =
                 new JobDeclarer(jobs, saving, commits, job -> recordRequests.problems(job, Caller.NOBODY));
-        workers = new Workers(
+        workers = new WorkerCoordinator(
                 context, applications, jobs, timers, commits, runs, changes, declarer, admission::membersChanged);
         load(takeover);
         alerts = new Alerts(context, jobs, commits, notifications);

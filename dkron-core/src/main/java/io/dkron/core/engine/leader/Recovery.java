@@ -14,7 +14,7 @@ import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
-import io.dkron.core.engine.worker.Workers;
+import io.dkron.core.engine.worker.WorkerCoordinator;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination;
@@ -31,7 +31,7 @@ final class Recovery {
     private final Jobs jobs;
     private final CommitQueue commits;
     private final Runs runs;
-    private final Workers workers;
+    private final WorkerCoordinator workers;
     private final ChainRunner chains;
     private final Saving saving;
     private final Removal removal;
@@ -44,7 +44,7 @@ final class Recovery {
             Jobs jobs,
             CommitQueue commits,
             Runs runs,
-            Workers workers,
+            WorkerCoordinator workers,
             ChainRunner chains,
             Saving saving,
             Removal removal,

@@ -20,12 +20,13 @@ import java.util.TreeSet;
 final class ApplicationViewer {
     private static final int MAX_RUNS = 1_000;
 
-    private final Applications applications;
+    private final ApplicationRegistry applications;
     private final DeploymentHandler deployments;
     private final JobDeclarer declarer;
     private final Jobs jobs;
 
-    ApplicationViewer(Applications applications, DeploymentHandler deployments, JobDeclarer declarer, Jobs jobs) {
+    ApplicationViewer(
+            ApplicationRegistry applications, DeploymentHandler deployments, JobDeclarer declarer, Jobs jobs) {
         this.applications = applications;
         this.deployments = deployments;
         this.declarer = declarer;

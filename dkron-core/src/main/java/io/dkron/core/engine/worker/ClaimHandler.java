@@ -25,12 +25,12 @@ import java.util.SortedMap;
 
 /** Grants each run to one claim, for good (protocol P34). The answer must wait for a commit. */
 final class ClaimHandler {
-    private final Applications applications;
+    private final ApplicationRegistry applications;
     private final Jobs jobs;
     private final Writes writes;
     private final ExecutionFinisher finisher;
 
-    ClaimHandler(Applications applications, Jobs jobs, Writes writes, ExecutionFinisher finisher) {
+    ClaimHandler(ApplicationRegistry applications, Jobs jobs, Writes writes, ExecutionFinisher finisher) {
         this.applications = applications;
         this.jobs = jobs;
         this.writes = writes;

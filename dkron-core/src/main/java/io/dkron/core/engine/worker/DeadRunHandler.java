@@ -22,13 +22,17 @@ final class DeadRunHandler {
     private static final Duration DEFAULT_LOST_AFTER = Duration.ofMinutes(10);
 
     private final LeaderContext context;
-    private final Applications applications;
+    private final ApplicationRegistry applications;
     private final Jobs jobs;
     private final Writes writes;
     private final ExecutionFinisher finisher;
 
     DeadRunHandler(
-            LeaderContext context, Applications applications, Jobs jobs, Writes writes, ExecutionFinisher finisher) {
+            LeaderContext context,
+            ApplicationRegistry applications,
+            Jobs jobs,
+            Writes writes,
+            ExecutionFinisher finisher) {
         this.context = context;
         this.applications = applications;
         this.jobs = jobs;
@@ -58,7 +62,7 @@ final class DeadRunHandler {
     }
 
     void refuseExcess(Execution execution, Instant now) {
-        String reason = Applications.MAX_UNCLAIMED + " runs of the job wait for a worker already";
+        String reason = ApplicationRegistry.MAX_UNCLAIMED + " runs of the job wait for a worker already";
         fail(execution, Reason.NOT_STARTED, reason, false, now);
     }
 

@@ -25,13 +25,13 @@ final class OfferHandler {
     private static final int MAX_OFFERS = 500; // so that one claim can take them
     private static final int POLLS_UNTIL_SILENT = 3;
 
-    private final Applications applications;
+    private final ApplicationRegistry applications;
     private final Timers timers;
     private final Writes writes;
     private final Duration maxWait;
 
     /** @param lostAfter how long a worker may be silent */
-    OfferHandler(Applications applications, Timers timers, Writes writes, Duration lostAfter) {
+    OfferHandler(ApplicationRegistry applications, Timers timers, Writes writes, Duration lostAfter) {
         this.applications = applications;
         this.timers = timers;
         this.writes = writes;

@@ -20,7 +20,7 @@ final class OpenRun {
     Instant giveUpAt = Instant.MAX; // while unclaimed: the time at which it fails if no worker has its method
 
     Optional<String> claimedBy = Optional.empty();
-    long heard; // see Applications.second()
+    long heard; // see ApplicationRegistry.second()
     OutputTail output = OutputTail.EMPTY;
     OptionalDouble progress = OptionalDouble.empty();
     String message = "";

@@ -18,11 +18,11 @@ import java.util.Optional;
 
 /** Keeps the output and progress of running methods, and passes their ends on as if an agent had reported them. */
 final class ReportHandler {
-    private final Applications applications;
+    private final ApplicationRegistry applications;
     private final Reports reports;
     private final Writes writes;
 
-    ReportHandler(Applications applications, Reports reports, Writes writes) {
+    ReportHandler(ApplicationRegistry applications, Reports reports, Writes writes) {
         this.applications = applications;
         this.reports = reports;
         this.writes = writes;

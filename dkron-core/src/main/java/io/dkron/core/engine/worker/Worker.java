@@ -12,7 +12,7 @@ final class Worker {
     final Request registration; // the audit log names its caller if this worker's deployment comes to rule
     int slots;
     int offered; // offers that are neither claimed nor lapsed
-    long heard; // see Applications.second()
+    long heard; // see ApplicationRegistry.second()
     Optional<String> poll = Optional.empty(); // the request id of its open poll
 
     Worker(String id, String host, Deployment deployment, Request registration, long heard) {

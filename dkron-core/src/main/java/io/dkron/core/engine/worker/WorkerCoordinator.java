@@ -27,13 +27,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Constructs the parts that serve workers, and takes requests and the passing of time to them. */
-public final class Workers {
+public final class WorkerCoordinator {
     private static final int MAX_WORKERS = 10_000;
     private static final int DECLARATIONS_SHARE = 16; // of the memory for jobs, as JSON
     private static final int RETRY_SECONDS = 10;
 
     private final LeaderContext context;
-    private final Applications applications;
+    private final ApplicationRegistry applications;
     private final Timers timers;
     private final Writes writes;
     private final JobDeclarer declarer;
@@ -47,9 +47,9 @@ public final class Workers {
     private boolean counting;
 
     /** @param workerArrived called when a method may have its first worker */
-    public Workers(
+    public WorkerCoordinator(
             LeaderContext context,
-            Applications applications,
+            ApplicationRegistry applications,
             Jobs jobs,
             Timers timers,
             Writes writes,

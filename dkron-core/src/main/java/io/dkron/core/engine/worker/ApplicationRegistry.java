@@ -21,8 +21,8 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The applications that have workers or open runs. It notes what has to be decided; {@link Workers} decides it. */
-public final class Applications implements WorkerDispatch {
+/** The applications that have workers or open runs. It notes what has to be decided; {@link WorkerCoordinator} decides it. */
+public final class ApplicationRegistry implements WorkerDispatch {
     static final int MAX_UNCLAIMED = 1_000; // of one job, whose record lists them all
 
     private static final int OUTPUT_SHARE = 8; // of the memory for jobs
@@ -42,7 +42,7 @@ public final class Applications implements WorkerDispatch {
     private long sequence;
     private long outputBytes;
 
-    public Applications(LeaderContext context, Jobs jobs) {
+    public ApplicationRegistry(LeaderContext context, Jobs jobs) {
         this.context = context;
         this.jobs = jobs;
     }
