@@ -16,13 +16,21 @@ export class Page extends HTMLElement {
     #again = null;
     #lastRead = 0;
     #shown = false;
+    /** @type {object[]} events that came during the first read, which may be older than they are */
+    #early = [];
     /** @type {HTMLElement} */
     body;
 
     connectedCallback() {
         this.body = this.querySelector('.page-body');
         live.addEventListener('stale', () => this.reload());
-        live.addEventListener('batch', (event) => this.#shown && this.events(event.detail));
+        live.addEventListener('batch', (event) => {
+            if (this.#shown) {
+                this.events(event.detail);
+            } else if (this.#reading) {
+                this.#early.push(...event.detail);
+            }
+        });
         this.prepare();
         this.reload();
     }
@@ -40,12 +48,16 @@ export class Page extends HTMLElement {
         this.#reading?.abort();
         const reading = new AbortController();
         this.#reading = reading;
+        this.#early = [];
         this.#lastRead = Date.now();
         try {
             const data = await this.read(reading.signal);
             if (!reading.signal.aborted) {
                 this.#first();
                 this.show(data);
+                if (this.#early.length > 0) {
+                    this.events(this.#early.splice(0));
+                }
             }
         } catch (failure) {
             if (!reading.signal.aborted) {

@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Gate;
 import io.dkron.tests.support.Node;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -144,6 +147,38 @@ class PagesIT {
             assertThat(visitor.at("section[aria-labelledby=h-failed]")).containsText("pages-long");
             assertThat(visitor.at("section[aria-labelledby=h-running]")).not().containsText("pages-long");
             visitor.heardNoComplaint();
+        }
+    }
+
+    @Test
+    void aRunThatStartsWhileTheOverviewLoadsIsShown(@TempDir Path files) {
+        Gate gate = Gate.in(files);
+        jobs.manual("pages-early", gate.awaited());
+        try (Visitor visitor = new Visitor(server.url())) {
+            // The page gets an answer from before the run, but only after the run's event.
+            visitor.page.addInitScript("""
+                    const dispatch = EventTarget.prototype.dispatchEvent;
+                    EventTarget.prototype.dispatchEvent = function (event) {
+                        window.sawRun ||= event.type === 'batch' && event.detail.some(({ data }) => data?.job_name === 'pages-early');
+                        return dispatch.call(this, event);
+                    };""");
+            List<Route> held = new ArrayList<>();
+            visitor.page.route(
+                    url -> url.contains("/v1/executions?state=running"),
+                    held::add,
+                    new Page.RouteOptions().setTimes(1));
+            visitor.open("/ui/");
+            visitor.page.waitForCondition(() -> !held.isEmpty());
+            Running.begin(server.api(), "pages-early");
+            visitor.page.waitForCondition(() -> Boolean.TRUE.equals(visitor.page.evaluate("window.sawRun")));
+            held.get(0)
+                    .fulfill(new Route.FulfillOptions()
+                            .setContentType("application/json")
+                            .setBody("[]"));
+
+            assertThat(visitor.at("section[aria-labelledby=h-running]")).containsText("pages-early");
+        } finally {
+            gate.open();
         }
     }
 
