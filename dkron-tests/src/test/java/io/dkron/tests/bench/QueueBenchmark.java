@@ -37,16 +37,20 @@ final class QueueBenchmark {
             for (int i = 0; i < 4; i++) {
                 admissions(wire); // so that the first figure is not that of cold code
             }
-            int waiting = 0;
-            for (int wanted : new int[] {1_000, 100_000}) {
-                fill(waiting, wanted);
-                waiting = wanted;
+        }
+        int waiting = 0;
+        for (int wanted : new int[] {1_000, 100_000}) {
+            fill(waiting, wanted);
+            waiting = wanted;
+            try (Wire wire = new Wire(server)) { // the server closes a connection that is idle during the fill
                 out.line(waiting + " waiting: admission " + Bench.quantiles(admissions(wire)));
                 out.line(waiting + " waiting: end of a command to start of the next "
                         + Bench.quantiles(handovers(wire)));
                 out.line(waiting + " waiting: manual run to start of its command "
                         + Bench.quantiles(manualStarts(wire)));
             }
+        }
+        try (Wire wire = new Wire(server)) {
             for (int i = 0; i < JOBS; i++) {
                 wire.send("DELETE", "/v1/jobs/queue-" + i, "");
             }
