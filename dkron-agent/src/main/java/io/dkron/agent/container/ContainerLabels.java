@@ -4,9 +4,7 @@ import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.job.ContainerConfig.Volume;
 import io.dkron.core.json.Json;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.dkron.core.text.Digests;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,13 +28,7 @@ final class ContainerLabels {
         byte[] identity =
                 Json.write(List.of(node, key.jobUid(), key.cause(), key.node(), Integer.toString(key.attempt())));
         String job = order.job().value().replaceAll("[^A-Za-z0-9_-]", "_");
-        try {
-            return "dkron-" + job.substring(0, Math.min(job.length(), MAX_JOB_LENGTH)) + "-"
-                    + HexFormat.of()
-                            .formatHex(MessageDigest.getInstance("SHA-256").digest(identity), 0, 12);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
-        }
+        return "dkron-" + job.substring(0, Math.min(job.length(), MAX_JOB_LENGTH)) + "-" + Digests.hex(identity, 12);
     }
 
     /** @param volumes with their real paths */

@@ -9,12 +9,10 @@ import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.Problems;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.dkron.core.text.Digests;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,10 +151,6 @@ final class DeploymentReader {
     }
 
     private static String digest(byte[] canonical) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(canonical), 0, DIGEST_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Digests.hex(canonical, DIGEST_BYTES);
     }
 }
