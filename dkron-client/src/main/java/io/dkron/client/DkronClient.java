@@ -27,9 +27,9 @@ public final class DkronClient {
     private static final String JOB = "/v1/jobs/{job}";
     private static final String EXECUTION = JOB + "/executions/{id}";
 
-    private final Transport transport;
+    private final FailoverTransport transport;
 
-    private DkronClient(Transport transport) {
+    private DkronClient(FailoverTransport transport) {
         this.transport = transport;
     }
 
@@ -262,7 +262,7 @@ public final class DkronClient {
             HttpClient.Builder http =
                     HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
             tls.ifPresent(http::sslContext);
-            return new DkronClient(new Transport(http.build(), servers, token, timeout, retryFor));
+            return new DkronClient(new FailoverTransport(http.build(), servers, token, timeout, retryFor));
         }
     }
 }

@@ -14,7 +14,7 @@ public final class EventStream implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(EventStream.class.getName());
     private static final Duration MAX_WAIT = Duration.ofDays(3650);
 
-    private final Transport transport;
+    private final FailoverTransport transport;
     private final ApiRequest request;
     private volatile EventConnection connection;
     private volatile boolean closed;
@@ -22,7 +22,7 @@ public final class EventStream implements AutoCloseable {
     private int reconnects;
     private String lastId = "";
 
-    EventStream(Transport transport, ApiRequest request) {
+    EventStream(FailoverTransport transport, ApiRequest request) {
         this.transport = transport;
         this.request = request;
         this.connection = transport.open(request);
@@ -58,12 +58,12 @@ public final class EventStream implements AutoCloseable {
             } while (deadline - System.nanoTime() > 0);
             return Optional.empty();
         } catch (InterruptedException e) {
-            throw Transport.interrupted(request, e);
+            throw FailoverTransport.interrupted(request, e);
         }
     }
 
     private void reconnect() throws InterruptedException {
-        Transport.pause(++reconnects);
+        FailoverTransport.pause(++reconnects);
         connection = transport.open(lastId.isEmpty() ? request : request.withHeader("Last-Event-ID", lastId));
         broken = false;
     }

@@ -19,7 +19,7 @@ record ContainerOutcome(String error, Termination termination) {
     }
 
     /** The engine gives 128 plus the signal's number for a process that a signal ended, so that counts as an exit status. */
-    static ContainerOutcome of(Container ended, OptionalLong memoryLimit) {
+    static ContainerOutcome of(InspectedContainer ended, OptionalLong memoryLimit) {
         String remark = ended.error().isEmpty() ? "" : ": " + ended.error();
         if (ended.exitCode().isEmpty()) {
             return of(RunFailure.outcomeUnknown(

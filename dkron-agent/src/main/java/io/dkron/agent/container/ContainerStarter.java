@@ -143,7 +143,8 @@ final class ContainerStarter {
     }
 
     /** The next step for a container that was never asked to start. */
-    void start(Container container, RunRecord record) throws RunFailure, EngineException, InterruptedException {
+    void start(InspectedContainer container, RunRecord record)
+            throws RunFailure, EngineException, InterruptedException {
         network(); // the node may have restarted with other settings
         List<String> writable = ContainerLabels.writableMounts(container.labels());
         List<String> sources = ContainerLabels.mounts(container.labels());
@@ -160,7 +161,9 @@ final class ContainerStarter {
             engine.start(container.id());
         } catch (EngineException e) {
             if (e.isUnanswered()
-                    || engine.inspect(name).filter(Container::neverStarted).isEmpty()) {
+                    || engine.inspect(name)
+                            .filter(InspectedContainer::neverStarted)
+                            .isEmpty()) {
                 throw e;
             }
             throw RunFailure.notStarted("cannot start the container: " + e.getMessage());

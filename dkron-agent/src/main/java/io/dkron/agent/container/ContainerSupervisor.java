@@ -82,7 +82,7 @@ final class ContainerSupervisor {
     }
 
     private Optional<RunResult> step() throws RunFailure, EngineException, InterruptedException {
-        Optional<Container> found = engine.inspect(name);
+        Optional<InspectedContainer> found = engine.inspect(name);
         if (found.isPresent()) {
             describe(found.get());
         }
@@ -100,7 +100,7 @@ final class ContainerSupervisor {
         return Optional.of(result(outcome(found.get()), found.get().finishedAt()));
     }
 
-    private Optional<RunResult> stepBeforeStart(Optional<Container> found)
+    private Optional<RunResult> stepBeforeStart(Optional<InspectedContainer> found)
             throws RunFailure, EngineException, InterruptedException {
         if (record.startRequested()) {
             if (found.isEmpty()) {
@@ -168,7 +168,7 @@ final class ContainerSupervisor {
         return Optional.empty();
     }
 
-    private void describe(Container container) throws EngineException {
+    private void describe(InspectedContainer container) throws EngineException {
         if (container.id().equals(described)) {
             return;
         }
@@ -186,7 +186,7 @@ final class ContainerSupervisor {
     }
 
     /** As for a process: one that ends with 0 after TERM has succeeded, unless it was cancelled. */
-    private ContainerOutcome outcome(Container ended) {
+    private ContainerOutcome outcome(InspectedContainer ended) {
         ContainerOutcome own = ContainerOutcome.of(ended, config.memory());
         return record.stopped()
                 .filter(why -> why == StopReason.CANCEL || !own.error().isEmpty())

@@ -46,7 +46,7 @@ final class ContainerWatcher implements AutoCloseable {
     }
 
     /** One step while the container runs. It returns when there may be news. */
-    void watch(Container container, RunRecord record) throws EngineException, InterruptedException {
+    void watch(InspectedContainer container, RunRecord record) throws EngineException, InterruptedException {
         if (follower.filter(BackgroundTransfer::isDone).isPresent()) {
             endFollower();
             poll = FIRST_POLL;
@@ -67,7 +67,7 @@ final class ContainerWatcher implements AutoCloseable {
     }
 
     /** TERM, and KILL after the grace. The engine refuses TERM for a paused container, and both for one that has just ended. */
-    private void signal(Container container, RunRecord record, StopReason reason) throws EngineException {
+    private void signal(InspectedContainer container, RunRecord record, StopReason reason) throws EngineException {
         if (killAt.isEmpty()) {
             try {
                 record.stopped(reason);
@@ -100,7 +100,7 @@ final class ContainerWatcher implements AutoCloseable {
     }
 
     /** Reads the rest of the log, which a following reader can miss, and the result file of a container that has ended. */
-    void collect(Container container, String name) throws EngineException, InterruptedException {
+    void collect(InspectedContainer container, String name) throws EngineException, InterruptedException {
         endFollower();
         LogCopier copier = copier(container);
         try {
@@ -137,12 +137,12 @@ final class ContainerWatcher implements AutoCloseable {
         return usable ? secrets.masked(text).getBytes(StandardCharsets.UTF_8) : new byte[result.length];
     }
 
-    private LogCopier copier(Container container) {
+    private LogCopier copier(InspectedContainer container) {
         return new LogCopier(context.output(), context.directory(), secrets(container));
     }
 
     /** A restarted node has forgotten the run's secrets, but the container's environment has them. */
-    private SecretValues secrets(Container container) {
+    private SecretValues secrets(InspectedContainer container) {
         Map<String, String> values = new TreeMap<>();
         SecretUse.variables(context.order().config())
                 .forEach((variable, secret) ->

@@ -182,8 +182,8 @@ final class EngineApi {
         transport.send(request, (head, body) -> head);
     }
 
-    Optional<Container> inspect(String name) throws EngineException {
-        return get("/containers/" + name + "/json").map(json -> new Container(EngineJson.of(json)));
+    Optional<InspectedContainer> inspect(String name) throws EngineException {
+        return get("/containers/" + name + "/json").map(json -> new InspectedContainer(EngineJson.of(json)));
     }
 
     /** Summaries of all containers, also ended ones. @param label {@code key} or {@code key=value} */

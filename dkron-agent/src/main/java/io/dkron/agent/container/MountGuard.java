@@ -92,7 +92,7 @@ final class MountGuard {
     private static boolean conflicts(Volume volume, EngineJson other) {
         String status = other.text("State");
         EngineJson labels = other.object("Labels");
-        if (Container.hasExited(status)) {
+        if (InspectedContainer.hasExited(status)) {
             return false;
         }
         boolean mounted = status.equals("running") || status.equals("paused");

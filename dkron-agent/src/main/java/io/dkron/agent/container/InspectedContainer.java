@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A container as the engine describes it when it is inspected. */
-record Container(EngineJson json) {
+record InspectedContainer(EngineJson json) {
     private static final Set<String> ACTIVE = Set.of("running", "paused", "restarting", "stopping");
     private static final Set<String> EXITED = Set.of("exited", "stopped", "dead", "removing");
 

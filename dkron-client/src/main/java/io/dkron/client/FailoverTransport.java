@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Sends requests to one server until it fails, then to the next. Thread-safe. */
-final class Transport {
+final class FailoverTransport {
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 2_000;
@@ -34,7 +34,7 @@ final class Transport {
     private final Duration retryFor;
     private final AtomicInteger current = new AtomicInteger();
 
-    Transport(HttpClient http, List<URI> servers, Optional<String> token, Duration timeout, Duration retryFor) {
+    FailoverTransport(HttpClient http, List<URI> servers, Optional<String> token, Duration timeout, Duration retryFor) {
         this.http = http;
         this.servers = servers;
         this.token = token;
