@@ -19,6 +19,7 @@ import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.secret.SecretDirectory;
 import io.dkron.server.secret.SecretService;
 import io.dkron.server.service.AppliedIndex;
+import io.dkron.server.service.BackfillPlanningGate;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.GroupWaits;
 import io.dkron.server.service.Heap;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -133,6 +135,14 @@ record ReadSide(
     AccessService access(ServerParts parts, LeaderRoute leader) {
         SecretService secretService = new SecretService(secrets, model.jobs(), leader, InstantSource.system());
         return AccessFactory.create(parts.settings(), accounts, secretService, leader, parts.answers());
+    }
+
+    /** What the leader plans backfills from. */
+    BackfillPlanningGate.Source forBackfills(StoreGuard store, Layout layout, BooleanSupplier leads) {
+        return new BackfillPlanningGate.Source(
+                name -> model.jobs().find(name).map(CatalogJob::job).filter(job -> leads.getAsBoolean()),
+                records,
+                id -> StoredKinds.BACKFILL_PLANS.find(store, layout.keys(), id));
     }
 
     /** Wakes a watcher, unless the node stops. */

@@ -38,6 +38,7 @@ import io.dkron.server.rpc.MemberOutputs;
 import io.dkron.server.rpc.OperatorService;
 import io.dkron.server.rpc.PeerChannels;
 import io.dkron.server.rpc.RemoteRoute;
+import io.dkron.server.service.BackfillPlanningGate;
 import io.dkron.server.service.BackfillService;
 import io.dkron.server.service.ChainRunService;
 import io.dkron.server.service.ClientWriters;
@@ -122,6 +123,7 @@ public final class Server {
     private final PlacementService placement;
     private final NodeOutputs outputs;
     private final LaggingAnswers lagging = new LaggingAnswers();
+    private final BackfillPlanningGate planning;
     private final LeaderBarrier barrier;
     private final StallWatch stalls = new StallWatch(System::nanoTime);
     private final Deadlines deadlines;
@@ -156,10 +158,12 @@ public final class Server {
         membership = new Membership(
                 parts.cluster(), parts.agent(), copy.model(), leading.writer(), clocks::offsets, parts.workers());
         features = new FeatureGate(membership::serversWithout);
+        planning = new BackfillPlanningGate(
+                copy.forBackfills(guard, layout, leading::leads), clocks.engine(), parts.answers());
         loops = new VitalLoops(parts.loops(), this::stopping, this::end);
         RemoteRoute.Parts routing = new RemoteRoute.Parts(
                 leading::leads,
-                features.before(leading.loop()::ask),
+                features.before(planning.before(leading.loop()::ask)),
                 this::leaderElsewhere,
                 copy.applied(),
                 lagging,
@@ -496,7 +500,8 @@ public final class Server {
     /** Handles requests that other servers forward to this one. */
     ForwardService forwarding() {
         return new ForwardService(
-                features.before((request, event) -> leading.loop().ask(request, event, parts.workers())),
+                features.before(
+                        planning.before((request, event) -> leading.loop().ask(request, event, parts.workers()))),
                 copy.applied()::get,
                 barrier::confirmedIndex,
                 new Deadlines(stalls, clocks.engine(), this::position));

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -145,9 +146,10 @@ public record Backfill(
 
     /** The instants of its plan that it has run with success, or is going to run. */
     public Stream<Instant> covered(BackfillPlan plan) {
+        Set<Instant> failed = Set.copyOf(cursor.failed());
         return plan.instants().stream()
                 .limit(cursor.stopped().isPresent() ? cursor.next() : total)
-                .filter(at -> !cursor.failed().contains(at));
+                .filter(at -> !failed.contains(at));
     }
 
     private Backfill with(Cursor moved) {

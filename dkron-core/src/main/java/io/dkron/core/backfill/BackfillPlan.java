@@ -3,10 +3,13 @@ package io.dkron.core.backfill;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The instants of a backfill, oldest first. They are fixed when it is requested, so that a later change of schedule or
@@ -37,6 +40,13 @@ public final class BackfillPlan {
 
     public List<Instant> instants() {
         return LongStream.of(seconds).mapToObj(Instant::ofEpochSecond).toList();
+    }
+
+    /** Without these instants. */
+    public BackfillPlan without(Stream<Instant> covered) {
+        Set<Instant> left = new LinkedHashSet<>(instants());
+        covered.forEach(left::remove);
+        return of(left);
     }
 
     /** Each instant as the seconds since the one before it, and the first as those since 1970. */

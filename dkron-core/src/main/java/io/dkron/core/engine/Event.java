@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.backfill.BackfillDraft;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.cluster.Fence;
@@ -544,9 +545,21 @@ public sealed interface Event {
      * Start a backfill. Answered by {@link Outcome.BackfillStored}, a dry run by {@link Outcome.BackfillPlanned}; else by {@link
      * Outcome.Invalid}, {@link Outcome.JobNotFound}, {@link Outcome.JobDisabled}, {@link Outcome.NoTarget}, {@link
      * Outcome.CapacityExceeded}.
+     *
+     * @param draft computed by the leader's server outside the engine's thread; never sent between servers
      */
-    record StartBackfill(Instant now, Request request, JobName job, BackfillRequest wanted, boolean dryRun)
+    record StartBackfill(
+            Instant now,
+            Request request,
+            JobName job,
+            BackfillRequest wanted,
+            boolean dryRun,
+            Optional<BackfillDraft> draft)
             implements Command {
+        public StartBackfill(Instant now, Request request, JobName job, BackfillRequest wanted, boolean dryRun) {
+            this(now, request, job, wanted, dryRun, Optional.empty());
+        }
+
         @Override
         public Set<Feature> features() {
             return dryRun ? Set.of() : Set.of(Feature.BACKFILLS);

@@ -20,4 +20,9 @@ public record Job(JobDefinition definition, JobState state) {
     public Job with(JobState changed) {
         return new Job(definition, changed);
     }
+
+    /** Changes with each save, and differs between jobs of the same name. */
+    public String version() {
+        return state.uid() + ":" + state.revision();
+    }
 }

@@ -6,21 +6,28 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillDraft;
+import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Concurrency;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonNumber;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.store.Batch;
+import io.dkron.core.store.CommitResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -101,7 +108,8 @@ class BackfillTest {
     void wrongRequestsStoreNothing() {
         bench.save(report("* * * * * *"));
 
-        assertRefused("{'from':'0001-01-01','to':'9999-12-31'}", "more than 10000 instants");
+        assertRefused("{'from':'1678-01-01','to':'9999-12-31'}", "more than 10000 instants");
+        assertRefused("{'from':'0026-12-01T00:00:00Z','to':'0026-12-01T00:00:01Z'}", "in the years 1678 to 2261");
         assertRefused("{'from':'2026-02-02','to':'2026-02-01'}", "must not be before from");
         assertRefused("{'from':'2027-01-01','to':'2027-01-02'}", "must be in the past");
         assertRefused("{'from':'2026-02-01T00:00:00Z','to':'2026-02-01T00:00:01Z','params':{'x':1}}", "params.x");
@@ -278,5 +286,45 @@ class BackfillTest {
         IntStream.range(0, 100).forEach(i -> start("{'from':'2026-02-01','to':'2026-02-01'}"));
 
         assertThat(ask(bench.request(), none, false)).isInstanceOf(Outcome.CapacityExceeded.class);
+    }
+
+    @Test
+    void aStartInTheYearOneIsFineIfTheJobBeginsLater() {
+        bench.save(daily().set(JobFields.STARTS_AT, Optional.of(february(28))));
+        assertThat(plan("{'from':'0001-01-01','to':'9999-12-31'}")).containsExactly(february(28), february(29));
+    }
+
+    @Test
+    void aStoredBackfillOfTheYear26IsStoppedAndTheJobFiresOn() {
+        bench.save(daily());
+        bench.step(MaintenanceSamples.suspend(bench.now, bench.request(), "*", Optional.of(bench.now.plusSeconds(5))));
+        String id = start("{'from':'2026-02-01','to':'2026-02-01'}");
+        BackfillPlan mistyped = BackfillPlan.of(List.of(Instant.parse("0026-02-01T06:00:00Z")));
+        assertThat(bench.store.commit(new Batch()
+                        .put(
+                                StoredKinds.BACKFILL_PLANS.key(bench.layout.keys(), id),
+                                StoredKinds.BACKFILL_PLANS.write(mistyped))))
+                .isInstanceOf(CommitResult.Committed.class);
+
+        bench.restart(Reason.DOWN);
+        bench.pass(Duration.ofHours(20));
+
+        assertThat(stored(id).cursor().stopped()).contains("its instants must be in the years 1678 to 2261");
+        assertThat(running()).containsExactly(february(30));
+    }
+
+    @Test
+    void aDraftCountsOnlyForTheVersionOfTheJobThatItWasMadeFor() {
+        bench.save(daily());
+        BackfillRequest wanted = new BackfillRequest("2026-02-01", "2026-02-01", 1, false, false, Map.of());
+        Job job = bench.job("report");
+        Timetable atSeven = bench.timetables.of(report("0 0 7 * * *").build(), bench.now);
+        Optional<BackfillDraft> draft = Optional.of(BackfillPlanner.draft(job, atSeven, wanted, bench.now));
+
+        bench.step(new Event.StartBackfill(bench.now, bench.request(), REPORT, wanted, false, draft));
+        bench.save(daily());
+        bench.step(new Event.StartBackfill(bench.now, bench.request(), REPORT, wanted, false, draft));
+
+        assertThat(running()).containsExactly(february(1).plusSeconds(3_600), february(1));
     }
 }

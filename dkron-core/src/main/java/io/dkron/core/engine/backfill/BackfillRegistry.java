@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The leader's backfills with their plans. Each change is written in the present step. */
@@ -49,11 +48,10 @@ public final class BackfillRegistry {
     }
 
     /** What the job's backfills have run with success, or are going to run. */
-    public Set<Instant> covered(String jobUid) {
+    public Stream<Instant> covered(String jobUid) {
         return all.values().stream()
                 .filter(backfill -> backfill.jobUid().equals(jobUid))
-                .flatMap(backfill -> backfill.covered(plans.get(backfill.id())))
-                .collect(Collectors.toSet());
+                .flatMap(backfill -> backfill.covered(plans.get(backfill.id())));
     }
 
     /**

@@ -14,6 +14,7 @@ import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.time.InputLimits;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.util.Comparator;
@@ -46,11 +47,13 @@ public final class BackfillRunner implements QueueListener {
     /** Goes on with the backfills of an earlier leader. */
     public void recover(boolean afterRollback, Instant now) {
         registry.deleteUnless(backfill -> jobOf(backfill).isPresent());
-        if (afterRollback) { // the cursor went back too, so its next instants may have run (protocol P14)
-            for (String id : registry.active()) {
+        for (String id : registry.active()) {
+            if (afterRollback) { // the cursor went back too, so its next instants may have run (protocol P14)
                 stop(id, "the store went back in time", now);
-                writes.endStep();
+            } else if (!InputLimits.isRunnable(registry.plan(id).get(0))) { // older versions accepted it
+                stop(id, "its instants must be " + InputLimits.RUNNABLE, now);
             }
+            writes.endStep();
         }
     }
 

@@ -1,11 +1,12 @@
 package io.dkron.core.engine.request;
 
 import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillDraft;
 import io.dkron.core.backfill.BackfillPlan;
+import io.dkron.core.engine.BackfillPlanner;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
-import io.dkron.core.engine.backfill.BackfillPlanner;
 import io.dkron.core.engine.backfill.BackfillRegistry;
 import io.dkron.core.engine.backfill.BackfillRunner;
 import io.dkron.core.engine.job.ChangeLog;
@@ -15,12 +16,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.history.Change;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.ParameterValues;
-import io.dkron.core.problem.Problem;
-import io.dkron.core.problem.Validated;
-import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /** Plans, starts and stops backfills on request. */
@@ -60,21 +56,20 @@ public final class BackfillRequests {
         if (repeated.isPresent()) {
             return new Outcome.BackfillStored(repeated.get());
         }
-        Validated<SortedMap<String, String>> params =
-                ParameterValues.resolve(entry.definition(), event.wanted().params());
-        Validated<BackfillPlan> plan = BackfillPlanner.plan(
-                entry.job(),
-                entry.timetable(),
-                event.wanted(),
-                () -> registry.covered(entry.state().uid()),
-                event.now());
-        List<Problem> problems = Stream.concat(plan.problems().stream(), params.problems().stream())
-                .toList();
-        if (!problems.isEmpty()) {
-            return new Outcome.Invalid(problems);
+        BackfillDraft draft = event.draft()
+                .filter(given -> given.jobVersion().equals(entry.job().version()))
+                .orElseGet(() -> BackfillPlanner.draft(entry.job(), entry.timetable(), event.wanted(), event.now()));
+        if (!draft.problems().isEmpty()) {
+            return new Outcome.Invalid(draft.problems());
         }
+        BackfillPlan plan = draft.plan()
+                .orThrow()
+                .without(
+                        event.wanted().onlyMissed()
+                                ? registry.covered(entry.state().uid())
+                                : Stream.empty());
         if (event.dryRun()) {
-            return new Outcome.BackfillPlanned(plan.orThrow());
+            return new Outcome.BackfillPlanned(plan);
         }
         Backfill backfill = new Backfill(
                 id,
@@ -83,10 +78,10 @@ public final class BackfillRequests {
                 event.now(),
                 RunRequests.callerOf(event),
                 event.wanted().withoutParams(),
-                params.orThrow(),
-                plan.orThrow().size(),
+                draft.params().orThrow(),
+                plan.size(),
                 Backfill.Cursor.START);
-        return refusal(entry, plan.orThrow()).orElseGet(() -> store(event, backfill, plan.orThrow()));
+        return refusal(entry, plan).orElseGet(() -> store(event, backfill, plan));
     }
 
     private Optional<Outcome> refusal(JobEntry entry, BackfillPlan plan) {

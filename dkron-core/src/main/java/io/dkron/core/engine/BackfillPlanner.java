@@ -1,22 +1,23 @@
-package io.dkron.core.engine.backfill;
+package io.dkron.core.engine;
 
+import io.dkron.core.backfill.BackfillDraft;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.backfill.BackfillRequest;
-import io.dkron.core.engine.Timetable;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.ParameterValues;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
+import io.dkron.core.time.InputLimits;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Finds the instants that a backfill covers. Pure. */
+/** Finds the instants that a backfill covers. Pure, so a server can do it before it asks the engine. */
 public final class BackfillPlanner {
     private final Job job;
     private final Timetable timetable;
@@ -27,13 +28,15 @@ public final class BackfillPlanner {
         this.timetable = timetable;
     }
 
-    /** @param covered what earlier backfills have run with success, or are going to run; asked only for missed instants */
-    public static Validated<BackfillPlan> plan(
-            Job job, Timetable timetable, BackfillRequest request, Supplier<Set<Instant>> covered, Instant now) {
-        return new BackfillPlanner(job, timetable).plan(request, covered, now);
+    /** Of missed instants, the caller still has to leave out those that other backfills cover. */
+    public static BackfillDraft draft(Job job, Timetable timetable, BackfillRequest request, Instant now) {
+        return new BackfillDraft(
+                job.version(),
+                new BackfillPlanner(job, timetable).plan(request, now),
+                ParameterValues.resolve(job.definition(), request.params()));
     }
 
-    private Validated<BackfillPlan> plan(BackfillRequest request, Supplier<Set<Instant>> covered, Instant now) {
+    private Validated<BackfillPlan> plan(BackfillRequest request, Instant now) {
         JobDefinition definition = job.definition();
         Instant from = request.start(timetable.zone());
         Instant to = request.end(timetable.zone());
@@ -60,7 +63,7 @@ public final class BackfillPlanner {
                     .orElseThrow();
             if (request.onlyMissed()) {
                 job.state().missed().forEach(missed -> addMissed(missed, from, last, instants));
-                instants.removeAll(covered.get());
+
             } else {
                 add(later(from, definition.startsAt().orElse(from)), last, instants);
             }
@@ -95,21 +98,23 @@ public final class BackfillPlanner {
         }
     }
 
+    /** Stops at the first instant that is too many: counting all takes seconds for a job with calendars. */
     private void add(Instant first, Instant last, Set<Instant> instants) {
-        if (last.isBefore(first)) {
-            return;
+        Optional<Instant> at = timetable.next(first.minusNanos(1));
+        while (at.isPresent() && !at.get().isAfter(last)) {
+            if (!InputLimits.isRunnable(at.get())) {
+                problems.add("from", "must be " + InputLimits.RUNNABLE);
+                return;
+            }
+            if (instants.add(at.get()) && instants.size() > BackfillPlan.MAX_INSTANTS) {
+                problems.add(
+                        "to",
+                        "gives more than " + BackfillPlan.MAX_INSTANTS
+                                + " instants, the most that a backfill may have; choose a shorter time");
+                return;
+            }
+            at = timetable.next(at.get());
         }
-        long count = timetable.between(first.minusNanos(1), last).count();
-        if (instants.size() + count > BackfillPlan.MAX_INSTANTS) {
-            problems.add(
-                    "to",
-                    "gives more than " + BackfillPlan.MAX_INSTANTS
-                            + " instants, the most that a backfill may have; choose a shorter time");
-            return;
-        }
-        Stream.iterate(timetable.next(first.minusNanos(1)), Optional::isPresent, at -> at.flatMap(timetable::next))
-                .limit(count)
-                .forEach(at -> instants.add(at.orElseThrow()));
     }
 
     private static Instant later(Instant a, Instant b) {

@@ -1,0 +1,121 @@
+package io.dkron.server.service;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.backfill.BackfillDraft;
+import io.dkron.core.backfill.BackfillPlan;
+import io.dkron.core.engine.BackfillPlanner;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
+import io.dkron.core.engine.ScheduleTimetables;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.Timetable;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.kind.RecordCache;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Plans backfills in front of the leader's engine, whose one thread also fires all jobs. It answers dry runs itself, and
+ * passes all other commands on. Thread-safe.
+ */
+public final class BackfillPlanningGate {
+    private static final System.Logger LOG = System.getLogger(BackfillPlanningGate.class.getName());
+    private static final int MAX_PER_CALLER = 8;
+
+    /** As from an engine with too many events: the server that asked tries again. */
+    private static final Outcome BUSY = new Outcome.NoLeader(Duration.ofSeconds(1));
+
+    /**
+     * This server's copy of the store.
+     *
+     * @param jobs empty unless this server leads
+     * @param plans by the id of a backfill
+     */
+    public record Source(
+            Function<JobName, Optional<Job>> jobs,
+            RecordCache records,
+            Function<String, Optional<BackfillPlan>> plans) {}
+
+    private final Source source;
+    private final InstantSource clock;
+    private final Executor executor;
+    private final Timetable.Factory timetables = new ScheduleTimetables(ZoneId.systemDefault());
+    private final Map<String, Integer> planning = new ConcurrentHashMap<>(); // by caller
+
+    public BackfillPlanningGate(Source source, InstantSource clock, Executor executor) {
+
+        this.source = source;
+        this.clock = clock;
+        this.executor = executor;
+    }
+
+    /** The route to the engine with this gate in front of it. */
+    public LeaderRoute before(LeaderRoute engine) {
+        return (request, event) -> ask(engine, request, event);
+    }
+
+    private CompletionStage<Outcome> ask(
+            LeaderRoute engine, Request request, Function<Instant, ? extends Event.Command> event) {
+        if (event.apply(Instant.EPOCH) instanceof Event.StartBackfill start) {
+            Optional<Job> job = source.jobs()
+                    .apply(start.job())
+                    .filter(found -> request.caller().may(Role.RUN, found.definition()));
+            if (job.isPresent()) { // otherwise the engine refuses it before it plans
+                return submit(engine, start, job.get());
+            }
+        }
+        return engine.ask(request, event);
+    }
+
+    private CompletionStage<Outcome> submit(LeaderRoute engine, Event.StartBackfill start, Job job) {
+        String caller = start.request().caller().name();
+        CompletionStage<CompletionStage<Outcome>> planned = planning.merge(caller, 1, Integer::sum) > MAX_PER_CALLER
+                ? CompletableFuture.completedStage(CompletableFuture.completedStage(BUSY))
+                : CompletableFuture.completedStage(job).thenApplyAsync(found -> plan(engine, start, found), executor);
+        return planned.whenComplete(
+                        (any, failure) -> planning.compute(caller, (name, open) -> open == 1 ? null : open - 1))
+                .thenCompose(Function.identity())
+                .exceptionally(failure -> {
+                    LOG.log(Level.ERROR, "backfill not planned job=" + job.name(), failure);
+                    return new Outcome.Unavailable(
+                            start.request().id(), "it could not be planned; see the leader's log");
+                });
+    }
+
+    private CompletionStage<Outcome> plan(LeaderRoute engine, Event.StartBackfill start, Job job) {
+        Timetable timetable = timetables.of(
+                job.definition(), job.state().anchor(), source.records().all(StoredKinds.CALENDARS));
+        BackfillDraft draft = BackfillPlanner.draft(job, timetable, start.wanted(), clock.instant());
+        if (!start.dryRun()) {
+            return engine.ask(
+                    start.request(),
+                    now -> new Event.StartBackfill(
+                            now, start.request(), start.job(), start.wanted(), false, Optional.of(draft)));
+        }
+        Stream<Instant> covered = start.wanted().onlyMissed() ? covered(job) : Stream.empty();
+        return CompletableFuture.completedStage(
+                draft.problems().isEmpty()
+                        ? new Outcome.BackfillPlanned(draft.plan().orThrow().without(covered))
+                        : new Outcome.Invalid(draft.problems()));
+    }
+
+    private Stream<Instant> covered(Job job) {
+        return source.records().all(StoredKinds.BACKFILLS).values().stream()
+                .filter(backfill -> backfill.jobUid().equals(job.state().uid()))
+                .flatMap(
+                        backfill -> source.plans().apply(backfill.id()).stream().flatMap(backfill::covered));
+    }
+}
