@@ -42,6 +42,10 @@ final class ServerGauges {
 
     static void registerMaintenance(ServerMetrics metrics, RecordService records) {
         metrics.gauge(
+                "dkron_quarantined",
+                "Quarantined jobs, backfills and chain runs.",
+                () -> records.all(StoredKinds.QUARANTINE).size());
+        metrics.gauge(
                 "dkron_cordons",
                 "Cordoned nodes.",
                 () -> records.all(StoredKinds.CORDONS).size());

@@ -8,6 +8,10 @@ import java.util.List;
  * held until the batch that stores it is committed.
  */
 public interface Engine {
-    /** Handles the event; the effects are to be performed in their order. */
+    /**
+     * Handles the event; the effects are to be performed in their order.
+     *
+     * @throws WorkFailedException if the engine can go on; after any other exception it must be replaced
+     */
     List<Effect> step(Event event);
 }

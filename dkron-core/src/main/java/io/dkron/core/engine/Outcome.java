@@ -80,6 +80,9 @@ public sealed interface Outcome {
     /** The run would have to wait, but the queue has no room for it; nothing was recorded. */
     record QueueFull(JobName job) implements Outcome {}
 
+    /** The job is quarantined, so nothing was done (protocol P36). */
+    record Quarantined(JobName job) implements Outcome {}
+
     /** No run with this id waits in the queue. */
     record NotQueued(String id) implements Outcome {}
 

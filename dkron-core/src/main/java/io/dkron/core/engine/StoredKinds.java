@@ -256,6 +256,14 @@ public final class StoredKinds {
             .ifDamaged("its backfill is dropped")
             .readAtTakeover());
 
+    /** An older leader ignores these, and meets the fault as it always did. So they need no feature. */
+    public static final StoredKind<WorkFault> QUARANTINE = register(
+            StoredKind.of("quarantine", "_dkron/quarantine/", LEADER_STATE, Codec.of(WorkFault::write, WorkFault::read))
+                    .namedBy(fault -> fault.owner().key())
+                    .ifDamaged("this quarantine is lifted")
+                    .readAtTakeover()
+                    .cached());
+
     public static final StoredKind<Notice> OUTBOX = register(StoredKind.of(
             "notification", "_dkron/outbox/", LEADER_STATE, Codec.of(NoticeJson::write, NoticeJson::read)));
 

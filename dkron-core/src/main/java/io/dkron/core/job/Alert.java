@@ -30,7 +30,9 @@ public record Alert(
         LONGEST,
         UNUSUAL,
         /** Not an expectation: the job is suspended while this alert is open. */
-        SUSPEND_AFTER;
+        SUSPEND_AFTER,
+        /** Not an expectation: the job, or one of its backfills or chain runs, is quarantined. */
+        QUARANTINE;
 
         public String text() {
             return name().toLowerCase(Locale.ROOT);

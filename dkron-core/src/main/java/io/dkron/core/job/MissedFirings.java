@@ -34,7 +34,9 @@ public record MissedFirings(Reason reason, long count, Instant first, Instant la
         /** They waited for longer than the job's {@code queue_timeout}. */
         QUEUE_TIMEOUT("queue-timeout"),
         /** While they waited, a user cancelled them or disabled the job. */
-        CANCELLED("cancelled");
+        CANCELLED("cancelled"),
+        /** The job was quarantined. Older servers read it as {@link #MISFIRE}. */
+        QUARANTINED("quarantined");
 
         private final String text;
 

@@ -38,7 +38,7 @@ public record QueueSnapshot(
      * A run in its place.
      *
      * @param position from 1
-     * @param waitsFor {@code overlap}, {@code suspension}, {@code pool:NAME} or {@code nodes}
+     * @param waitsFor {@code overlap}, {@code suspension}, {@code quarantine}, {@code pool:NAME} or {@code nodes}
      */
     public record Item(int position, QueuedRun run, Job job, List<String> waitsFor) {}
 
@@ -82,7 +82,7 @@ public record QueueSnapshot(
     }
 
     /** The runs in the order in which they get slots. */
-    public List<Item> items(Predicate<Job> suspended) {
+    public List<Item> items(Predicate<Job> suspended, Predicate<Job> quarantined) {
         List<Ranked> ranked = runs.stream()
                 .flatMap(run -> jobOf(run).map(job -> new Ranked(run.rank(job.definition()), run, job)).stream())
                 .sorted(Comparator.comparing(Ranked::rank))
@@ -91,7 +91,9 @@ public record QueueSnapshot(
         List<Item> items = new ArrayList<>(ranked.size());
         for (Ranked each : ranked) {
             boolean paused = each.run().lane() == Lane.BACKFILL && suspended.test(each.job());
-            List<String> waitsFor = paused ? List.of("suspension") : explainer.next(each.run(), each.job());
+            List<String> waitsFor = quarantined.test(each.job())
+                    ? List.of("quarantine")
+                    : paused ? List.of("suspension") : explainer.next(each.run(), each.job());
             items.add(new Item(items.size() + 1, each.run(), each.job(), waitsFor));
         }
         return items;

@@ -37,7 +37,7 @@ public final class Bench {
     public static final Instant START = Instant.parse("2026-03-01T10:00:00Z");
 
     final MemoryStore store;
-    final Layout layout = Layout.json("dkron");
+    Layout layout = Layout.json("dkron");
     final List<Effect> effects = new ArrayList<>();
     final List<RunOrder> orders = new ArrayList<>();
     final List<RunKey> acknowledged = new ArrayList<>();
@@ -45,6 +45,10 @@ public final class Bench {
     Instant now = START;
     String journal = "j1";
     boolean holdCommits;
+    /** Takes over again after a failure that the engine contains, and when it asks for that, as a server does. */
+    boolean recovers;
+
+    final List<String> failures = new ArrayList<>();
     boolean loseDispatches;
     boolean refuseDispatches;
     final java.util.Set<String> refusing = new java.util.HashSet<>();
@@ -111,9 +115,22 @@ public final class Bench {
     }
 
     void step(Event event) {
-        for (Effect effect : engine.step(event)) {
+        List<Effect> decided;
+        try {
+            decided = engine.step(event);
+        } catch (WorkFailedException e) {
+            if (!recovers) {
+                throw e;
+            }
+            failures.add(e.getMessage());
+            decided = List.of(new Effect.Reload("failed"));
+        }
+        for (Effect effect : decided) {
             effects.add(effect);
             perform(effect);
+        }
+        if (recovers && decided.stream().anyMatch(Effect.Reload.class::isInstance)) {
+            elect(Reason.STORE);
         }
     }
 

@@ -60,7 +60,10 @@ public class AlertsResource {
         Parameters.Rows rows = in.rows();
         AlertQuery query = new AlertQuery(
                 call.query().value("job"),
-                in.choice("kind", Alert.Kind::named, "start_within, done_by, longest, unusual, suspend_after"),
+                in.choice(
+                        "kind",
+                        Alert.Kind::named,
+                        "start_within, done_by, longest, unusual, suspend_after, quarantine"),
                 AlertQuery.states(
                         in.choice("state", AlertQuery.State::named, "unacknowledged, acknowledged, closed"),
                         call.query().flag("open")));

@@ -60,6 +60,11 @@ public final class OutcomeMapper {
                     ProblemType.QUEUE_FULL,
                     o -> "The run would have to wait, but job " + o.job()
                             + " has reached its queue_limit, or the whole queue is full."),
+            problem(
+                    Outcome.Quarantined.class,
+                    ProblemType.QUARANTINED,
+                    o -> "Job " + o.job()
+                            + " is quarantined after an internal error; see the leader's log. Saving the job lifts that."),
             problem(Outcome.NotQueued.class, ProblemType.NOT_FOUND, o -> "No run " + o.id() + " waits in the queue."),
             problem(Outcome.JobDisabled.class, ProblemType.JOB_DISABLED, o -> "Job " + o.job() + " is disabled."),
             problem(

@@ -38,6 +38,7 @@ public enum ProblemType {
     HOOK_REFUSED("Webhook refused", 401),
     TOO_MANY_DELIVERIES("Too many deliveries", 429),
     RUN_SKIPPED("Run was skipped", 409),
+    QUARANTINED("Job is quarantined", 409),
     INVALID_BACKFILL("Backfill is not valid", 400),
     KEY_REUSE("Idempotency key was used before", 422),
     NEEDS_UPGRADE("Not all servers support this", 409),

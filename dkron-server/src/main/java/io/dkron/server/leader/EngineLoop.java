@@ -5,6 +5,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.TimeKeeper;
+import io.dkron.core.engine.WorkFailedException;
 import io.dkron.core.worker.WorkerCall;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -26,9 +27,10 @@ import java.util.function.Supplier;
  * their order, and sleeps until the engine wants to be woken. If too many events wait, requests are refused; outcomes
  * of effects never are.
  *
- * <p>A step that throws is a bug of ours. Then a new engine replaces the old one and reads the store again, and open
- * requests are answered as unavailable. Events on which the engine fails are not tried forever ({@link Suspects}). If
- * it keeps failing, or after an error that makes the process unreliable, {@link #run} throws, and the process must end.
+ * <p>A step that throws is a bug of ours. The engine then reads the store again, and open requests are answered as
+ * unavailable. It contains a failure of one job or request itself ({@link WorkFailedException}); after any other, a new
+ * engine replaces it. Events on which it fails are not tried forever ({@link Suspects}). If failures that it cannot contain
+ * keep coming, or after an error that makes the process unreliable, {@link #run} throws, and the process must end.
  */
 public final class EngineLoop implements Runnable {
     /** Maximum number of waiting requests and reports. */
@@ -228,6 +230,12 @@ public final class EngineLoop implements Runnable {
     private void step(Event event) {
         try {
             brain.step(event).forEach(performers::perform);
+        } catch (WorkFailedException e) {
+            if (event instanceof Event.Command asked) {
+                suspects.failedOn(asked, e.owner().isEmpty());
+            }
+            LOG.log(Level.ERROR, "engine failed on " + e.getMessage() + "; it reads the store again", e.getCause());
+            reload(e.getCause());
         } catch (RuntimeException | Error e) {
             suspects.failedOn(event);
             if (event instanceof Event.Reported reported) {
@@ -255,18 +263,19 @@ public final class EngineLoop implements Runnable {
                     failure);
         }
         LOG.log(Level.ERROR, "engine failed on " + on + "; it restarts and reads the store again", failure);
-        restart(failure.toString());
-    }
-
-    private void restart(String reason) {
-        requests.answerAll("internal error: " + reason);
         brain = brains.get();
-        wakeAt = Instant.MAX;
-        performers.perform(new Effect.Reload(reason));
+        reload(failure);
         if (members != null) {
             Event.Members known = members;
             tell(now -> new Event.Members(now, known.members()));
         }
+    }
+
+    /** All open requests get the reason, so it omits the message, which may be about another caller's job. */
+    private void reload(Throwable failure) {
+        requests.answerAll("internal error: " + failure.getClass().getName());
+        wakeAt = Instant.MAX;
+        performers.perform(new Effect.Reload(failure.toString()));
     }
 
     private long deadline() {

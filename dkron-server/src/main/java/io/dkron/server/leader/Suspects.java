@@ -1,8 +1,10 @@
 package io.dkron.server.leader;
 
+import io.dkron.core.engine.CommandTypes;
 import io.dkron.core.engine.Event;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
+import io.dkron.core.job.JobName;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +18,21 @@ import java.util.Map;
 final class Suspects {
     private static final int KEPT = 1_000;
     private static final int TRIES = 2;
+    private static final int MAX_IN_SERIES = 3;
+
+    /** Similar requests within one minute. A script sends each with a new id, and each failure costs a takeover. */
+    private record Series(Class<?> type, String caller, String subject, long minute) {
+        static Series of(Event.Command asked) {
+            String subject = asked instanceof Event.Work work
+                    ? work.work().kind() + " " + work.work().app()
+                    : CommandTypes.of(asked).job(asked).map(JobName::value).orElse("");
+            return new Series(
+                    asked.getClass(),
+                    asked.request().caller().name(),
+                    subject,
+                    asked.now().getEpochSecond() / 60);
+        }
+    }
 
     private final Map<Object, Integer> failed = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -29,10 +46,17 @@ final class Suspects {
     /** The engine failed on this event. */
     void failedOn(Event event) {
         if (event instanceof Event.Command asked) {
-            failed.put(asked.request().id(), TRIES);
+            failedOn(asked, true);
         } else if (event instanceof Event.Reported reported) {
             boolean alone = reported.reports().size() == 1;
             reported.reports().forEach(report -> failed.merge(report.key(), 1, (a, b) -> alone ? a + b : a));
+        }
+    }
+
+    /** @param certain false if work that merely fell due at the same moment may be the cause */
+    void failedOn(Event.Command asked, boolean certain) {
+        if (failed.merge(asked.request().id(), certain ? TRIES : 1, Integer::sum) >= TRIES) {
+            failed.merge(Series.of(asked), 1, Integer::sum);
         }
     }
 
@@ -42,7 +66,9 @@ final class Suspects {
             return List.of(event);
         }
         if (event instanceof Event.Command asked) {
-            return failed.containsKey(asked.request().id()) ? List.of() : List.of(event);
+            boolean refused = failed.getOrDefault(asked.request().id(), 0) >= TRIES
+                    || failed.getOrDefault(Series.of(asked), 0) >= MAX_IN_SERIES;
+            return refused ? List.of() : List.of(event);
         }
         if (!(event instanceof Event.Reported reported)
                 || reported.reports().stream().noneMatch(r -> failed.containsKey(r.key()))) {

@@ -112,6 +112,12 @@ final class GenericOutcomes {
                     in -> new Outcome.QueueFull(new JobName(Json.text(in, "job"))),
                     o -> new Outcome.CapacityExceeded("The queue is full.")),
             new Codec<>(
+                    "quarantined",
+                    Outcome.Quarantined.class,
+                    o -> Map.of("job", o.job().value()),
+                    in -> new Outcome.Quarantined(new JobName(Json.text(in, "job"))),
+                    o -> new Outcome.AccessRefused("the job is quarantined")),
+            new Codec<>(
                     "not-queued",
                     Outcome.NotQueued.class,
                     o -> Map.of("id", o.id()),

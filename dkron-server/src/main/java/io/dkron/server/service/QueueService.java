@@ -5,6 +5,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -80,8 +81,12 @@ public final class QueueService {
         Collection<Suspension> suspensions =
                 records.all(StoredKinds.SUSPENSIONS).values();
         return snapshot()
-                .items(job -> Suspension.afterFailures(job).isPresent()
-                        || suspensions.stream().anyMatch(each -> each.covers(job.definition())));
+                .items(
+                        job -> Suspension.isSuspended(job, suspensions),
+                        job -> records.find(
+                                        StoredKinds.QUARANTINE,
+                                        WorkOwner.of(job.name()).key())
+                                .isPresent());
     }
 
     /** The job whose run waits under this id. */

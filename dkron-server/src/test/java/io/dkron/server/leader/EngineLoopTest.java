@@ -7,6 +7,8 @@ import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
+import io.dkron.core.engine.WorkFailedException;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
@@ -16,12 +18,15 @@ import io.dkron.core.job.JobName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -168,6 +173,36 @@ class EngineLoopTest {
         assertThat(ask("a")).isEqualTo(new Outcome.PauseSet(true));
         assertThat(taken).contains("a", "c").doesNotContain("bad");
         assertThat(brains).hasValue(3);
+    }
+
+    @Test
+    void p36FailuresThatTheEngineContainsNeitherReplaceNorEndIt() {
+        brain = event -> {
+            if (event instanceof Event.Tick) {
+                throw WorkFailedException.of(Optional.of(WorkOwner.of(new JobName("bad"))), new ArithmeticException());
+            }
+            return paused(event);
+        };
+        start();
+        for (int i = 0; i < 2 * Failures.MOST; i++) {
+            loop.tell(Event.Tick::new);
+        }
+
+        assertThat(ask("a")).isEqualTo(new Outcome.PauseSet(true));
+        assertThat(performed).hasSize(2 * Failures.MOST).hasOnlyElementsOfType(Effect.Reload.class);
+        assertThat(brains).hasValue(1);
+    }
+
+    @Test
+    void aFailingRequestWithEverNewIdsIsTriedThreeTimesAMinute() {
+        Suspects suspects = new Suspects();
+        BiFunction<Integer, String, Event.Command> run = (second, job) -> new Event.Run(
+                Instant.ofEpochSecond(second), Request.system("r" + second, false), new JobName(job), false);
+        IntStream.range(0, 3).forEach(second -> suspects.failedOn(run.apply(second, "bad")));
+
+        assertThat(suspects.toTry(run.apply(3, "bad"))).isEmpty();
+        assertThat(suspects.toTry(run.apply(4, "good"))).hasSize(1);
+        assertThat(suspects.toTry(run.apply(60, "bad"))).hasSize(1);
     }
 
     @Test

@@ -88,6 +88,7 @@ class ForwardMessagesTest {
                 new Outcome.RunStarted(job(), 9),
                 new Outcome.RunQueued(JOB, "0123456789abcdef"),
                 new Outcome.QueueFull(JOB),
+                new Outcome.Quarantined(JOB),
                 new Outcome.Delivered(EngineSamples.delivery()),
                 new Outcome.BackfillStored(EngineSamples.backfill()),
                 new Outcome.BackfillPlanned(

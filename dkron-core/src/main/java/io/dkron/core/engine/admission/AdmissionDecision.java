@@ -29,6 +29,8 @@ public sealed interface AdmissionDecision {
         INACTIVE,
         /** The job is suspended, and no client asked for the run. */
         SUSPENDED,
+        /** The job is quarantined. */
+        QUARANTINED,
         /** Every node that matches the job is cordoned. */
         CORDONED,
         /** The run would have to wait, but its job or the whole queue has no room for it. */

@@ -1,6 +1,7 @@
 package io.dkron.core.engine.admission;
 
 import io.dkron.core.engine.Timetable;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.QueueListener.Cause;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.MissedRunReporter;
@@ -194,8 +195,9 @@ public final class QueueDispatcher {
     }
 
     private void recount(JobName job) {
-        Collection<RunGroup> groups =
-                jobs.find(job).map(entry -> entry.groups().values()).orElse(List.of());
+        Collection<RunGroup> groups = jobs.find(job).map(entry -> entry.groups().values()).orElse(List.of()).stream()
+                .filter(group -> jobs.quarantine().holdsSlots(job, group))
+                .toList();
         usage.recount(job, groups).forEach(scheduler::freed);
     }
 
@@ -207,8 +209,16 @@ public final class QueueDispatcher {
         }
     }
 
+    /** The runs of a quarantined job stay queued, but neither start nor expire. */
+    private Optional<JobQueue> activeQueue(JobName job) {
+        return queue.of(job).filter(any -> !jobs.quarantine().contains(job));
+    }
+
     private void index(JobEntry entry) {
-        Optional<JobQueue> waiting = queue.of(entry.name());
+        WorkOwner.of(entry.name()).run(() -> index(entry, activeQueue(entry.name())));
+    }
+
+    private void index(JobEntry entry, Optional<JobQueue> waiting) {
         entry.setQueuedDue(waiting.flatMap(own -> own.first(Lane.IN_TURN))
                 .map(QueuedRun::run)
                 .filter(run -> !run.isRequested())
@@ -217,6 +227,7 @@ public final class QueueDispatcher {
                 entry,
                 waiting.flatMap(own -> own.candidate(
                                 jobs.isSuspended(entry) || entry.definition().disabledOrRetired()))
+                        .filter(run -> !jobs.quarantine().contains(WorkOwner.of(run.run())))
                         .filter(any -> !runs.placement().allCordoned(entry.definition())));
         timeouts.set(
                 entry.name(),
@@ -245,7 +256,7 @@ public final class QueueDispatcher {
         } else if (!toReview.isEmpty()) {
             JobName job = toReview.iterator().next();
             toReview.remove(job);
-            queue.of(job).ifPresent(waiting -> judge(waiting, now));
+            activeQueue(job).ifPresent(waiting -> WorkOwner.of(job).run(() -> judge(waiting, now)));
         } else {
             Optional<QueuedRun> late = timeouts.pollDue(now).flatMap(queue::of).flatMap(JobQueue::firstToExpire);
             late.ifPresent(run -> drop(run, Cause.TIMED_OUT, now));
@@ -296,7 +307,7 @@ public final class QueueDispatcher {
 
     private boolean startOne(Instant now) {
         Optional<SlotScheduler.Candidate> next = scheduler.next();
-        next.ifPresent(candidate -> start(candidate.run(), false, now));
+        next.ifPresent(candidate -> WorkOwner.of(candidate.run().run()).call(() -> start(candidate.run(), false, now)));
         return next.isPresent();
     }
 
@@ -347,8 +358,10 @@ public final class QueueDispatcher {
 
     /** Records in the present step that the run did not happen. */
     void miss(JobEntry entry, PendingRun run, Reason reason, Instant now) {
-        misses.missed(entry, new Timetable.Span(1, run.dueAt(), run.dueAt()), reason, now);
-        writes.put(entry.job());
+        jobs.quarantine().guardRecords(entry.name(), () -> {
+            misses.missed(entry, new Timetable.Span(1, run.dueAt(), run.dueAt()), reason, now);
+            writes.put(entry.job());
+        });
         if (reason == Reason.SUSPENDED) {
             new RunWatch(jobs, writes).excuseChain(entry);
         }

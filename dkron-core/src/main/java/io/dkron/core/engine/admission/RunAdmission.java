@@ -1,5 +1,6 @@
 package io.dkron.core.engine.admission;
 
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.placement.Placement;
@@ -55,7 +56,7 @@ public final class RunAdmission {
     /** Judges the run, and changes nothing. */
     public AdmissionDecision decide(JobEntry entry, PendingRun run, Instant now) {
         dispatcher.refresh();
-        return decide(entry, run, laneOf(run), now);
+        return WorkOwner.of(run).call(() -> decide(entry, run, laneOf(run), now));
     }
 
     private static Lane laneOf(PendingRun run) {
@@ -89,6 +90,9 @@ public final class RunAdmission {
     }
 
     private Optional<AdmissionDecision.Skip> reasonToSkip(JobEntry entry, PendingRun run, Lane lane, Instant now) {
+        if (jobs.quarantine().contains(entry.name())) {
+            return Optional.of(AdmissionDecision.Skip.QUARANTINED);
+        }
         if (run.isRequested()) {
             return Optional.of(AdmissionDecision.Skip.NO_TARGET)
                     .filter(any ->
@@ -131,16 +135,16 @@ public final class RunAdmission {
      * stored as pending.
      */
     public AdmissionResult submit(JobEntry entry, PendingRun run, Instant now) {
-        return submit(entry, run, laneOf(run), now);
+        return WorkOwner.of(run).call(() -> submit(entry, run, laneOf(run), now));
     }
 
     /** As {@link #submit}, for a manual run that waits for its job's other runs if they may not overlap. */
     public AdmissionResult submitInTurn(JobEntry entry, PendingRun run, Instant now) {
-        return submit(entry, run, Lane.IN_TURN, now);
+        return WorkOwner.of(run).call(() -> submit(entry, run, Lane.IN_TURN, now));
     }
 
     private AdmissionResult submit(JobEntry entry, PendingRun asked, Lane lane, Instant now) {
-        PendingRun run = asked.withDefaults(entry.definition());
+        PendingRun run = jobs.quarantine().contains(entry.name()) ? asked : asked.withDefaults(entry.definition());
         dispatcher.refresh();
         if (queue.of(entry.name()).isPresent() && queue.find(run.id()).isPresent()) {
             return new AdmissionResult.Queued(run.id());
@@ -204,18 +208,20 @@ public final class RunAdmission {
     }
 
     private void skip(JobEntry entry, PendingRun run, AdmissionDecision.Skip reason, Instant now) {
+        if (run.trigger() == Trigger.MANUAL) {
+            return; // that request is refused, and changes nothing
+        }
         if (reason == AdmissionDecision.Skip.OVERLAP) {
             dispatcher.miss(entry, run, Reason.FORBID, now);
         } else if (reason == AdmissionDecision.Skip.SUSPENDED) {
             dispatcher.miss(entry, run, Reason.SUSPENDED, now);
+
         } else if (reason == AdmissionDecision.Skip.CORDONED) {
-            if (run.trigger() != Trigger.MANUAL) { // that request is refused, and changes nothing
-                dispatcher.miss(entry, run, Reason.CORDONED, now);
-            }
+            dispatcher.miss(entry, run, Reason.CORDONED, now);
+        } else if (reason == AdmissionDecision.Skip.QUARANTINED) {
+            dispatcher.miss(entry, run, Reason.QUARANTINED, now);
         } else if (reason == AdmissionDecision.Skip.QUEUE_FULL) {
-            if (run.trigger() != Trigger.MANUAL) { // that request is refused, and changes nothing
-                dispatcher.miss(entry, run, Reason.QUEUE_FULL, now);
-            }
+            dispatcher.miss(entry, run, Reason.QUEUE_FULL, now);
         } else if (reason == AdmissionDecision.Skip.INACTIVE) {
             writes.info(
                     "dependent not started: it is disabled, or outside starts_at and expires_at job=" + entry.name());

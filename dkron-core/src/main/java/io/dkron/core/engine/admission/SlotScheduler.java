@@ -1,5 +1,6 @@
 package io.dkron.core.engine.admission;
 
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.job.JobDefinition;
@@ -195,7 +196,7 @@ final class SlotScheduler {
             if (line == null) {
                 return Optional.empty();
             }
-            if (canStart(line)) {
+            if (WorkOwner.of(line.candidates.first().entry().name()).call(() -> canStart(line))) {
                 line.waitedAt.clear();
                 move(line, line.demand.pools().keySet(), false);
                 return Optional.of(line.candidates.first());

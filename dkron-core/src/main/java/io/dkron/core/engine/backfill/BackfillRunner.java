@@ -2,6 +2,7 @@ package io.dkron.core.engine.backfill;
 
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.AdmissionResult;
 import io.dkron.core.engine.admission.QueueListener;
 import io.dkron.core.engine.admission.RunAdmission;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * Moves the cursors of backfills. An instant is submitted in the step that moves the cursor past it, and its outcome is
@@ -48,13 +50,24 @@ public final class BackfillRunner implements QueueListener {
     public void recover(boolean afterRollback, Instant now) {
         registry.deleteUnless(backfill -> jobOf(backfill).isPresent());
         for (String id : registry.active()) {
-            if (afterRollback) { // the cursor went back too, so its next instants may have run (protocol P14)
-                stop(id, "the store went back in time", now);
-            } else if (!InputLimits.isRunnable(registry.plan(id).get(0))) { // older versions accepted it
-                stop(id, "its instants must be " + InputLimits.RUNNABLE, now);
-            }
+            WorkOwner owner = WorkOwner.of(registry.find(id).orElseThrow());
+            jobs.quarantine()
+                    .guard(owner, () -> reasonToStop(owner, afterRollback).ifPresent(why -> stop(id, why, now)));
             writes.endStep();
         }
+    }
+
+    private Optional<String> reasonToStop(WorkOwner backfill, boolean afterRollback) {
+        if (afterRollback) { // the cursor went back too, so its next instants may have run (protocol P14)
+            return Optional.of("the store went back in time");
+        }
+        if (jobs.quarantine()
+                .contains(backfill)) { // for good: by the time of a save, another one may have done its work
+            return Optional.of("quarantined after an internal error");
+        }
+        return InputLimits.isRunnable(registry.plan(backfill.id()).get(0))
+                ? Optional.empty()
+                : Optional.of("its instants must be " + InputLimits.RUNNABLE); // older versions accepted it
     }
 
     /** Submits nothing more, as another node may lead by now. */
@@ -79,7 +92,12 @@ public final class BackfillRunner implements QueueListener {
     }
 
     private boolean submitNext(Backfill backfill, Instant now) {
-        Optional<JobEntry> ready = backfill.wantsMore() ? jobOf(backfill).filter(this::canRun) : Optional.empty();
+        WorkOwner owner = WorkOwner.of(backfill);
+        return backfill.wantsMore() && !jobs.quarantine().contains(owner) && owner.call(() -> submit(backfill, now));
+    }
+
+    private boolean submit(Backfill backfill, Instant now) {
+        Optional<JobEntry> ready = jobOf(backfill).filter(this::canRun);
         ready.ifPresent(entry -> {
             Instant at = registry.plan(backfill.id()).get(backfill.cursor().next());
             registry.put(backfill.opened(at)); // first, since the run can end within submit
@@ -92,7 +110,10 @@ public final class BackfillRunner implements QueueListener {
 
     /** Without a node every instant would fail at once, so the backfill waits for one. */
     private boolean canRun(JobEntry entry) {
-        return !entry.definition().disabled() && !jobs.isSuspended(entry) && placement.canPlace(entry.definition());
+        return !entry.definition().disabled()
+                && !jobs.isSuspended(entry)
+                && !jobs.quarantine().contains(entry.name())
+                && placement.canPlace(entry.definition());
     }
 
     private static PendingRun run(Backfill backfill, Instant at, Instant now) {
@@ -144,9 +165,8 @@ public final class BackfillRunner implements QueueListener {
         if (run.trigger() == Trigger.BACKFILL) {
             run.input()
                     .backfill()
-                    .flatMap(registry::find)
-                    .ifPresent(backfill -> registry.put(
-                            backfill.dropped(run.input().at().orElseThrow(), registry.plan(backfill.id()))));
+                    .ifPresent(id -> update(
+                            id, backfill -> backfill.dropped(run.input().at().orElseThrow(), registry.plan(id))));
         }
     }
 
@@ -158,7 +178,13 @@ public final class BackfillRunner implements QueueListener {
     }
 
     private void ended(String id, Instant at, boolean success) {
-        registry.find(id).ifPresent(backfill -> registry.put(backfill.ended(at, success)));
+        update(id, backfill -> backfill.ended(at, success));
+    }
+
+    private void update(String id, UnaryOperator<Backfill> change) {
+        registry.find(id)
+                .ifPresent(backfill ->
+                        jobs.quarantine().guard(WorkOwner.of(backfill), () -> registry.put(change.apply(backfill))));
     }
 
     private Optional<JobEntry> jobOf(Backfill backfill) {

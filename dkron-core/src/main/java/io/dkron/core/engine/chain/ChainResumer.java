@@ -5,6 +5,7 @@ import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -45,6 +46,7 @@ public final class ChainResumer {
 
     /** Decides the resume in the present step. {@link ChainRunner#advance} does the rest. */
     public void resume(ChainRunRecords read) {
+        jobs.quarantine().lift(WorkOwner.of(read.run()));
         ChainRun again = read.run().resumed();
         chains.put(chains.load(read), again);
         resumed.remove(again.id());
@@ -58,8 +60,14 @@ public final class ChainResumer {
     void reset(OpenChainRun chain) {
         ResumePlan plan = ResumePlan.of(chain.steps(), jobs);
         plan.reset().forEach(step -> put(chain, step, StepState.WAITING));
-        plan.restart().forEach(step -> put(chain, step, StepState.READY));
+        plan.restart().forEach(step -> put(chain, step, isUnjudged(chain, step) ? StepState.WAITING : StepState.READY));
         chains.put(chain, chain.run().afterReset());
+    }
+
+    /** Its condition may not be met, so it must not start whatever its parents did. */
+    private static boolean isUnjudged(OpenChainRun chain, ChainStep step) {
+        return step.reason().code().equals(StepReason.CHAIN_RUN_QUARANTINED)
+                && !step.job().equals(chain.run().root());
     }
 
     private void put(OpenChainRun chain, ChainStep step, StepState state) {

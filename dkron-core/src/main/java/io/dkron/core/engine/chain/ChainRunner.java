@@ -119,15 +119,15 @@ public final class ChainRunner implements GroupListener, QueueListener {
     public void ended(JobEntry entry, RunGroup group, Instant now) {
         Optional<OpenChainRun> found =
                 chains.waitingFor(entry.state().uid(), group.number()).or(() -> openLate(entry, group));
-        if (found.isEmpty()) {
-            return;
-        }
-        OpenChainRun chain = found.get();
+        found.ifPresent(chain -> jobs.quarantine().guard(chain.owner(), () -> ended(chain, entry, group, now)));
+    }
+
+    private void ended(OpenChainRun chain, JobEntry entry, RunGroup group, Instant now) {
         ParentEnd end = GroupEnds.of(group, !jobs.childrenOf(entry.name()).isEmpty());
         ChainStep step = chain.step(entry.name()).orElseThrow().ended(end, GroupEnds.reason(group), now);
         if (end.state() == StepState.SUCCESS) {
             chains.put(chain, step);
-            follow(new RemainingWork.Follow(entry.name(), step.uid(), group.number(), ""), found, now);
+            follow(new RemainingWork.Follow(entry.name(), step.uid(), group.number(), ""), Optional.of(chain), now);
         } else {
             chains.record(chain, step);
         }
@@ -171,7 +171,7 @@ public final class ChainRunner implements GroupListener, QueueListener {
                 left = new RemainingWork.Follow(work.job(), work.uid(), work.group(), name.value());
                 writes.within(List.of(left), () -> {
                     if (chain.isPresent()) {
-                        followers.judge(chain.get(), child.get(), false, now);
+                        judge(chain.get(), child.get(), false, now);
                     } else {
                         admission.submit(
                                 child.get(),
@@ -211,7 +211,12 @@ public final class ChainRunner implements GroupListener, QueueListener {
     public void advance(Instant now) {
         Optional<OpenChainRun> chain = chains.firstChanged();
         while (chain.isPresent() && !writes.full()) { // the store's answer brings the next call
-            advance(chain.get(), now);
+            OpenChainRun first = chain.get();
+            if (jobs.quarantine().isFrozen(first.owner())) {
+                chains.settled(first);
+            } else {
+                first.owner().run(() -> advance(first, now));
+            }
             writes.endStep();
             chain = chains.firstChanged();
         }
@@ -227,20 +232,40 @@ public final class ChainRunner implements GroupListener, QueueListener {
         } else if (ended.isPresent()) {
             judgeFollowers(chain, ended.get(), now);
         } else if (ready.isPresent()) {
-            withJob(chain, ready.get(), entry -> followers.restart(chain, entry, ready.get(), now));
+            withJob(
+                    chain,
+                    ready.get(),
+                    entry -> unlessQuarantined(chain, entry, () -> followers.restart(chain, entry, ready.get(), now)));
         } else if (chain.isActive()) {
             chains.settled(chain);
         } else if (!chain.waiting().isEmpty()) {
-            withJob(chain, topmostWaiting(chain), entry -> followers.judge(chain, entry, true, now));
+            withJob(chain, topmostWaiting(chain), entry -> judge(chain, entry, true, now));
         } else {
             ChainRun done = chains.close(chain, now);
             endListeners.forEach(listener -> listener.accept(done));
         }
     }
 
+    private void judge(OpenChainRun chain, JobEntry follower, boolean stalled, Instant now) {
+        unlessQuarantined(chain, follower, () -> followers.judge(chain, follower, stalled, now));
+    }
+
+    /** A quarantined chain run skips the jobs that have no verdict yet, so it ends and can be resumed (protocol P36). */
+    private void unlessQuarantined(OpenChainRun chain, JobEntry entry, Runnable decision) {
+        jobs.quarantine().guard(chain.owner(), () -> {
+            ChainStep step = chain.step(entry.name())
+                    .orElseGet(() -> ChainStep.of(entry.job(), StepState.WAITING, StepReason.NONE));
+            if (!jobs.quarantine().contains(chain.owner())) {
+                decision.run();
+            } else if (step.state() == StepState.WAITING || step.state() == StepState.READY) {
+                chains.record(chain, step.become(StepState.SKIPPED, StepReason.of(StepReason.CHAIN_RUN_QUARANTINED)));
+            }
+        });
+    }
+
     private void judgeFollowers(OpenChainRun chain, ChainStep ended, Instant now) {
         for (JobName name : List.copyOf(jobs.childrenOf(ended.job()))) {
-            jobs.find(name).ifPresent(child -> followers.judge(chain, child, false, now));
+            jobs.find(name).ifPresent(child -> judge(chain, child, false, now));
             writes.endStep();
         }
         chains.put(chain, ended.withFollowersDue(false));

@@ -3,6 +3,7 @@ package io.dkron.core.engine.chain;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.job.JobName;
 import java.util.Collection;
 import java.util.Collections;
@@ -27,6 +28,10 @@ final class OpenChainRun {
 
     ChainRun run() {
         return run;
+    }
+
+    WorkOwner owner() {
+        return WorkOwner.of(run);
     }
 
     String id() {

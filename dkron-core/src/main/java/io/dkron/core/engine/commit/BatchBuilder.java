@@ -5,6 +5,7 @@ import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.RemainingWorkJson;
 import io.dkron.core.engine.RequestRecord;
 import io.dkron.core.engine.RequestRecordJson;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
 import java.nio.charset.StandardCharsets;
@@ -164,9 +165,10 @@ final class BatchBuilder {
 
     private byte[] encode(UnitOfWork.Write write) {
         if (write instanceof UnitOfWork.PutJob put) {
-            return layout.jobs().write(put.job());
+            return WorkOwner.of(put.job().name()).call(() -> layout.jobs().write(put.job()));
         } else if (write instanceof UnitOfWork.PutExecution put) {
-            return layout.executions().write(put.execution());
+            return WorkOwner.of(put.execution().job())
+                    .call(() -> layout.executions().write(put.execution()));
         }
         return write instanceof UnitOfWork.PutBytes put ? put.bytes() : new byte[0];
     }

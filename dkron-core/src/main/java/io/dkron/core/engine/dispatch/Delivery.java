@@ -82,7 +82,7 @@ public final class Delivery {
         } else { // in a step of its own, since the caller may still be recording the group
             timers.at(now, later -> {
                 if (orders.contains(order)) {
-                    resend(order, later);
+                    jobs.quarantine().guard(entry.name(), () -> resend(order, later));
                 }
             });
         }
@@ -105,7 +105,7 @@ public final class Delivery {
         for (Handover handover : event.handovers()) {
             Optional<OpenOrder> sent = orders.find(handover.key()).filter(o -> !o.asking());
             if (event.term() == context.fence().term() && sent.isPresent()) {
-                handed(sent.get(), handover, event.now());
+                jobs.quarantine().guard(sent.get().order.job(), () -> handed(sent.get(), handover, event.now()));
                 writes.endStep();
             }
         }
@@ -140,7 +140,7 @@ public final class Delivery {
         }
         timers.at(now.plus(AGAIN), later -> {
             if (orders.contains(sent) && !sent.asking()) {
-                resend(sent, later);
+                jobs.quarantine().guard(sent.order.job(), () -> resend(sent, later));
             }
         });
     }

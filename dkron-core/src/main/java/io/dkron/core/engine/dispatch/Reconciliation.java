@@ -92,7 +92,8 @@ public final class Reconciliation {
     public void returned(String node, List<Execution> runs, Instant now) {
         for (Execution execution : runs) {
             if (!orders.contains(execution.key()) && members.journalReplaced(execution)) {
-                jobs.find(execution.job()).ifPresent(entry -> doubt(entry, execution, now));
+                jobs.find(execution.job())
+                        .ifPresent(entry -> jobs.quarantine().guard(entry.name(), () -> doubt(entry, execution, now)));
             }
         }
         orders.askAgain(node);
@@ -135,11 +136,13 @@ public final class Reconciliation {
                 orders.ask(event.node()); // it became unclear only after the agent had been asked
                 continue;
             }
-            if (Unreadable.is(order.key())) {
-                decideUnreadable(order, known, event);
-            } else {
-                decide(order, known.contains(order.key()), event);
-            }
+            jobs.quarantine().guard(order.order.job(), () -> {
+                if (Unreadable.is(order.key())) {
+                    decideUnreadable(order, known, event);
+                } else {
+                    decide(order, known.contains(order.key()), event);
+                }
+            });
             writes.endStep();
         }
     }

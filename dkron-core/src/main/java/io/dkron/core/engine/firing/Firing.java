@@ -1,6 +1,7 @@
 package io.dkron.core.engine.firing;
 
 import io.dkron.core.engine.Timetable.Span;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.AdmissionDecision;
 import io.dkron.core.engine.admission.PendingRuns;
 import io.dkron.core.engine.admission.RunAdmission;
@@ -70,11 +71,11 @@ public final class Firing {
             if (due.isEmpty()) {
                 return;
             }
-            if (jobs.isSuspended(due.get())) {
-                missSuspended(due.get(), now);
-            } else {
-                fire(due.get(), now);
-            }
+            JobEntry entry = due.get();
+            held(entry)
+                    .ifPresentOrElse(
+                            reason -> miss(entry, now, reason),
+                            () -> WorkOwner.of(entry.name()).run(() -> fire(entry, now)));
             writes.endStep();
         }
     }
@@ -86,10 +87,11 @@ public final class Firing {
 
     /** Decides on all instants of this job that are due by now, before its schedule changes. */
     public void upTo(JobEntry entry, Instant now) {
-        if (jobs.isSuspended(entry)) {
-            missSuspended(entry, now);
+        Optional<Reason> held = held(entry);
+        if (held.isPresent()) {
+            miss(entry, now, held.get());
         } else if (entry.state().next().filter(n -> !n.isAfter(now)).isPresent()) {
-            decide(entry, now, now);
+            WorkOwner.of(entry.name()).run(() -> decide(entry, now, now));
         }
     }
 
@@ -99,7 +101,7 @@ public final class Firing {
      */
     public void beforeSave(JobEntry entry, JobDefinition saved, boolean retimed, Instant now) {
         Duration delay = Jitter.delay(entry.definition());
-        if (!delay.isZero() && saved.disabled() && !jobs.isSuspended(entry)) {
+        if (!delay.isZero() && saved.disabled() && held(entry).isEmpty()) {
             miss(entry, now, Reason.CANCELLED); // who disables a job does not want it to start at once
         } else if (retimed || !delay.equals(Jitter.delay(saved)) || (delay.isZero() && !waits(entry))) {
             upTo(entry, now);
@@ -111,7 +113,19 @@ public final class Firing {
         miss(entry, through, Reason.SUSPENDED);
     }
 
+    /** Why the job's instants are missed at present; empty if they fire. */
+    private Optional<Reason> held(JobEntry entry) {
+        if (jobs.isSuspended(entry)) {
+            return Optional.of(Reason.SUSPENDED);
+        }
+        return jobs.quarantine().contains(entry.name()) ? Optional.of(Reason.QUARANTINED) : Optional.empty();
+    }
+
     private void miss(JobEntry entry, Instant through, Reason reason) {
+        jobs.quarantine().guardRecords(entry.name(), () -> recordMissed(entry, through, reason));
+    }
+
+    private void recordMissed(JobEntry entry, Instant through, Reason reason) {
         Optional<Instant> next = entry.state().next().filter(due -> !due.isAfter(through));
         if (next.isEmpty()) {
             return;

@@ -187,6 +187,7 @@ public final class Saving {
             return jobs.add(merged, KeptIds.none());
         }
         jobs.change(stored.get(), merged);
+        jobs.liftQuarantine(stored.get(), now);
         stored.get().unsettled().forEach(e -> lostNodes.expire(e));
         if (definition.disabled()) {
             cancelWaiting(stored.get(), now);

@@ -8,10 +8,13 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.Timetable;
+import io.dkron.core.engine.WorkFailedException;
 import io.dkron.core.engine.firing.ClockRules;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
+import io.dkron.core.engine.state.Quarantine;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.MissedFirings;
 import io.dkron.core.store.Layout;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,9 +41,12 @@ public final class LeaderEngine implements Engine {
     private final Map<String, List<Event.Command>> open = new LinkedHashMap<>(); // requests without an answer, by id
     private List<Event.Command> again = List.of(); // requests that the next leadership decides again
     private final Rollback rollback = new Rollback();
+    private final FaultTracker faults = new FaultTracker();
+    private Quarantine quarantine = new Quarantine(List.of(), owner -> {});
     private Optional<Leadership> leadership = Optional.empty();
     private Optional<Instant> wake = Optional.empty();
     private Instant latest = Instant.MIN; // the newest time of a leadership that this node has not lost since
+    private Optional<MissedFirings.Reason> openGap = Optional.empty(); // of a takeover that failed
     private long sequence;
     private long tickets;
     private int outbox;
@@ -67,6 +73,40 @@ public final class LeaderEngine implements Engine {
 
     @Override
     public List<Effect> step(Event event) {
+        try {
+            List<Effect> effects = decide(event);
+            if (event instanceof Event.Elected || event instanceof Event.Deposed) {
+                openGap = Optional.empty();
+            }
+            return effects;
+        } catch (WorkFailedException e) {
+            boolean contained = e.owner()
+                    .map(owner ->
+                            faults.failed(owner, versionOf(owner.job(), event), e.getCause(), quarantine, event.now()))
+                    .orElse(true);
+            if (event instanceof Event.Elected elected) { // or the next takeover would not know of a rollback (P14)
+                openGap = Optional.of(gapOf(elected.takeover()));
+            }
+            leadership = Optional.empty(); // the step may have changed half of its state
+            wake = Optional.empty();
+            open.clear();
+            again = List.of();
+            throw contained ? e : new IllegalStateException("the quarantine does not contain this failure", e);
+        }
+    }
+
+    private MissedFirings.Reason gapOf(Takeover takeover) {
+        return openGap.filter(any -> takeover.gap() != MissedFirings.Reason.ROLLBACK)
+                .orElse(takeover.gap());
+    }
+
+    private String versionOf(JobName job, Event failed) {
+        return failed instanceof Event.Elected elected
+                ? FaultTracker.versions(elected.takeover()).getOrDefault(job, "")
+                : leadership.flatMap(now -> now.versionOf(job)).orElse("");
+    }
+
+    private List<Effect> decide(Event event) {
         List<Effect> effects = new ArrayList<>();
         if (event instanceof Event.Elected elected) {
             elected(elected, effects);
@@ -119,7 +159,7 @@ public final class LeaderEngine implements Engine {
         if (event instanceof Event.Committed done) {
             effects.addAll(now.committed(done));
             Optional<Effect.Reload> unproven = reload(effects);
-            if (unproven.isPresent()) { // the store lost a term: this leader must do nothing more
+            if (unproven.isPresent()) { // the store lost a term, or frozen runs need a takeover: do nothing more
                 answered(effects);
                 lose(unproven.get().reason(), effects);
                 return;
@@ -154,7 +194,11 @@ public final class LeaderEngine implements Engine {
 
     private void ask(Leadership now, Event.Command asked, Instant at) {
         open.computeIfAbsent(asked.request().id(), id -> new ArrayList<>()).add(asked);
-        now.ask(asked, at);
+        try {
+            now.ask(asked, at);
+        } catch (RuntimeException | StackOverflowError e) {
+            throw WorkFailedException.of(Optional.empty(), e);
+        }
     }
 
     /** The batch is not stored, or its outcome is unknown: drops the state in memory, and reads the store again. */
@@ -195,8 +239,9 @@ public final class LeaderEngine implements Engine {
         end("the leadership began anew", effects);
         Takeover takeover = event.takeover();
         LeaderContext context =
-                new LeaderContext(settings, layout, random, takeover.record().fence(), event.now(), takeover.gap());
-        Leadership begun = new Leadership(context, takeover, members, timetables, uids, () -> ++tickets);
+                new LeaderContext(settings, layout, random, takeover.record().fence(), event.now(), gapOf(takeover));
+        quarantine = faults.quarantine(takeover, event.now());
+        Leadership begun = new Leadership(context, takeover, quarantine, members, timetables, uids, () -> ++tickets);
         leadership = Optional.of(begun);
         effects.add(begun.publishAll());
         effects.addAll(rollback.over(begun.progress()));

@@ -55,6 +55,7 @@ import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.ManagedRecords;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.MemoryLimit;
+import io.dkron.core.engine.state.Quarantine;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.engine.state.Timers;
@@ -84,6 +85,7 @@ final class LeaderParts {
     final RequestMemory memory = new RequestMemory();
     final Timers timers = new Timers();
     final Jobs jobs;
+    final QuarantineRecorder quarantines;
     final Outbox outbox;
     final Retention retention;
     final Runs runs;
@@ -109,6 +111,7 @@ final class LeaderParts {
     LeaderParts(
             LeaderContext context,
             Takeover takeover,
+            Quarantine quarantine,
             Members members,
             Timetable.Factory timetables,
             Supplier<String> uids,
@@ -124,7 +127,9 @@ final class LeaderParts {
                 records.all(StoredKinds.CALENDARS),
                 records.all(StoredKinds.SUSPENSIONS),
                 new MemoryLimit(settings.jobsHeap(), members),
+                quarantine,
                 commits);
+        quarantines = new QuarantineRecorder(jobs, commits);
         outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
@@ -146,6 +151,7 @@ final class LeaderParts {
         queue = new QueueDispatcher(
                 context, jobs, commits, runs, records.all(StoredKinds.POOLS), misses, () -> commits.found(QUEUES));
         commits.onJobWrite(queue::jobChanged);
+        quarantine.onSlotsFreed(queue::jobChanged);
         admission = new RunAdmission(context, jobs, commits, runs.placement(), pending, queue);
         chains = new ChainRunner(takeover, jobs, commits, sizes, admission);
         admission.listen(chains);

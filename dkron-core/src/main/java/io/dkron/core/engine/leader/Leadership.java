@@ -7,13 +7,16 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.Timetable;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.firing.ClockRules;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
+import io.dkron.core.engine.state.Quarantine;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.queue.QueuedRun;
 import java.time.Instant;
 import java.util.Comparator;
@@ -41,13 +44,14 @@ final class Leadership {
     Leadership(
             LeaderContext context,
             Takeover takeover,
+            Quarantine quarantine,
             Members members,
             Timetable.Factory timetables,
             Supplier<String> uids,
             LongSupplier tickets) {
         this.context = context;
         this.uids = uids;
-        parts = new LeaderParts(context, takeover, members, timetables, uids, tickets);
+        parts = new LeaderParts(context, takeover, quarantine, members, timetables, uids, tickets);
     }
 
     /** Goes on with what an earlier leader left unfinished. */
@@ -64,6 +68,7 @@ final class Leadership {
                         parts.removal,
                         parts.outbox)
                 .run(clock);
+        parts.quarantines.recover(takeover.records(StoredKinds.QUARANTINE).values());
         parts.queue.recover(
                 takeover.records(StoredKinds.QUEUED_RUNS).values(),
                 mayHaveStarted(takeover),
@@ -107,7 +112,7 @@ final class Leadership {
         } else if (event instanceof Event.ExecutionRead read) {
             parts.outbox.executionRead(read);
         } else if (event instanceof Event.ExecutionsListed listed) {
-            parts.retention.listed(listed);
+            WorkOwner.of(listed.job()).run(() -> parts.retention.listed(listed));
         } else if (event instanceof Event.ListFailed failed) {
             parts.retention.failed(failed);
         } else if (event instanceof Event.MemberRemoved removed) {
@@ -191,6 +196,7 @@ final class Leadership {
             parts.queue.dispatch(now);
             parts.workers.settle(now);
         }
+        parts.quarantines.deleteLifted();
         parts.alerts.elapse(now);
         parts.commits.forgetRequests(now);
     }
@@ -219,6 +225,10 @@ final class Leadership {
     /** The newest commit that this leader knows. */
     Progress progress() {
         return parts.commits.progress();
+    }
+
+    Optional<String> versionOf(JobName job) {
+        return parts.jobs.find(job).map(entry -> entry.job().version());
     }
 
     int load(String node) {

@@ -75,11 +75,13 @@ final class Recovery {
         for (JobEntry entry : jobs.all().stream()
                 .sorted(java.util.Comparator.comparing(JobEntry::name))
                 .toList()) {
-            if (entry.state().anchor().equals(Instant.EPOCH)) { // only Dkron 1.x writes jobs without an anchor
-                convert(entry, now);
-            }
-            steps.adjust(entry);
-            resume(entry, now);
+            jobs.quarantine().guard(entry.name(), () -> {
+                if (entry.state().anchor().equals(Instant.EPOCH)) { // only Dkron 1.x writes jobs without an anchor
+                    convert(entry, now);
+                }
+                steps.adjust(entry);
+                resume(entry, now);
+            });
             commits.endStep();
         }
         steps.finish();
@@ -103,7 +105,7 @@ final class Recovery {
 
     private void finish(JobEntry entry, RemainingWork work, Instant now) {
         if (work instanceof RemainingWork.Start start) {
-            runs.groups().complete(entry, start, now);
+            jobs.quarantine().guardRecords(entry.name(), () -> runs.groups().complete(entry, start, now));
         } else if (work instanceof RemainingWork.Follow follow) {
             chains.follow(follow, now);
         } else if (work instanceof RemainingWork.Remove remove

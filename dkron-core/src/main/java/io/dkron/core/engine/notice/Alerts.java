@@ -1,16 +1,21 @@
 package io.dkron.core.engine.notice;
 
+import io.dkron.core.engine.WorkFault;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.job.Alert;
+import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.MissedFirings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +28,8 @@ public final class Alerts {
 
     /** How long the message about a late start waits for the run's end, so that no all-clear follows a quick failure. */
     private static final Duration AWAIT_ENDING = Duration.ofSeconds(5);
+
+    private static final int MAX_NAMED = 3;
 
     private final Jobs jobs;
     private final Writes writes;
@@ -50,7 +57,8 @@ public final class Alerts {
             return;
         }
         for (Optional<JobEntry> due = jobs.pollLook(now); due.isPresent(); due = jobs.pollLook(now)) {
-            look(due.get(), now);
+            JobEntry entry = due.get();
+            jobs.quarantine().guardRecords(entry.name(), () -> look(entry, now));
             writes.endStep();
         }
     }
@@ -63,8 +71,10 @@ public final class Alerts {
             }
             watches.excuse(entry, now);
         }
-        WatchRules rules = new WatchRules(entry, now);
-        watches.set(entry, rules.elapsed());
+        Optional<WatchRules> rules = Optional.of(new WatchRules(entry, now))
+                .filter(any -> !jobs.quarantine().contains(entry.name()));
+        rules.ifPresent(own -> watches.set(entry, own.elapsed()));
+        watches.set(entry, withQuarantine(entry, now));
         List<Alert> alerts = new ArrayList<>(entry.state().watch().alerts());
         for (int i = 0; i < alerts.size(); i++) {
             while (alerts.get(i).isUntold() && heldUntil(alerts.get(i), now).isEmpty()) {
@@ -78,9 +88,32 @@ public final class Alerts {
         jobs.lookAt(
                 entry,
                 Stream.concat(
-                                rules.nextLimit().stream(),
+                                rules.flatMap(WatchRules::nextLimit).stream(),
                                 alerts.stream().flatMap(alert -> heldUntil(alert, now).stream()))
                         .min(Instant::compareTo));
+    }
+
+    /** One open alert names all that is quarantined of the job. If that changes, a new alert replaces it. */
+    private JobWatch withQuarantine(JobEntry entry, Instant now) {
+        JobWatch watch = entry.state().watch();
+        List<WorkFault> faults = jobs.quarantine().of(entry.name());
+        if (faults.isEmpty()) {
+            return watch.good(Alert.Kind.QUARANTINE, now);
+        }
+        String text = faults.stream()
+                .map(WorkFault::owner)
+                .map(owner -> owner.kind() == WorkOwner.Kind.JOB
+                        ? "is quarantined"
+                        : "has the quarantined " + owner.kind().text() + " " + owner.id())
+                .sorted(Comparator.reverseOrder())
+                .limit(MAX_NAMED)
+                .collect(Collectors.joining(" and ", "", " after an internal error; saving the job lifts that"));
+        return watch.changing(
+                        Alert.Kind.QUARANTINE,
+                        alert -> alert.text().equals(text)
+                                ? alert
+                                : alert.closedAt(now).withTold(2))
+                .broken(Alert.Kind.QUARANTINE, text, now);
     }
 
     /** Until when the alert's closing message waits; empty if it does not. */

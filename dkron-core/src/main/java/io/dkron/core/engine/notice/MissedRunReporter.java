@@ -72,6 +72,7 @@ public final class MissedRunReporter {
         JobWatch watch = entry.state().watch();
         if (span.count() == 0
                 || reason.isIntended()
+                || reason == Reason.QUARANTINED // its alert says so
                 || isReported(watch, span, now)
                 || continuesCordon(entry, span)
                 || continuesBacklog(watch, reason, now)) {
@@ -170,6 +171,7 @@ public final class MissedRunReporter {
             case CORDONED -> "all its nodes were cordoned";
             case QUEUE_FULL -> "the queue was full";
             case QUEUE_TIMEOUT -> "it waited too long in the queue";
+            case QUARANTINED -> "the job was quarantined";
             case CANCELLED -> "it was cancelled";
             case MISFIRE, FORBID -> "too late to start";
         };

@@ -164,6 +164,9 @@ public final class NotificationPolicy {
         if (alert.kind() == Alert.Kind.SUSPEND_AFTER) {
             return "Resumed: " + entry.name() + " (" + alert.text() + ")";
         }
+        if (alert.kind() == Alert.Kind.QUARANTINE) {
+            return "Quarantine lifted: " + entry.name();
+        }
         String reason = alert.ending()
                 .map(Alert.Ending::reason)
                 .filter(text -> !text.isEmpty())

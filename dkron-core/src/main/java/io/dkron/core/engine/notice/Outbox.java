@@ -307,8 +307,8 @@ public final class Outbox {
 
     private void write(Execution base, Open open, Notification result) {
         Ref ref = open.ref();
-        if (jobs.find(ref.job()).isEmpty()) {
-            done(open); // the record goes with the job
+        if (jobs.find(ref.job()).isEmpty() || jobs.quarantine().isFrozen(ref.job())) {
+            done(open); // the record goes with the job, or must stay as it is
             return;
         }
         writes.guard(ref.job()); // a record that somebody deleted with its job must not come back

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.notice;
 
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -93,11 +94,13 @@ public record RunWatch(Jobs jobs, Writes writes) {
     }
 
     private boolean change(JobEntry entry, Instant now, Function<WatchRules, JobWatch> rule) {
-        if (!entry.definition().expect().any() || entry.definition().disabledOrRetired()) {
+        if (!entry.definition().expect().any()
+                || entry.definition().disabledOrRetired()
+                || jobs.quarantine().contains(entry.name())) {
             return false;
         }
         jobs.lookAgain(entry);
-        return set(entry, rule.apply(new WatchRules(entry, now)));
+        return set(entry, WorkOwner.of(entry.name()).call(() -> rule.apply(new WatchRules(entry, now))));
     }
 
     /** @return whether that is a change */

@@ -143,7 +143,7 @@ record WatchRules(JobEntry job, Instant now) {
     JobWatch elapsed() {
         JobWatch watch = watch();
         for (Kind kind : Kind.values()) {
-            if (!expect().has(kind) && kind != Kind.SUSPEND_AFTER) { // only a resume closes that one
+            if (!expect().has(kind) && kind != Kind.SUSPEND_AFTER && kind != Kind.QUARANTINE) {
                 watch = watch.changing(
                         kind, alert -> alert.closedAt(now).withTold(2)); // not good, but no longer wanted
             }

@@ -7,6 +7,7 @@ import io.dkron.core.engine.BackfillPlanner;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.backfill.BackfillRegistry;
 import io.dkron.core.engine.backfill.BackfillRunner;
 import io.dkron.core.engine.job.ChangeLog;
@@ -89,6 +90,9 @@ public final class BackfillRequests {
         if (job.disabled()) {
             return Optional.of(new Outcome.JobDisabled(entry.name()));
         }
+        if (jobs.quarantine().contains(entry.name())) {
+            return Optional.of(new Outcome.Quarantined(entry.name()));
+        }
         if (!placement.canPlace(job) && placement.away(job).isEmpty()) {
             return Optional.of(new Outcome.NoTarget(entry.name()));
         }
@@ -119,6 +123,7 @@ public final class BackfillRequests {
         if (found.get().state() == Backfill.State.RUNNING) {
             changes.note(event, new Change.Subject(SUBJECT, event.job().value()), "stopped", event.id());
         }
+        jobs.quarantine().lift(WorkOwner.of(found.get()));
         String caller = RunRequests.callerOf(event);
         runner.stop(event.id(), caller.isEmpty() ? "on request" : "by " + caller, event.now());
         return new Outcome.BackfillStored(registry.find(event.id()).orElseThrow());

@@ -127,6 +127,7 @@ public final class HookRequests {
             case OVERLAP -> "an earlier run has not ended, and the job forbids overlap";
             case INACTIVE -> "the job is disabled, or outside starts_at and expires_at";
             case SUSPENDED -> "the job is suspended";
+            case QUARANTINED -> "the job is quarantined";
             case NO_TARGET -> "no member matches the job";
             case CORDONED -> "all nodes of the job are cordoned";
             case QUEUE_FULL -> "the job's queue is full";

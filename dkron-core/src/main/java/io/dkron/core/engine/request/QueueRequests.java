@@ -30,6 +30,9 @@ public record QueueRequests(Jobs jobs, RunAdmission admission, Replies replies, 
         if (entry.isEmpty()) {
             return new Outcome.NotQueued(command.id());
         }
+        if (jobs.quarantine().contains(command.job())) {
+            return new Outcome.Quarantined(command.job());
+        }
         OptionalLong group =
                 admission.force(entry.get(), command.id(), command.now()).startedGroup();
         if (group.isEmpty()) {

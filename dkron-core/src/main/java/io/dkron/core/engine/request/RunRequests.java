@@ -17,8 +17,10 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.ExecutionId;
@@ -73,6 +75,9 @@ public final class RunRequests {
         }
         if (entry.get().definition().disabled() && !event.evenDisabled()) {
             return new Outcome.JobDisabled(event.job());
+        }
+        if (jobs.quarantine().contains(event.job())) {
+            return new Outcome.Quarantined(event.job());
         }
         Validated<SortedMap<String, String>> params =
                 ParameterValues.resolve(entry.get().definition(), event.input().params());
@@ -168,6 +173,10 @@ public final class RunRequests {
                     && entry.get().kept().known()
                     && !entry.get().kept().all().contains(event.id().get());
             return unknown ? new Outcome.ExecutionNotFound(event.job()) : new Outcome.NotRunning(event.job());
+        }
+        if (jobs.quarantine().isFrozen(event.job())
+                && wanted.stream().anyMatch(e -> e.state() == ExecutionState.WAITING || WorkerClaim.isForWorker(e))) {
+            return new Outcome.Quarantined(event.job()); // only an agent can be told to stop
         }
         List<Execution> cancelling = new ArrayList<>();
         for (Execution each : wanted) {

@@ -77,7 +77,8 @@ final class DeferredStarter {
                 now -> jobs.find(waiting.job())
                         .ifPresent(entry -> entry.find(waiting.id())
                                 .filter(e -> e.key().equals(waiting.key()) && e.state() == ExecutionState.WAITING)
-                                .ifPresent(e -> tryStart(entry, e, since, now))));
+                                .ifPresent(
+                                        e -> jobs.quarantine().guard(e.job(), () -> tryStart(entry, e, since, now)))));
     }
 
     /** Nodes may have gone, or have other slots. */
@@ -92,7 +93,11 @@ final class DeferredStarter {
                 woken.remove(node);
                 slots.first(node).ifPresent(first -> {
                     JobEntry entry = jobs.find(first.job()).orElseThrow();
-                    tryStart(entry, entry.find(first.id()).orElseThrow(), now, now); // leaving the line wakes the next
+                    // Leaving the line wakes the next.
+                    jobs.quarantine()
+                            .guard(
+                                    first.job(),
+                                    () -> tryStart(entry, entry.find(first.id()).orElseThrow(), now, now));
                 });
             });
         }

@@ -85,7 +85,7 @@ public final class LostNodes {
     /** A question or a cancellation did not reach the agent. */
     public void unreachable(String node, Instant now) {
         for (Execution execution : reconciliation.unreachable(node, now)) {
-            lose(execution, now);
+            jobs.quarantine().guard(execution.job(), () -> lose(execution, now));
             writes.endStep();
         }
     }
@@ -98,7 +98,7 @@ public final class LostNodes {
         timers.at(now.plus(lostAfter), later -> {
             if (now.equals(away.get(node))) { // it has not been back since
                 runs.on(node).forEach(e -> {
-                    lose(e, later);
+                    jobs.quarantine().guard(e.job(), () -> lose(e, later));
                     writes.endStep();
                 });
             }

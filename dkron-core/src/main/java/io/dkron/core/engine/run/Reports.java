@@ -2,6 +2,7 @@ package io.dkron.core.engine.run;
 
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.placement.RunsByNode;
@@ -96,10 +97,18 @@ public final class Reports {
             return; // acknowledged when it is stored
         }
         delivery.forget(execution.get());
-        Execution known = execution.get().with().key(report.key()).build();
-        entry.get().update(known); // one whose record was unreadable has its key again
+        if (jobs.quarantine().isFrozen(report.job())) {
+            jobs.quarantine().reported(execution.get()); // not acknowledged, so the agent keeps the result
+        } else {
+            WorkOwner.of(report.job()).run(() -> take(entry.get(), execution.get(), node, report, now));
+        }
+    }
+
+    private void take(JobEntry entry, Execution execution, String node, RunReport report, Instant now) {
+        Execution known = execution.with().key(report.key()).build();
+        entry.update(known); // one whose record was unreadable has its key again
         runs.add(known);
-        results.books().watch().started(entry.get(), known, now);
+        results.books().watch().started(entry, known, now);
         ResultValues result = storable(known, report.result());
         Execution withResult = known.with().result(result.values()).build();
         OutputTail output = Outputs.withError(report.error(), report.output(), sizes.output(outputLimit, withResult));
@@ -112,10 +121,10 @@ public final class Reports {
                 .details(report.details())
                 .processorErrors(losses(report, result))
                 .build();
-        if (entry.get().definition().processors().isEmpty()) {
-            store(entry.get(), ended, node, now);
+        if (entry.definition().processors().isEmpty()) {
+            store(entry, ended, node, now);
         } else {
-            process(entry.get(), ended, node, now);
+            process(entry, ended, node, now);
         }
     }
 
@@ -183,9 +192,12 @@ public final class Reports {
     /** The processors are done, or their time is over. */
     public void processed(Event.Processed event) {
         Processing done = processing.remove(event.key());
-        if (done == null) {
-            return;
+        if (done != null) {
+            WorkOwner.of(done.ended().job()).run(() -> processed(done, event));
         }
+    }
+
+    private void processed(Processing done, Event.Processed event) {
         List<String> errors = new ArrayList<>(done.ended().processorErrors()); // of an output that came incomplete
         errors.addAll(event.errors());
         Execution.Builder handled = done.ended().with().processorErrors(errors);

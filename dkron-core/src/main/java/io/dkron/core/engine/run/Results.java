@@ -61,15 +61,17 @@ public final class Results implements ExecutionFinisher {
     @Override
     public void end(
             Execution execution, ExecutionState end, Reason reason, String message, boolean mayRetry, Instant now) {
-        Instant start = execution.startedAt().isAfter(now) ? now : execution.startedAt();
-        jobs.find(execution.job())
-                .ifPresent(entry -> finish(
-                        entry,
-                        execution
-                                .ended(end, start, now, Outputs.reason(message))
-                                .because(reason),
-                        mayRetry,
-                        now));
+        jobs.quarantine().guard(execution.job(), () -> {
+            Instant start = execution.startedAt().isAfter(now) ? now : execution.startedAt();
+            jobs.find(execution.job())
+                    .ifPresent(entry -> finish(
+                            entry,
+                            execution
+                                    .ended(end, start, now, Outputs.reason(message))
+                                    .because(reason),
+                            mayRetry,
+                            now));
+        });
     }
 
     /**
@@ -78,6 +80,10 @@ public final class Results implements ExecutionFinisher {
      * @param mayRetry whether a failure may be repeated
      */
     public void finish(JobEntry entry, Execution ended, boolean mayRetry, Instant now) {
+        jobs.quarantine().guard(entry.name(), () -> record(entry, ended, mayRetry, now));
+    }
+
+    private void record(JobEntry entry, Execution ended, boolean mayRetry, Instant now) {
         RunGroup group = entry.groups().get(ended.group());
         Optional<ExecutionState> before = group.find(ended.id()).map(Execution::state);
         boolean wasLost = before.equals(Optional.of(ExecutionState.LOST));

@@ -46,6 +46,9 @@ public final class Retention {
 
     /** Deletes the oldest executions beyond the limit, after the present step. Never those of a group that has not ended. */
     public void prune(JobEntry entry) {
+        if (jobs.quarantine().contains(entry.name())) {
+            return;
+        }
         learn(entry);
         HashSet<ExecutionId> live = new HashSet<>(entry.live());
         // The newest run in waves stays whole: its oldest executions are the ones that say why it stopped.

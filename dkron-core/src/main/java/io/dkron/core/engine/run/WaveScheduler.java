@@ -42,7 +42,7 @@ final class WaveScheduler {
         if (execution.wave() > 0 && changed.add(group)) {
             timers.at(Instant.EPOCH, now -> {
                 if (jobs.find(entry.name()).filter(present -> present == entry).isPresent()) {
-                    advance(entry, group, now);
+                    jobs.quarantine().guard(entry.name(), () -> advance(entry, group, now));
                 }
                 changed.remove(group);
             });

@@ -141,6 +141,14 @@ public final class JobEntry {
         return state().lastDue().filter(at::isBefore).orElse(at);
     }
 
+    /** The last instant that was missed in a quarantine, if no later one has a verdict. */
+    Optional<Instant> lastQuarantined() {
+        return state().lastDue()
+                .filter(due -> state().missed().stream()
+                        .anyMatch(missed -> missed.reason() == Reason.QUARANTINED
+                                && missed.last().equals(due)));
+    }
+
     /** Notes due instants that did not run. Consecutive ones with the same reason are one record. */
     public void missed(Span span, Reason reason) {
         if (span.count() == 0) {

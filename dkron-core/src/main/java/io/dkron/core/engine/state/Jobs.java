@@ -33,6 +33,7 @@ public final class Jobs {
     private final BiFunction<JobDefinition, Instant, Timetable> timetables;
     private final MemoryLimit memory;
     private final Map<String, Suspension> suspensions;
+    private final Quarantine quarantine;
     private final Writes writes;
 
     /**
@@ -44,11 +45,19 @@ public final class Jobs {
             Map<String, WorkCalendar> calendars,
             Map<String, Suspension> suspensions,
             MemoryLimit memory,
+            Quarantine quarantine,
             Writes writes) {
-        this.timetables = (job, anchor) -> timetables.of(job, anchor, calendars);
+        this.timetables = (job, anchor) -> quarantine.contains(job.name())
+                ? new FailSafeTimetable(() -> timetables.of(job, anchor, calendars))
+                : timetables.of(job, anchor, calendars);
+        this.quarantine = quarantine;
         this.suspensions = suspensions;
         this.memory = memory;
         this.writes = writes;
+    }
+
+    public Quarantine quarantine() {
+        return quarantine;
     }
 
     public Optional<JobEntry> find(JobName name) {
@@ -99,6 +108,18 @@ public final class Jobs {
         writes.put(changed);
     }
 
+    /** Call after a save: the job, its backfills and its chain runs get another try. */
+    public void liftQuarantine(JobEntry entry, Instant now) {
+        boolean own = quarantine.contains(entry.name());
+        quarantine.liftAll(entry.name());
+        if (own) {
+            entry.forgetTimetable();
+            if (!entry.definition().disabled()) {
+                retime(entry, now); // a schedule that failed has left it without a next firing
+            }
+        }
+    }
+
     /** The listener is called in the step that deletes a job. */
     public void onRemoved(Consumer<JobEntry> listener) {
         removalListeners.add(listener);
@@ -107,6 +128,7 @@ public final class Jobs {
     /** Removes a job from memory. */
     public void remove(JobEntry entry) {
         removalListeners.forEach(listener -> listener.accept(entry));
+        quarantine.jobDeleted(entry.name());
         unlink(entry);
         memory.changed(-entry.footprint());
         entries.remove(entry.name());
@@ -170,12 +192,16 @@ public final class Jobs {
         return due.pollDue(now).map(entries::get);
     }
 
-    /** Brings the next firing in line with the calendars. Days that were freed in the past get none. */
+    /**
+     * Brings the next firing in line with the calendars. Days that were freed in the past get none. A quarantined job
+     * whose schedule failed goes on where it stopped, so that the instants since get their verdict.
+     */
     public void retime(JobEntry entry, Instant now) {
         entry.forgetTimetable();
         Instant after = entry.state()
                 .next()
                 .map(next -> next.minusNanos(1))
+                .or(() -> quarantine.contains(entry.name()) ? entry.lastQuarantined() : Optional.empty())
                 .filter(now::isAfter)
                 .orElse(now);
         Optional<Instant> next = entry.nextAfter(entry.undecidedFrom(after));

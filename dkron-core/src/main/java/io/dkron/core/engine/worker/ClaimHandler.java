@@ -1,5 +1,6 @@
 package io.dkron.core.engine.worker;
 
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.notice.RunWatch;
@@ -45,7 +46,8 @@ final class ClaimHandler {
         for (String id : call.runs()) {
             applications
                     .find(app)
-                    .flatMap(found -> found.run(id).flatMap(run -> grant(found, run, claim, now)))
+                    .flatMap(found -> found.run(id)
+                            .flatMap(run -> WorkOwner.of(run.job).call(() -> grant(found, run, claim, now))))
                     .ifPresentOrElse(granted::add, () -> refused.add(id));
             writes.endStep();
         }

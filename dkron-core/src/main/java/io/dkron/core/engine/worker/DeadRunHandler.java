@@ -69,11 +69,13 @@ final class DeadRunHandler {
     /** Call it each second. */
     void check(Application app, Instant now) {
         for (OpenRun run : List.copyOf(app.runs())) {
-            if (run.claimedBy.isPresent()) {
-                checkClaimed(app, run, now);
-            } else {
-                checkUnclaimed(app, run, now);
-            }
+            jobs.quarantine().guard(run.job, () -> {
+                if (run.claimedBy.isPresent()) {
+                    checkClaimed(app, run, now);
+                } else {
+                    checkUnclaimed(app, run, now);
+                }
+            });
         }
     }
 

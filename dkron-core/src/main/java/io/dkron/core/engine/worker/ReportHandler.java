@@ -1,5 +1,6 @@
 package io.dkron.core.engine.worker;
 
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.run.Reports;
 import io.dkron.core.execution.Execution;
@@ -32,7 +33,9 @@ final class ReportHandler {
     List<String> report(String app, String worker, WorkerCall.Report call, Instant now) {
         List<String> done = new ArrayList<>();
         for (RunUpdate update : call.updates()) {
-            own(app, worker, update.id()).ifPresent(execution -> apply(app, execution, update, now));
+            own(app, worker, update.id())
+                    .ifPresent(
+                            execution -> WorkOwner.of(execution.job()).run(() -> apply(app, execution, update, now)));
             writes.endStep();
             if (update.state().ended() && own(app, worker, update.id()).isEmpty()) {
                 done.add(update.id());
@@ -51,8 +54,11 @@ final class ReportHandler {
 
     private void apply(String app, Execution execution, RunUpdate update, Instant now) {
         Optional<OpenRun> open = applications.find(app).flatMap(found -> found.run(update.id()));
-        if (open.isEmpty()) {
-            return; // its end is in, and its processors are at work
+        if (open.isEmpty()) { // its processors are at work, or its job is frozen and only frees its slots
+            if (update.state().ended()) {
+                reports.reportedByWorker(end(execution, update, OutputTail.EMPTY, now), now);
+            }
+            return;
         }
         OpenRun run = open.get();
         OutputTail output = joined(run.output, update.output());

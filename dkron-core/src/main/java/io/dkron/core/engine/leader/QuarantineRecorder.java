@@ -1,0 +1,58 @@
+package io.dkron.core.engine.leader;
+
+import io.dkron.core.engine.Effect;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.WorkFault;
+import io.dkron.core.engine.commit.CommitQueue;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.Quarantine;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Optional;
+
+/** Brings the store, the log and the alerts in line with the {@link Quarantine} (protocol P36). */
+record QuarantineRecorder(Jobs jobs, CommitQueue commits) {
+    /** Stores the quarantines that begin with this leadership, and deletes the records that no longer apply. */
+    void recover(Collection<WorkFault> stored) {
+        stored.stream()
+                .filter(fault -> !jobs.quarantine().contains(fault.owner()))
+                .forEach(this::delete);
+        for (WorkFault fault : jobs.quarantine().all()) {
+            jobs.find(fault.owner().job())
+                    .ifPresent(
+                            entry -> { // without a job, nobody could lift it
+                                jobs.lookAt(entry, Optional.of(Instant.EPOCH));
+                                if (!stored.contains(fault)) {
+                                    commits.put(
+                                            StoredKinds.QUARANTINE,
+                                            fault.owner().key(),
+                                            fault);
+                                }
+                            });
+            commits.afterCommit(new Effect.Log(
+                    System.Logger.Level.ERROR,
+                    fault.owner() + " is quarantined; save or delete the job to lift that failures=" + fault.failures()
+                            + " error=" + fault.error()));
+            commits.endStep();
+        }
+    }
+
+    /** Deletes the records of lifted quarantines, each in a step of its own. */
+    void deleteLifted() {
+        Quarantine quarantine = jobs.quarantine();
+        for (Optional<WorkFault> fault = quarantine.pollLifted(); fault.isPresent(); fault = quarantine.pollLifted()) {
+            delete(fault.get());
+            if (quarantine.isFrozen(fault.get().owner())) {
+                commits.afterCommit(new Effect.Reload("a quarantine was lifted", commits.progress(), false));
+                commits.endStep();
+            }
+        }
+    }
+
+    private void delete(WorkFault fault) {
+        commits.delete(StoredKinds.QUARANTINE, fault.owner().key());
+        commits.info("quarantine of " + fault.owner() + " lifted");
+        commits.endStep();
+        jobs.find(fault.owner().job()).ifPresent(jobs::lookAgain);
+    }
+}

@@ -1,0 +1,399 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.execution.ExecutionState.SUCCESS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillRequest;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.Notification;
+import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.kind.RecordSet;
+import io.dkron.core.store.Batch;
+import io.dkron.core.store.Codec;
+import io.dkron.core.store.CommitResult;
+import io.dkron.core.store.ExecutionCodec;
+import io.dkron.core.store.Layout;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Faults are planted in the timetable and the codecs of the job {@code bad}. */
+class QuarantineTest {
+    private static final JobName BAD = new JobName("bad");
+
+    private final ChainBench chains = new ChainBench(SimulationTest.SMALLEST);
+    private final Bench bench = chains.bench;
+    private final QueueBench queue = new QueueBench(bench);
+    private BooleanSupplier scheduleFails = () -> false;
+    private Predicate<Execution> executionFails = execution -> false;
+    private boolean recordFails;
+
+    QuarantineTest() {
+        Timetable.Factory real = bench.timetables;
+        bench.timetables = (job, anchor, calendars) -> new FaultyTimetable(
+                real.of(job, anchor, calendars), () -> failIf(job.name(), scheduleFails.getAsBoolean()));
+        Layout json = bench.layout;
+        bench.layout = new Layout(
+                json.keys(),
+                Codec.of(
+                        job -> {
+                            failIf(job.name(), recordFails);
+                            return json.jobs().write(job);
+                        },
+                        json.jobs()::read),
+                new ExecutionCodec() {
+                    @Override
+                    public byte[] write(Execution execution) {
+                        failIf(execution.job(), executionFails.test(execution));
+                        return json.executions().write(execution);
+                    }
+
+                    @Override
+                    public Execution read(ExecutionId id, byte[] bytes) {
+                        return json.executions().read(id, bytes);
+                    }
+                });
+        bench.settings = bench.settings.telling(NoticeRules.NONE.on(Set.of(Notification.Channel.WEBHOOK)));
+        bench.recovers = true;
+        bench.restart(Reason.DOWN);
+    }
+
+    private static void failIf(JobName job, boolean planted) {
+        if (planted && job.equals(BAD)) {
+            throw new ArithmeticException("planted");
+        }
+    }
+
+    private record FaultyTimetable(Timetable real, Runnable fault) implements Timetable {
+        @Override
+        public Optional<Instant> next(Instant after) {
+            fault.run();
+            return real.next(after);
+        }
+
+        @Override
+        public Span between(Instant after, Instant until) {
+            fault.run();
+            return real.between(after, until);
+        }
+
+        @Override
+        public ZoneId zone() {
+            fault.run();
+            return real.zone();
+        }
+
+        @Override
+        public boolean followsRuns() {
+            fault.run();
+            return real.followsRuns();
+        }
+    }
+
+    private List<String> quarantined() {
+        return RecordSet.read(bench.store, bench.layout.keys(), List.of(StoredKinds.QUARANTINE))
+                .of(StoredKinds.QUARANTINE)
+                .values()
+                .stream()
+                .map(fault -> fault.owner().toString())
+                .toList();
+    }
+
+    private List<String> openAlerts(String job) {
+        return bench.job(job).state().watch().alerts().stream()
+                .filter(Alert::isOpen)
+                .map(Alert::text)
+                .toList();
+    }
+
+    private long ordersOf(String job) {
+        return queue.running().stream().filter(job::equals).count();
+    }
+
+    private void twoJobs() {
+        bench.save(Bench.every("bad", 10));
+        bench.save(Bench.every("good", 10));
+    }
+
+    @Test
+    void p36OtherJobsFireOnAlsoAfterARestartAndUnderANewLeader() {
+        twoJobs();
+        executionFails = any -> true;
+        bench.passInSeconds(25);
+        bench.restart(Reason.DOWN);
+        bench.passInSeconds(20);
+        bench.members(bench.member("node1"), bench.member("node2", MemberStatus.LEFT));
+        bench.settings = EngineSettings.of("node2");
+        bench.restart(Reason.NO_LEADER);
+        bench.passInSeconds(20);
+
+        assertThat(queue.running()).hasSize(6).containsOnly("good");
+        assertThat(queue.missed("good")).isEmpty();
+        assertThat(queue.missed("bad")).containsExactly("quarantined 6");
+        assertThat(bench.failures).containsExactly("job bad", "job bad");
+        assertThat(quarantined()).containsExactly("job bad");
+        assertThat(openAlerts("bad")).singleElement().asString().startsWith("is quarantined");
+        assertThat(bench.all(Effect.Notify.class).stream()
+                        .map(sent -> sent.notice().subject().headline())
+                        .distinct())
+                .singleElement()
+                .asString()
+                .startsWith("Alert: bad is quarantined");
+        assertThat(bench.all(Effect.Log.class)).anyMatch(line -> line.message().startsWith("job bad is quarantined"));
+        assertThat(bench.run("bad")).isEqualTo(new Outcome.Quarantined(BAD));
+    }
+
+    @Test
+    void p36ASaveLiftsItAndALastingFaultBringsItBack() {
+        twoJobs();
+        executionFails = any -> true;
+        bench.passInSeconds(15);
+        bench.save(Bench.every("bad", 10));
+        assertThat(quarantined()).isEmpty();
+        assertThat(openAlerts("bad")).isEmpty();
+        bench.passInSeconds(10);
+        assertThat(quarantined()).containsExactly("job bad");
+
+        executionFails = any -> false;
+        bench.save(Bench.every("bad", 10));
+        bench.elect(Reason.STORE);
+        bench.passInSeconds(10);
+        assertThat(ordersOf("bad")).isEqualTo(1);
+    }
+
+    @Test
+    void p36ADeleteLiftsItForANewJobOfThatName() {
+        twoJobs();
+        scheduleFails = () -> true;
+        bench.passInSeconds(15);
+        assertThat(bench.delete("bad", false).done()).isTrue();
+        assertThat(quarantined()).isEmpty();
+
+        scheduleFails = () -> false;
+        bench.save(Bench.every("bad", 10));
+        bench.passInSeconds(10);
+        assertThat(ordersOf("bad")).isEqualTo(1);
+    }
+
+    @Test
+    void p18TheInstantsOfAFailingScheduleGetTheirVerdictOnceItWorks() {
+        twoJobs();
+        scheduleFails = () -> true;
+        bench.passInSeconds(45);
+        assertThat(bench.failures).hasSize(2);
+        assertThat(ordersOf("good")).isEqualTo(4);
+
+        scheduleFails = () -> false;
+        bench.restart(Reason.DOWN);
+        assertThat(queue.missed("bad")).containsExactly("quarantined 4");
+        bench.save(Bench.every("bad", 10));
+        bench.passInSeconds(5);
+        assertThat(ordersOf("bad")).isEqualTo(1);
+    }
+
+    @Test
+    void oneFailureAndFailuresOfTheStoreQuarantineNothing() {
+        twoJobs();
+        executionFails = any -> bench.failures.isEmpty();
+        bench.passInSeconds(19);
+        bench.holdCommits = true;
+        bench.passInSeconds(1);
+        IntStream.range(0, 20)
+                .forEach(i -> bench.step(
+                        new Event.CommitLost(bench.now, bench.held.remove(0).sequence(), "no space left on device")));
+        bench.releaseCommits();
+
+        assertThat(bench.failures).hasSize(1);
+        assertThat(quarantined()).isEmpty();
+        assertThat(ordersOf("bad")).isEqualTo(2);
+    }
+
+    @Test
+    void runsUnderWayFinishAndQueuedOnesStayUntilTheSave() {
+        queue.pool("db", 1);
+        bench.save(QueueBench.using("bad", "db", 1));
+        bench.save(QueueBench.using("good", "db", 1));
+        bench.run("bad");
+        queue.enqueue("bad");
+        queue.enqueue("good");
+        executionFails = execution -> !execution.state().ended();
+        RunOrder first = chains.take("bad");
+        IntStream.range(0, 3).forEach(i -> bench.finish(first, SUCCESS)); // as its agent repeats it
+
+        assertThat(bench.executions("bad")).extracting(Execution::state).containsExactly(SUCCESS);
+        queue.finish("good");
+        assertThat(queue.running()).isEmpty();
+        executionFails = any -> false;
+        bench.save(QueueBench.using("bad", "db", 1));
+        assertThat(queue.running()).containsExactly("bad");
+    }
+
+    @Test
+    void aResultThatCannotBeStoredStaysWithItsAgentAndFreesThePool() {
+        queue.pool("db", 1);
+        bench.save(QueueBench.using("bad", "db", 1));
+        bench.save(QueueBench.using("good", "db", 1));
+        bench.run("bad");
+        queue.enqueue("good");
+        executionFails = any -> true;
+        RunOrder order = chains.take("bad");
+        IntStream.range(0, 3).forEach(i -> bench.finish(order, SUCCESS));
+        assertThat(queue.running()).isEmpty();
+        IntStream.range(0, 20).forEach(i -> bench.finish(order, SUCCESS));
+        assertThat(queue.running()).containsExactly("good");
+        assertThat(bench.failures).hasSize(3);
+        assertThat(bench.acknowledged).isEmpty();
+
+        executionFails = any -> false;
+        assertThat(bench.save(QueueBench.using("bad", "db", 1)).done()).isTrue();
+        bench.finish(order, SUCCESS);
+        assertThat(bench.executions("bad")).extracting(Execution::state).containsExactly(SUCCESS);
+        assertThat(bench.acknowledged).containsExactly(order.key());
+    }
+
+    @Test
+    void aJobWhoseRecordCannotBeWrittenIsLeftAloneAndCanBeDeleted() {
+        twoJobs();
+        recordFails = true;
+        bench.passInSeconds(35);
+
+        assertThat(bench.failures).hasSize(4);
+        assertThat(queue.running()).containsExactly("good", "good", "good");
+        assertThat(quarantined()).containsExactly("job bad");
+        assertThat(bench.delete("bad", false).done()).isTrue();
+        assertThat(quarantined()).isEmpty();
+    }
+
+    @Test
+    void aFollowerIsBlamedForItsOwnFault() {
+        bench.save(Bench.manual("root"));
+        chains.save("bad", "root");
+        chains.save("good", "root");
+        scheduleFails = () -> true;
+        bench.run("root");
+        RunOrder root = chains.take("root");
+        IntStream.range(0, 3).forEach(i -> bench.finish(root, SUCCESS));
+
+        assertThat(quarantined()).containsExactly("job bad");
+        assertThat(chains.states()).isEqualTo("bad=skipped good=running root=success");
+        assertThat(queue.missed("bad")).containsExactly("quarantined 1");
+    }
+
+    @Test
+    void p14AFailureInTheTakeoverDoesNotHideARollback() {
+        twoJobs();
+        scheduleFails = () -> true;
+        bench.now = bench.now.plusSeconds(15);
+        bench.restart(Reason.ROLLBACK);
+
+        assertThat(bench.orders).isEmpty();
+        assertThat(queue.missed("good")).containsExactly("rollback 1");
+    }
+
+    /** Requested during a suspension, so that it is stored before it fails. */
+    private String failingBackfill() {
+        scheduleFails = () -> StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith("BackfillRunner")));
+        bench.step(MaintenanceSamples.suspend(bench.now, bench.request(), "*", Optional.of(bench.now.plusSeconds(1))));
+        BackfillRequest wanted = new BackfillRequest("2026-02-01", "2026-02-01", 1, false, false, Map.of());
+        Outcome stored = queue.ask(request -> new Event.StartBackfill(bench.now, request, BAD, wanted, false));
+        bench.passInSeconds(5);
+        return ((Outcome.BackfillStored) stored).backfill().id();
+    }
+
+    @Test
+    void p36ABackfillIsStoppedAndItsJobFiresOn() {
+        bench.save(Bench.manual("bad").schedule("@hourly"));
+        String id = failingBackfill();
+        bench.pass(Duration.ofHours(1));
+
+        assertThat(quarantined()).containsExactly("backfill " + id + " of job bad");
+        assertThat(openAlerts("bad")).singleElement().asString().contains("backfill " + id);
+        assertThat(StoredKinds.BACKFILLS
+                        .find(bench.store, bench.layout.keys(), id)
+                        .orElseThrow()
+                        .state())
+                .isEqualTo(Backfill.State.STOPPED);
+        assertThat(bench.executions("bad")).extracting(Execution::trigger).containsExactly(Trigger.SCHEDULE);
+
+        bench.step(new Event.StopBackfill(bench.now, bench.request(), BAD, id));
+        assertThat(quarantined()).isEmpty();
+        assertThat(openAlerts("bad")).isEmpty();
+    }
+
+    @Test
+    void theThirdQuarantinedBackfillTakesItsJobAlong() {
+        bench.save(Bench.manual("bad").schedule("@hourly"));
+        IntStream.range(0, 3).forEach(i -> failingBackfill());
+        assertThat(quarantined()).hasSize(4).contains("job bad");
+    }
+
+    @Test
+    void p36AChainRunEndsIncompleteAndAResumeJudgesWhatItSkipped() {
+        chains.diamond();
+        chains.save("handler", "root failure");
+        bench.run("root");
+        WorkFault fault = new WorkFault(
+                WorkOwner.of(chains.newest()),
+                bench.job("root").version(),
+                WorkFault.QUARANTINED,
+                "Planted",
+                bench.now);
+        assertThat(bench.store.commit(new Batch()
+                        .put(
+                                StoredKinds.QUARANTINE.key(
+                                        bench.layout.keys(), fault.owner().key()),
+                                fault.write())))
+                .isInstanceOf(CommitResult.Committed.class);
+        bench.restart(Reason.NO_LEADER);
+        chains.succeed("root");
+        bench.passInSeconds(5);
+
+        assertThat(bench.orders).isEmpty();
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.INCOMPLETE);
+        assertThat(openAlerts("root"))
+                .singleElement()
+                .asString()
+                .contains("chain run " + chains.newest().id());
+
+        chains.resume();
+        IntStream.range(0, 4).forEach(i -> bench.finishAll(SUCCESS));
+        assertThat(chains.states())
+                .isEqualTo("cleanup=success handler=not_reached join=success left=success right=success root=success");
+        assertThat(quarantined()).isEmpty();
+    }
+
+    @Test
+    void aRequestThatFailsQuarantinesNoJob() {
+        twoJobs();
+        scheduleFails = () -> true;
+        IntStream.range(0, 5)
+                .forEach(i -> bench.step(new Event.Save(
+                        bench.now,
+                        bench.request(),
+                        Bench.every("bad", 5).build(),
+                        List.of(),
+                        Condition.NONE,
+                        false,
+                        true)));
+
+        assertThat(bench.failures).hasSize(5).containsOnly("a request");
+        assertThat(quarantined()).isEmpty();
+    }
+}
