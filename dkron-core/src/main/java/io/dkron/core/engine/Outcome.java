@@ -78,7 +78,7 @@ public sealed interface Outcome {
     }
 
     /** The run would have to wait, but the queue has no room for it; nothing was recorded. */
-    record QueueFull(JobName job) implements Outcome {}
+    record QueueFull(JobName job, String reason) implements Outcome {}
 
     /** The job is quarantined, so nothing was done (protocol P36). */
     record Quarantined(JobName job) implements Outcome {}

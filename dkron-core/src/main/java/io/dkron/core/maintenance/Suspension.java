@@ -22,8 +22,9 @@ import java.util.function.Function;
  * that kind, so that it is written, backed up and deleted with the job; {@link #afterFailures} gives it this form.
  *
  * @param jobs a scope as in a {@link Grant}, or {@link #ALL}
+ * @param byOperator whether its creator may run all jobs; false in records of versions that did not note it
  */
-public record Suspension(String id, String jobs, MaintenanceWindow window) {
+public record Suspension(String id, String jobs, MaintenanceWindow window, boolean byOperator) {
     public static final String ALL = "*";
 
     private static final String AUTOMATIC = "job:";
@@ -32,6 +33,19 @@ public record Suspension(String id, String jobs, MaintenanceWindow window) {
         Objects.requireNonNull(id, "id");
         Objects.requireNonNull(jobs, "jobs");
         Objects.requireNonNull(window, "window");
+    }
+
+    public Suspension(String id, String jobs, MaintenanceWindow window) {
+        this(id, jobs, window, false);
+    }
+
+    public Suspension madeBy(Caller creator) {
+        return new Suspension(id, jobs, window, creator.mayAlways(Role.RUN));
+    }
+
+    /** Whether it was made with a wider grant than this caller has, who therefore cannot lift it. */
+    public boolean outranks(Caller caller) {
+        return byOperator && !caller.mayAlways(Role.RUN);
     }
 
     /** Whether the text is a scope that a grant could have. */
@@ -92,12 +106,16 @@ public record Suspension(String id, String jobs, MaintenanceWindow window) {
 
     /** Its fields in the store, between servers and in the API; the caller may add more. */
     public Map<String, Object> fields() {
-        return window.after(new TreeMap<>(Map.of("id", id, "jobs", jobs)));
+        return window.after(new TreeMap<>(Map.of("id", id, "jobs", jobs, "by_operator", byOperator)));
     }
 
     /** Ignores unknown fields, and throws if one is missing. */
     public static Suspension of(Map<String, Object> fields) {
-        return new Suspension(Json.text(fields, "id"), Json.text(fields, "jobs"), MaintenanceWindow.of(fields));
+        return new Suspension(
+                Json.text(fields, "id"),
+                Json.text(fields, "jobs"),
+                MaintenanceWindow.of(fields),
+                Boolean.TRUE.equals(fields.get("by_operator")));
     }
 
     public byte[] write() {

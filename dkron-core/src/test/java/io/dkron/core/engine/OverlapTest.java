@@ -113,7 +113,8 @@ class OverlapTest {
     void theExcessIsMissedAndAManualRunIsRefused() {
         fourFirings(job(Overlap.QUEUE).set(JobFields.QUEUE_LIMIT, 1));
 
-        assertThat(queue.runInTurn("a")).isEqualTo(new Outcome.QueueFull(new JobName("a")));
+        assertThat(queue.runInTurn("a"))
+                .isEqualTo(new Outcome.QueueFull(new JobName("a"), "Job a has reached its queue_limit of 1."));
         assertThat(queue.missed("a")).containsExactly("queue-full 2");
         assertThat(bench.all(Effect.Log.class))
                 .filteredOn(log -> log.message().startsWith("runs missed"))

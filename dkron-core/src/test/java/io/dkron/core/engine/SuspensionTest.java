@@ -280,7 +280,8 @@ class SuspensionTest {
     })
     void theScopeMustLieWithinWhatTheCallerMayRun(String grant, String scope, boolean allowed) {
         bench.save(manual("billing-a").metadata(Map.of("team", "billing")));
-        String foreign = suspend(scope);
+        String foreign = "foreign";
+        Team.of(bench, "colleague", "run:" + scope).suspend(foreign, scope);
 
         assertThat(ask(new Event.Resume(bench.now, by(grant), foreign)).done()).isEqualTo(allowed);
         assertThat(stored().contains(foreign)).isNotEqualTo(allowed);

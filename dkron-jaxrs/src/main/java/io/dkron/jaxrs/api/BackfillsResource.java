@@ -55,7 +55,10 @@ public class BackfillsResource {
         Parameters in = new Parameters(call.query());
         Parameters.Rows rows = in.rows();
         in.check();
-        List<Backfill> all = backfills.of(job(job));
+        return page(call, backfills.of(job(job)), rows);
+    }
+
+    static Response page(Call call, List<Backfill> all, Parameters.Rows rows) {
         return Rendered.counted(
                         call.ok(Json.write(
                                 rows.of(all).stream().map(BackfillJson::shown).toList())),

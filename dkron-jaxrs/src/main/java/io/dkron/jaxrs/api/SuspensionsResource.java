@@ -90,7 +90,7 @@ public class SuspensionsResource {
                     .wrong("jobs", "must be a job, a pattern such as billing-*, metadata such as team=billing, or *");
         }
         Request request = Headers.request(call);
-        Suspension wanted = new Suspension(idOf(request), scope, in.window());
+        Suspension wanted = new Suspension(idOf(request), scope, in.window()).madeBy(call.caller());
         requireRole(call, wanted);
         return Failures.answered(
                 call,
@@ -128,6 +128,12 @@ public class SuspensionsResource {
                 .filter(each -> isVisible(call, each, visibleJobs(call)))
                 .orElseThrow(() -> ApiProblem.of(ProblemType.NOT_FOUND, "There is no suspension " + id + "."));
         requireRole(call, found);
+        if (found.outranks(call.caller())) {
+            throw ApiProblem.of(
+                    ProblemType.FORBIDDEN,
+                    found.window().by()
+                            + " made this suspension with a grant for all jobs, so lifting it needs the role run for all jobs.");
+        }
         return Failures.answered(
                 call,
                 records.resume(Headers.repeatable(call), id)
@@ -173,7 +179,7 @@ public class SuspensionsResource {
         Map<String, Object> fields = suspension.fields();
         fields.put("automatic", suspension.isAutomatic());
         fields.put("job_count", suspension.isAutomatic() ? 1 : count(suspension, visible));
-        fields.put("may_resume", hasRole(call, Role.RUN, suspension));
+        fields.put("may_resume", hasRole(call, Role.RUN, suspension) && !suspension.outranks(call.caller()));
         return fields;
     }
 }

@@ -58,8 +58,7 @@ public final class OutcomeMapper {
             problem(
                     Outcome.QueueFull.class,
                     ProblemType.QUEUE_FULL,
-                    o -> "The run would have to wait, but job " + o.job()
-                            + " has reached its queue_limit, or the whole queue is full."),
+                    o -> "The run would have to wait, but the queue has no room. " + o.reason()),
             problem(
                     Outcome.Quarantined.class,
                     ProblemType.QUARANTINED,

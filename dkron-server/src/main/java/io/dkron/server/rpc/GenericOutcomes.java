@@ -108,8 +108,13 @@ final class GenericOutcomes {
             new Codec<>(
                     "queue-full",
                     Outcome.QueueFull.class,
-                    o -> Map.of("job", o.job().value()),
-                    in -> new Outcome.QueueFull(new JobName(Json.text(in, "job"))),
+                    o -> Map.of("job", o.job().value(), "reason", o.reason()),
+                    in -> new Outcome.QueueFull(
+                            new JobName(Json.text(in, "job")),
+                            in.getOrDefault(
+                                            "reason",
+                                            "The job has reached its queue_limit, or the whole queue is full.")
+                                    .toString()),
                     o -> new Outcome.CapacityExceeded("The queue is full.")),
             new Codec<>(
                     "quarantined",

@@ -17,10 +17,16 @@ import java.util.concurrent.CompletionStage;
 /** Reads backfills from this server's copy, and lets the leader start and stop them. Thread-safe. */
 public record BackfillService(RecordCache cache, LeaderRoute leader) {
     /** Newest first. */
-    public List<Backfill> of(Job job) {
+    public List<Backfill> all() {
         return cache.all(StoredKinds.BACKFILLS).values().stream()
-                .filter(backfill -> backfill.jobUid().equals(job.state().uid()))
                 .sorted(Comparator.comparing(Backfill::createdAt).reversed())
+                .toList();
+    }
+
+    /** Newest first. */
+    public List<Backfill> of(Job job) {
+        return all().stream()
+                .filter(backfill -> backfill.jobUid().equals(job.state().uid()))
                 .toList();
     }
 

@@ -87,7 +87,7 @@ class ForwardMessagesTest {
                 new Outcome.Deleted(job(), List.of(JOB), List.of(JOB, JOB)),
                 new Outcome.RunStarted(job(), 9),
                 new Outcome.RunQueued(JOB, "0123456789abcdef"),
-                new Outcome.QueueFull(JOB),
+                new Outcome.QueueFull(JOB, "It is full."),
                 new Outcome.Quarantined(JOB),
                 new Outcome.Delivered(EngineSamples.delivery()),
                 new Outcome.BackfillStored(EngineSamples.backfill()),

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.admission;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.RunWatch;
@@ -170,6 +171,16 @@ public final class RunAdmission {
         return new AdmissionResult.Started(dispatcher.startAtOnce(entry, run, rank(entry, run, lane, now), now));
     }
 
+    /** Which limit a run has met that was just skipped for a full queue, and who uses it up. */
+    public String whyFull(JobEntry entry, PendingRun run, Caller reader, Instant now) {
+        return queue.whyFull(entry, queue.draft(entry, run, laneOf(run), now), reader);
+    }
+
+    /** Whether each backfill should have only one instant under way for now. */
+    public boolean isFullOfBackfills() {
+        return queue.isFullOfBackfills();
+    }
+
     /** Adds a listener. Call it before the takeover's first decision. */
     public void listen(QueueListener listener) {
         dispatcher.listen(listener);
@@ -221,7 +232,12 @@ public final class RunAdmission {
         } else if (reason == AdmissionDecision.Skip.QUARANTINED) {
             dispatcher.miss(entry, run, Reason.QUARANTINED, now);
         } else if (reason == AdmissionDecision.Skip.QUEUE_FULL) {
+            Optional<Instant> reported = entry.state().watch().missReported();
             dispatcher.miss(entry, run, Reason.QUEUE_FULL, now);
+            if (!entry.state().watch().missReported().equals(reported)) { // as rarely as the miss itself is logged
+                writes.warn("queue full job=" + entry.name() + " reason=\"" + whyFull(entry, run, Caller.SYSTEM, now)
+                        + '"');
+            }
         } else if (reason == AdmissionDecision.Skip.INACTIVE) {
             writes.info(
                     "dependent not started: it is disabled, or outside starts_at and expires_at job=" + entry.name());

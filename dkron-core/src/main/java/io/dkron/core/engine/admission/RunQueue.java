@@ -1,5 +1,7 @@
 package io.dkron.core.engine.admission;
 
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Origin;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
@@ -7,6 +9,8 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.limit.SharedLimit;
+import io.dkron.core.limit.Usage;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
 import io.dkron.core.time.Nanos;
@@ -22,21 +26,23 @@ import java.util.Optional;
 /** The queued runs, by id and by job. Each has a record, which is written and deleted in the step that changes this set. */
 final class RunQueue {
     /** A new leader reads all records before it starts anything. */
-    private static final int MAX_RUNS = 200_000;
+    private static final SharedLimit MAX_RUNS = new SharedLimit("queued runs", 200_000, SharedLimit.Unit.COUNT);
 
     private static final int HEAP_SHARE = 4; // of the memory for jobs
 
     private final Writes writes;
-    private final long maxBytes;
+    private final SharedLimit maxBytes;
     private final Map<String, QueuedRun> byId = new HashMap<>();
     private final Map<JobName, JobQueue> byJob = new HashMap<>();
-    private long bytes;
+    private final Usage runs = new Usage();
+    private final Usage bytes = new Usage();
+    private long backfillBytes;
     private long lastPosition;
     private long positionOffset; // how far the clock is behind the positions of earlier leaders
 
     RunQueue(Writes writes, long jobsHeap) {
         this.writes = writes;
-        this.maxBytes = jobsHeap / HEAP_SHARE;
+        this.maxBytes = new SharedLimit("the memory of the queue", jobsHeap / HEAP_SHARE, SharedLimit.Unit.BYTES);
     }
 
     Optional<QueuedRun> find(String id) {
@@ -79,11 +85,46 @@ final class RunQueue {
             return false;
         }
         Optional<QueuedRun> leaving = superseded(entry, run.lane());
-        int room = leaving.isPresent() ? 1 : 0;
-        int own = size(entry.name(), Lane.IN_TURN) + size(entry.name(), Lane.IGNORES_OVERLAP);
-        return own - room >= entry.definition().get(JobFields.QUEUE_LIMIT)
-                || byId.size() - room >= MAX_RUNS
-                || bytes - leaving.map(QueuedRun::footprint).orElse(0L) + run.footprint() > maxBytes;
+        long more = run.footprint() - leaving.map(QueuedRun::footprint).orElse(0L);
+        return isAtOwnLimit(entry, leaving.isPresent() ? 1 : 0)
+                || (leaving.isEmpty() && !MAX_RUNS.admits(runs, holder(run), 1))
+                || (more > 0 && !maxBytes.admits(bytes, holder(run), more));
+    }
+
+    private boolean isAtOwnLimit(JobEntry entry, int leaving) {
+        return size(entry.name(), Lane.IN_TURN) + size(entry.name(), Lane.IGNORES_OVERLAP) - leaving
+                >= entry.definition().get(JobFields.QUEUE_LIMIT);
+    }
+
+    /** Which limit a run has met for which the queue {@link #isFullFor is full}. */
+    String whyFull(JobEntry entry, QueuedRun run, Caller reader) {
+        return MAX_RUNS.refusal(runs, holder(run), 1, reader)
+                .or(() -> maxBytes.refusal(bytes, holder(run), run.footprint(), reader))
+                .filter(any -> !isAtOwnLimit(entry, 0))
+                .orElseGet(() -> "Job " + entry.name() + " has reached its queue_limit of "
+                        + entry.definition().get(JobFields.QUEUE_LIMIT) + ".");
+    }
+
+    /** Runs of backfills are never refused. So they are counted apart, and backfills slow down instead. */
+    boolean isFullOfBackfills() {
+        return backfillBytes >= maxBytes.limit() / 2;
+    }
+
+    /** Without access control callers have no names, so their runs count by job too. */
+    private static String holder(QueuedRun queued) {
+        String caller = queued.run().startedBy();
+        return caller.isEmpty() || caller.equals(Origin.ANONYMOUS)
+                ? "job " + queued.run().job()
+                : caller;
+    }
+
+    private void count(QueuedRun run, int sign) {
+        if (run.lane() == Lane.BACKFILL) {
+            backfillBytes += sign * run.footprint();
+        } else {
+            runs.add(holder(run), sign);
+            bytes.add(holder(run), sign * run.footprint());
+        }
     }
 
     /** Stores the run, or changes the one with its id. */
@@ -108,7 +149,7 @@ final class RunQueue {
 
     private void adopt(JobEntry entry, QueuedRun run) {
         if (byId.put(run.id(), run) == null) {
-            bytes += run.footprint();
+            count(run, 1);
         }
         byJob.computeIfAbsent(entry.name(), job -> new JobQueue(entry)).put(run);
         lastPosition = Math.max(lastPosition, run.position());
@@ -122,7 +163,7 @@ final class RunQueue {
     /** Removes the run from memory alone; {@link #discard} must follow. */
     void forget(QueuedRun run) {
         byId.remove(run.id());
-        bytes -= run.footprint();
+        count(run, -1);
         byJob.computeIfPresent(run.run().job(), (job, queue) -> {
             queue.remove(run);
             return queue.isEmpty() ? null : queue;

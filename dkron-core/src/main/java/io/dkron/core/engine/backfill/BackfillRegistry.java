@@ -1,12 +1,16 @@
 package io.dkron.core.engine.backfill;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.limit.SharedLimit;
+import io.dkron.core.limit.Usage;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Iterator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,13 +18,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The leader's backfills with their plans. Each change is written in the present step. */
 public final class BackfillRegistry {
-    private static final int MAX_ACTIVE = 100; // each is looked at after every event
+    /** Each is looked at after every event. */
+    private static final SharedLimit MAX_ACTIVE = new SharedLimit("backfills under way", 100, SharedLimit.Unit.COUNT);
+
     private static final int MAX_KEPT = 1_000;
-    private static final int MAX_INSTANTS = 500_000;
+    private static final SharedLimit MAX_INSTANTS =
+            new SharedLimit("the instants of backfills under way", 500_000, SharedLimit.Unit.COUNT);
 
     private final Writes writes;
     private final Map<String, Backfill> all;
@@ -55,29 +64,40 @@ public final class BackfillRegistry {
     }
 
     /**
-     * Forgets the oldest ended backfills until one of this size fits, each in a step of its own.
+     * Forgets ended backfills until this one fits, each in a step of its own.
      *
      * @return why it cannot fit; then nothing was forgotten
      */
-    public Optional<String> makeRoom(int instants) {
-        long needed =
-                instants + active.stream().mapToLong(id -> all.get(id).total()).sum();
-        if (active.size() >= MAX_ACTIVE || needed > MAX_INSTANTS) {
-            return Optional.of("At most " + MAX_ACTIVE + " backfills with " + MAX_INSTANTS
-                    + " instants in all can be under way. Wait for some to end, or stop them.");
+    public Optional<String> makeRoom(Backfill wanted, Caller caller) {
+        List<Backfill> running = active.stream().map(all::get).toList();
+        Optional<String> refusal = MAX_ACTIVE
+                .refusal(Usage.count(running, Backfill::createdBy, any -> 1), wanted.createdBy(), 1, caller)
+                .or(() -> MAX_INSTANTS.refusal(
+                        Usage.count(running, Backfill::createdBy, Backfill::total),
+                        wanted.createdBy(),
+                        wanted.total(),
+                        caller));
+        if (refusal.isEmpty()) {
+            forgetEnded(any -> 1, MAX_KEPT - 1L - running.size());
+            forgetEnded(Backfill::total, MAX_INSTANTS.limit());
         }
-        long total = instants + all.values().stream().mapToLong(Backfill::total).sum();
-        Iterator<Backfill> ended = all.values().stream()
+        return refusal.map(why -> why + " Wait for some to end, or stop them; GET /v1/backfills lists them.");
+    }
+
+    /** Takes the oldest of the caller who has most, since {@code only: missed} repeats what a forgotten backfill ran. */
+    private void forgetEnded(ToLongFunction<Backfill> size, long kept) {
+        List<Backfill> ended = all.values().stream()
                 .filter(Backfill::isOver)
                 .sorted(Comparator.comparing(Backfill::createdAt))
-                .toList()
-                .iterator();
-        while (all.size() >= MAX_KEPT || total > MAX_INSTANTS) {
-            Backfill oldest = ended.next();
-            total -= oldest.total();
+                .toList();
+        Usage usage = Usage.count(ended, Backfill::createdBy, size);
+        Map<String, Deque<Backfill>> byCaller = ended.stream()
+                .collect(Collectors.groupingBy(Backfill::createdBy, Collectors.toCollection(ArrayDeque::new)));
+        while (usage.total() > kept) {
+            Backfill oldest = byCaller.get(usage.largest(1).get(0)).remove();
+            usage.add(oldest.createdBy(), -size.applyAsLong(oldest));
             delete(oldest.id());
         }
-        return Optional.empty();
     }
 
     public void add(Backfill backfill, BackfillPlan plan) {

@@ -93,7 +93,10 @@ public final class BackfillRunner implements QueueListener {
 
     private boolean submitNext(Backfill backfill, Instant now) {
         WorkOwner owner = WorkOwner.of(backfill);
-        return backfill.wantsMore() && !jobs.quarantine().contains(owner) && owner.call(() -> submit(backfill, now));
+        return backfill.wantsMore()
+                && (backfill.cursor().open().isEmpty() || !admission.isFullOfBackfills())
+                && !jobs.quarantine().contains(owner)
+                && owner.call(() -> submit(backfill, now));
     }
 
     private boolean submit(Backfill backfill, Instant now) {

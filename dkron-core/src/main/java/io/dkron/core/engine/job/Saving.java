@@ -1,5 +1,7 @@
 package io.dkron.core.engine.job;
 
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Role;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.commit.Writes;
@@ -92,7 +94,8 @@ public final class Saving {
     }
 
     /** Why this definition cannot be saved among the stored jobs; empty if it can. */
-    public Optional<Outcome> refuse(JobDefinition definition, List<Problem> unlessStored, Condition condition) {
+    public Optional<Outcome> refuse(
+            JobDefinition definition, List<Problem> unlessStored, Condition condition, Caller caller) {
         if (paused) {
             return Optional.of(new Outcome.Paused());
         }
@@ -115,7 +118,12 @@ public final class Saving {
                 .map(c -> new Problem(definition.fieldOf(c.parent()), "makes a cycle: " + c.text()))
                 .or(() -> sizes.fault(definition, codec))
                 .<Outcome>map(problem -> new Outcome.Invalid(List.of(problem)))
-                .or(() -> jobs.refuse(List.of(definition)));
+                .or(() -> jobs.refuse(
+                        List.of(definition),
+                        job -> caller.may(Role.EDIT, job)
+                                || WorkerTarget.of(job)
+                                        .filter(target -> caller.mayWork(target.app()))
+                                        .isPresent()));
     }
 
     /** The job as it will be with this definition. */

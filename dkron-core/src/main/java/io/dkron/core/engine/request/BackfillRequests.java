@@ -82,7 +82,9 @@ public final class BackfillRequests {
                 draft.params().orThrow(),
                 plan.size(),
                 Backfill.Cursor.START);
-        return refusal(entry, plan).orElseGet(() -> store(event, backfill, plan));
+        return refusal(entry, plan)
+                .or(() -> registry.makeRoom(backfill, event.request().caller()).map(Outcome.CapacityExceeded::new))
+                .orElseGet(() -> store(event, backfill, plan));
     }
 
     private Optional<Outcome> refusal(JobEntry entry, BackfillPlan plan) {
@@ -100,7 +102,7 @@ public final class BackfillRequests {
             return Optional.of(new Outcome.CapacityExceeded(
                     "So many instants are too large for the store. Choose a shorter time."));
         }
-        return registry.makeRoom(plan.size()).map(Outcome.CapacityExceeded::new);
+        return Optional.empty();
     }
 
     private Outcome store(Event.StartBackfill event, Backfill backfill, BackfillPlan plan) {

@@ -2,6 +2,7 @@ package io.dkron.core.engine.request;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
@@ -103,7 +104,7 @@ public final class HookRequests {
                 RunInput.NONE.withParams(params.orThrow()));
         AdmissionResult result = admission.submit(entry, run, event.now());
         if (result instanceof AdmissionResult.Skipped skipped) {
-            return delivery.with(HookDelivery.Result.SKIPPED, describe(skipped.reason()));
+            return delivery.with(HookDelivery.Result.SKIPPED, describe(skipped.reason(), entry, run));
         }
         OptionalLong group = result.startedGroup();
         replies.done(event, Optional.of(entry.job()), group);
@@ -122,7 +123,7 @@ public final class HookRequests {
                 .collect(Collectors.joining("; "));
     }
 
-    private static String describe(AdmissionDecision.Skip reason) {
+    private String describe(AdmissionDecision.Skip reason, JobEntry entry, PendingRun run) {
         return switch (reason) {
             case OVERLAP -> "an earlier run has not ended, and the job forbids overlap";
             case INACTIVE -> "the job is disabled, or outside starts_at and expires_at";
@@ -130,7 +131,7 @@ public final class HookRequests {
             case QUARANTINED -> "the job is quarantined";
             case NO_TARGET -> "no member matches the job";
             case CORDONED -> "all nodes of the job are cordoned";
-            case QUEUE_FULL -> "the job's queue is full";
+            case QUEUE_FULL -> "the queue is full. " + admission.whyFull(entry, run, Caller.NOBODY, run.dueAt());
         };
     }
 

@@ -67,7 +67,11 @@ public final class JobRequests {
 
     /** Saves a job, and runs it at once where that is asked. */
     Outcome save(Event.Save event) {
-        Optional<Outcome> refused = saving.refuse(event.definition(), event.unlessStored(), event.condition());
+        Optional<Outcome> refused = saving.refuse(
+                event.definition(),
+                event.unlessStored(),
+                event.condition(),
+                event.request().caller());
         if (refused.isPresent()) {
             return refused.get();
         }
@@ -162,7 +166,7 @@ public final class JobRequests {
             return new Outcome.Invalid(problems);
         }
         Optional<Outcome> noRoom =
-                jobs.refuse(event.jobs().stream().map(Job::definition).toList());
+                jobs.refuse(event.jobs().stream().map(Job::definition).toList(), any -> true);
         if (noRoom.isPresent()) {
             return noRoom.get();
         }

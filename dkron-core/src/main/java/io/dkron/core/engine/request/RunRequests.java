@@ -94,7 +94,9 @@ public final class RunRequests {
                 return new Outcome.NodesCordoned(event.job());
             }
             return skipped.reason() == AdmissionDecision.Skip.QUEUE_FULL
-                    ? new Outcome.QueueFull(event.job())
+                    ? new Outcome.QueueFull(
+                            event.job(),
+                            admission.whyFull(entry.get(), run, event.request().caller(), event.now()))
                     : new Outcome.NoTarget(event.job());
         }
         OptionalLong group = result.startedGroup();

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.request;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
@@ -11,6 +12,8 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.ManagedRecords;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.limit.SharedLimit;
+import io.dkron.core.limit.Usage;
 import io.dkron.core.maintenance.Suspension;
 import java.time.Instant;
 import java.util.Map;
@@ -19,7 +22,9 @@ import java.util.OptionalLong;
 
 /** Suspends and resumes jobs for callers who may run all of them. */
 public final class SuspensionRequests {
-    private static final int MAX_SUSPENSIONS = 200; // each firing is compared with all of them
+    /** Each firing is compared with all of them. */
+    private static final SharedLimit MAX_SUSPENSIONS = new SharedLimit("suspensions", 200, SharedLimit.Unit.COUNT);
+
     private static final int RESERVED = 20; // so that callers with a scope cannot keep an operator from stopping all
 
     private final Map<String, Suspension> stored;
@@ -38,18 +43,28 @@ public final class SuspensionRequests {
     }
 
     Outcome suspend(Event.Suspend command, Instant now) {
-        Suspension suspension = command.suspension();
+        Caller caller = command.request().caller();
+        Suspension suspension = command.suspension().madeBy(caller);
         if (!isAllowed(command, suspension)) {
             return new Outcome.Forbidden(Role.RUN, Optional.empty());
         }
-        if (stored.size() >= MAX_SUSPENSIONS + (command.request().caller().mayAlways(Role.RUN) ? RESERVED : 0)) {
-            return new Outcome.CapacityExceeded("There are " + stored.size()
-                    + " suspensions, which is the limit. Resume some, or use wider scopes.");
+        Optional<String> full = MAX_SUSPENSIONS.refusal(
+                Usage.count(stored.values(), each -> each.window().by(), any -> 1),
+                suspension.window().by(),
+                1,
+                caller);
+        if (full.isPresent() && !(suspension.byOperator() && hasRoomForOperator())) {
+            return new Outcome.CapacityExceeded(full.get() + " Resume some, or use wider scopes.");
         }
         audit(command, suspension, Change.CREATED);
         replies.done(command, Optional.empty(), OptionalLong.empty());
         maintenance.suspend(suspension, now);
         return new Outcome.Done();
+    }
+
+    private boolean hasRoomForOperator() {
+        return stored.size() < MAX_SUSPENSIONS.limit() + RESERVED
+                || stored.values().stream().filter(Suspension::byOperator).count() < RESERVED;
     }
 
     Outcome resume(Event.Resume command, Instant now) {
@@ -60,7 +75,8 @@ public final class SuspensionRequests {
         if (found.isEmpty()) {
             return new Outcome.Done(); // it has expired, or the request is repeated
         }
-        if (!isAllowed(command, found.get())) {
+        if (!isAllowed(command, found.get())
+                || found.get().outranks(command.request().caller())) {
             return new Outcome.Forbidden(Role.RUN, Optional.empty());
         }
         maintenance.resume(found.get(), now, now);

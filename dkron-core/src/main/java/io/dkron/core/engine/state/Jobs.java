@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** All jobs in memory: by name, by parent, and by when they are due. */
 public final class Jobs {
@@ -152,9 +153,9 @@ public final class Jobs {
         });
     }
 
-    /** Why there is not enough memory to create or replace these jobs; empty if there is. */
-    public Optional<Outcome> refuse(Collection<JobDefinition> definitions) {
-        return memory.refuse(definitions, entries);
+    /** See {@link MemoryLimit#refuse}. */
+    public Optional<Outcome> refuse(Collection<JobDefinition> definitions, Predicate<JobDefinition> held) {
+        return memory.refuse(definitions, entries, held);
     }
 
     /** The timetable that a job with this definition has under the present calendars. */

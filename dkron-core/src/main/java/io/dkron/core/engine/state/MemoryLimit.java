@@ -5,10 +5,13 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.job.Footprint;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
+import io.dkron.core.limit.SharedLimit;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Counts the memory that all jobs take together ({@link Footprint}), and refuses more than the smallest server has,
@@ -32,8 +35,13 @@ public final class MemoryLimit {
         taken += by;
     }
 
-    /** Why there is not enough memory to create or replace these jobs; empty if there is. */
-    Optional<Outcome> refuse(Collection<JobDefinition> jobs, Map<JobName, JobEntry> stored) {
+    /**
+     * Why there is not enough memory to create or replace these jobs; empty if there is.
+     *
+     * @param held which stored jobs count as the caller's
+     */
+    Optional<Outcome> refuse(
+            Collection<JobDefinition> jobs, Map<JobName, JobEntry> stored, Predicate<JobDefinition> held) {
         Map<JobName, Long> wanted = new HashMap<>(); // if a name comes twice, the last one counts
         jobs.forEach(job -> wanted.put(job.name(), Footprint.of(job)));
         long more = 0;
@@ -43,12 +51,20 @@ public final class MemoryLimit {
         }
         Optional<Member> smaller = members.smallestServer().filter(server -> server.jobsHeap() < own);
         long most = smaller.map(Member::jobsHeap).orElse(own);
-        if (more <= 0 || taken + more <= most) {
+        LongSupplier share = () -> stored.values().stream()
+                .filter(entry -> held.test(entry.definition()))
+                .mapToLong(JobEntry::footprint)
+                .sum();
+        // Only half of the reserve: a server does not load jobs that exceed the limit by more than a quarter.
+        boolean loadable = taken + more - most <= most / 8;
+        if (more <= 0
+                || (loadable && new SharedLimit("jobs", most, SharedLimit.Unit.BYTES).admits(taken, share, more))) {
             return Optional.empty();
         }
         return Optional.of(new Outcome.CapacityExceeded("The " + stored.size() + " stored jobs count as " + taken / MB
                 + " MB of the leader's memory, and this as " + (more + MB - 1) / MB + " MB more; "
                 + smaller.map(server -> "the server " + server.name()).orElse("it") + " has " + most / MB
-                + " MB for jobs. Delete what is not needed, or " + Footprint.remedy(taken + more) + "."));
+                + " MB for jobs. Yours count as " + share.getAsLong() / MB + " MB. Delete what is not needed, or "
+                + Footprint.remedy(taken + more) + "."));
     }
 }

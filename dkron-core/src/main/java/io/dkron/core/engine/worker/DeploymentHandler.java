@@ -1,5 +1,7 @@
 package io.dkron.core.engine.worker;
 
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Role;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
@@ -7,6 +9,8 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.limit.SharedLimit;
+import io.dkron.core.limit.Usage;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.worker.Deployment;
 import io.dkron.core.worker.DeploymentHistory;
@@ -23,7 +27,7 @@ import java.util.TreeMap;
 
 /** Decides which deployment of an application rules: the newest that has a live worker. */
 final class DeploymentHandler {
-    private static final int MAX_APPLICATIONS = 1_000;
+    private static final SharedLimit MAX_APPLICATIONS = new SharedLimit("applications", 1_000, SharedLimit.Unit.COUNT);
 
     private final LeaderContext context;
     private final Writes writes;
@@ -60,13 +64,26 @@ final class DeploymentHandler {
         return histories.getOrDefault(app, DeploymentHistory.NONE);
     }
 
+    /** For shared limits, the applications of a limited caller count together, since it can invent further ones. */
+    static String holder(String app, Caller caller) {
+        return caller.mayWork(app) && !caller.mayAlways(Role.WORK) ? caller.name() : "application " + app;
+    }
+
     /** A known deployment is never refused: its workers are running, and only register with a new leader. */
-    Optional<Outcome> refuse(String app, Deployment deployment) {
+    Optional<Outcome> refuse(String app, Deployment deployment, Caller caller) {
         if (history(app).rank(deployment.digest()) >= 0) {
             return Optional.empty();
         }
-        if (!histories.containsKey(app) && histories.size() >= MAX_APPLICATIONS) {
-            return Optional.of(new Outcome.CapacityExceeded("There can be " + MAX_APPLICATIONS + " applications."));
+        Optional<String> full = MAX_APPLICATIONS.refusal(
+                Usage.count(
+                        histories.keySet(),
+                        known -> caller.mayWork(known) ? caller.name() : holder(known, caller),
+                        any -> 1),
+                caller.name(),
+                1,
+                caller);
+        if (full.isPresent() && !histories.containsKey(app)) {
+            return full.map(Outcome.CapacityExceeded::new);
         }
         List<Problem> problems = deployment.jobs().stream()
                 .flatMap(job -> declarer.conflicts(job).stream()
@@ -123,7 +140,8 @@ final class DeploymentHandler {
             writes.info("application " + action + " app=" + app.name + " worker=" + worker.id);
             writes.endStep();
         }
-        List<String> problems = declarer.apply(app.name, deployment, changes.of(cause), now);
+        List<String> problems =
+                declarer.apply(app.name, deployment, worker.registration.caller(), changes.of(cause), now);
         if (!problems.isEmpty() && !problems.equals(app.problems)) {
             writes.warn("declarations not applied, see dkron app list app=" + app.name + " jobs=" + problems.size());
         }

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.worker;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
@@ -98,12 +99,12 @@ public final class JobDeclarer {
     }
 
     /** Returns what could not be applied, for people. */
-    List<String> apply(String app, Deployment deployment, ChangeLog.Recorder recorder, Instant now) {
+    List<String> apply(String app, Deployment deployment, Caller caller, ChangeLog.Recorder recorder, Instant now) {
         SortedMap<JobName, JobDefinition> last = appliedTo(app);
         dropOrphans(last);
         List<String> problems = new ArrayList<>();
         for (JobDefinition declared : deployment.jobs()) {
-            declare(declared, last, recorder, now)
+            declare(declared, last, caller, recorder, now)
                     .ifPresent(why -> problems.add("job " + declared.name() + ": " + why));
             writes.endStep();
         }
@@ -121,7 +122,11 @@ public final class JobDeclarer {
     }
 
     private Optional<String> declare(
-            JobDefinition declared, Map<JobName, JobDefinition> last, ChangeLog.Recorder recorder, Instant now) {
+            JobDefinition declared,
+            Map<JobName, JobDefinition> last,
+            Caller caller,
+            ChangeLog.Recorder recorder,
+            Instant now) {
         Optional<JobDefinition> stored = owned(declared);
         Optional<JobDefinition> before = Optional.ofNullable(last.get(declared.name()));
         if (before.equals(Optional.of(declared))
@@ -135,7 +140,7 @@ public final class JobDeclarer {
             return Optional.of(text(e.problems().get(0)));
         }
         if (!stored.equals(Optional.of(merged))) {
-            Optional<String> refusal = refusal(declared, merged, last);
+            Optional<String> refusal = refusal(declared, merged, last, caller);
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -169,7 +174,8 @@ public final class JobDeclarer {
         }
     }
 
-    private Optional<String> refusal(JobDefinition declared, JobDefinition merged, Map<JobName, JobDefinition> last) {
+    private Optional<String> refusal(
+            JobDefinition declared, JobDefinition merged, Map<JobName, JobDefinition> last, Caller caller) {
         List<Problem> problems = new ArrayList<>(conflicts(declared));
         for (JobName parent : declared.parents()) {
             if (!last.containsKey(parent)) { // a foreign job may have that name
@@ -177,7 +183,7 @@ public final class JobDeclarer {
             }
         }
         return problems.isEmpty()
-                ? saving.refuse(merged, List.of(), Condition.NONE).map(JobDeclarer::text)
+                ? saving.refuse(merged, List.of(), Condition.NONE, caller).map(JobDeclarer::text)
                 : Optional.of(text(problems.get(0)));
     }
 

@@ -16,6 +16,8 @@ import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.limit.SharedLimit;
+import io.dkron.core.limit.Usage;
 import io.dkron.core.worker.Deployment;
 import io.dkron.core.worker.WorkerCall;
 import io.dkron.core.worker.WorkerRequest;
@@ -25,10 +27,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Constructs the parts that serve workers, and takes requests and the passing of time to them. */
 public final class WorkerCoordinator {
-    private static final int MAX_WORKERS = 10_000;
+    private static final SharedLimit MAX_WORKERS = new SharedLimit("workers", 10_000, SharedLimit.Unit.COUNT);
     private static final int DECLARATIONS_SHARE = 16; // of the memory for jobs, as JSON
     private static final int RETRY_SECONDS = 10;
 
@@ -112,8 +115,10 @@ public final class WorkerCoordinator {
         String id = event.work().worker();
         Optional<Deployment> shared = app.deployment(call.deployment().digest());
         Optional<Outcome> refusal = deployments
-                .refuse(app.name, call.deployment())
+                .refuse(app.name, call.deployment(), event.request().caller())
                 .or(() -> noRoom(
+                        event.request().caller(),
+                        app.name,
                         app.worker(id).isEmpty(),
                         shared.isEmpty() ? call.deployment().bytes() : 0));
         if (refusal.isPresent()) {
@@ -130,22 +135,28 @@ public final class WorkerCoordinator {
         return new Outcome.Reply(JsonObjects.of("ruling", ruling, "problems", ruling ? app.problems : List.of()));
     }
 
-    private Optional<Outcome> noRoom(boolean newWorker, long newBytes) {
-        long workers = 0;
-        long bytes = newBytes;
-        for (Application app : applications.all()) {
-            workers += app.workers().size();
-            bytes += app.representatives().stream()
-                    .mapToLong(worker -> worker.deployment.bytes())
-                    .sum();
-        }
-        if (newWorker && workers >= MAX_WORKERS) {
-            return Optional.of(new Outcome.CapacityExceeded("There can be " + MAX_WORKERS + " workers."));
-        }
-        return bytes > context.settings().jobsHeap() / DECLARATIONS_SHARE
-                ? Optional.of(new Outcome.CapacityExceeded("The declarations of all live deployments do not fit into"
-                        + " the leader's memory. Give every server more, for example with DKRON_JAVA_OPTS=-Xmx1g."))
-                : Optional.empty();
+    private Optional<Outcome> noRoom(Caller caller, String name, boolean newWorker, long newBytes) {
+        Function<Application, String> holderOf = app -> DeploymentHandler.holder(app.name, caller);
+        Usage workers =
+                Usage.count(applications.all(), holderOf, app -> app.workers().size());
+        Usage bytes = Usage.count(
+                applications.all(),
+                holderOf,
+                app -> app.representatives().stream()
+                        .mapToLong(worker -> worker.deployment.bytes())
+                        .sum());
+        SharedLimit maxBytes = new SharedLimit(
+                "the declarations of live deployments",
+                context.settings().jobsHeap() / DECLARATIONS_SHARE,
+                SharedLimit.Unit.BYTES);
+        String holder = DeploymentHandler.holder(name, caller);
+        return MAX_WORKERS
+                .refusal(workers, holder, 1, caller)
+                .filter(any -> newWorker)
+                .or(() -> maxBytes.refusal(bytes, holder, newBytes, caller)
+                        .filter(any -> newBytes > 0)
+                        .map(why -> why + " Give every server more memory, for example with DKRON_JAVA_OPTS=-Xmx1g."))
+                .map(Outcome.CapacityExceeded::new);
     }
 
     private void poll(Event.Work event, WorkerCall.Poll call, Instant now) {
