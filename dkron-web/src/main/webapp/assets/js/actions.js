@@ -39,7 +39,7 @@ export async function doing(button, key, name, work) {
  */
 export async function runJob(job, button, initial) {
     const { name } = job;
-    const headers = { Prefer: 'respond-async', 'Idempotency-Key': crypto.randomUUID?.() ?? String(performance.now() + Math.random()) };
+    const headers = { Prefer: 'respond-async', 'Dkron-Key-Retention': 'short', 'Idempotency-Key': crypto.randomUUID?.() ?? String(performance.now() + Math.random()) };
     let done = null;
     const start = async (input) => {
         done = await request(jobApi(name, 'run'), { method: 'POST', headers, body: input && JSON.stringify(input) });

@@ -418,7 +418,7 @@ class Editor extends Page {
 
     async #run() {
         try {
-            await request(jobApi(this.name, 'run'), { method: 'POST', headers: { Prefer: 'respond-async', 'Idempotency-Key': newKey() } });
+            await request(jobApi(this.name, 'run'), { method: 'POST', headers: { Prefer: 'respond-async', 'Dkron-Key-Retention': 'short', 'Idempotency-Key': newKey() } });
             return true;
         } catch (failure) {
             if (!(failure instanceof ApiError)) {

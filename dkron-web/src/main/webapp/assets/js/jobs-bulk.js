@@ -102,7 +102,7 @@ export class Bulk {
         button.setAttribute('aria-busy', 'true');
         try {
             const { done, refused } = await performed(action, names, async (what, some) => (await request('/v1/jobs/bulk', {
-                method: 'POST', body: JSON.stringify({ action: what, names: some }), headers: { 'Content-Type': 'application/json', 'Idempotency-Key': `${key}-${requests++}` },
+                method: 'POST', body: JSON.stringify({ action: what, names: some }), headers: { 'Content-Type': 'application/json', 'Dkron-Key-Retention': 'short', 'Idempotency-Key': `${key}-${requests++}` },
             })).data);
             if (done.length > 0) {
                 note('done', sayCount(`bulk.${action}.done`, done.length));

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Sends requests to one server until it fails, then to the next. Thread-safe. */
 final class FailoverTransport {
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    private static final Duration SHORT_KEY_SAFE_FOR = Duration.ofMinutes(8); // servers keep it for ten
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 2_000;
 
@@ -50,8 +51,7 @@ final class FailoverTransport {
     ApiResponse send(ApiRequest request) {
         boolean needsKey =
                 request.repeatable && !request.method.equals("GET") && !request.headers.containsKey(IDEMPOTENCY_KEY);
-        ApiRequest keyed =
-                needsKey ? request.withHeader(IDEMPOTENCY_KEY, UUID.randomUUID().toString()) : request;
+        ApiRequest keyed = needsKey ? withRandomKey(request) : request;
         return withFailover(keyed, server -> {
             HttpResponse<byte[]> response =
                     await(http.sendAsync(build(server, keyed), BodyHandlers.ofByteArray()), keyed);
@@ -61,6 +61,15 @@ final class FailoverTransport {
             }
             return new ApiResponse(response.statusCode(), response.headers(), response.body());
         });
+    }
+
+    /** Servers may forget the key after some minutes, if the last attempt is certain to begin before. */
+    private ApiRequest withRandomKey(ApiRequest request) {
+        ApiRequest keyed = request.withHeader(IDEMPOTENCY_KEY, UUID.randomUUID().toString());
+        Duration perAttempt = SHORT_KEY_SAFE_FOR.minus(retryFor).dividedBy(servers.size());
+        return request.timeout.orElse(timeout).compareTo(perAttempt) <= 0
+                ? keyed.withHeader("Dkron-Key-Retention", "short")
+                : keyed;
     }
 
     /** Opens a stream of server-sent events. */

@@ -38,6 +38,7 @@ class DkronClientTest {
         String key = first.headers("Idempotency-Key").get(0);
         assertThat(key).isNotBlank();
         assertThat(first.headers("Idempotency-Key")).containsExactly(key, key);
+        assertThat(first.headers("Dkron-Key-Retention")).containsExactly("short", "short");
         assertThat(second.headers("Idempotency-Key")).containsExactly(key, key);
         assertThat(second.seen.get(1).body()).isEqualTo("{\"params\":{\"limit\":5}}");
 

@@ -112,8 +112,9 @@ public final class ApiClient {
     }
 
     private Answer ask(Call call, Optional<Reading> reading) {
-        Call keyed =
-                call.writes() ? call.with("Idempotency-Key", UUID.randomUUID().toString()) : call;
+        Call keyed = call.writes()
+                ? call.with("Idempotency-Key", UUID.randomUUID().toString()).with("Dkron-Key-Retention", "short")
+                : call;
         long begun = System.nanoTime();
         for (int attempt = 1; ; attempt++) {
             Answer answer = send(keyed, reading);

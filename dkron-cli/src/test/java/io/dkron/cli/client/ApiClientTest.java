@@ -50,6 +50,7 @@ class ApiClientTest {
         watching.ask(Call.post(Call.job("a", "/toggle")));
         assertThat(server.asked()).containsExactly("POST /v1/jobs/a/toggle", "POST /v1/jobs/a/toggle");
         assertThat(keys).containsExactly(server.header("Idempotency-Key").orElseThrow());
+        assertThat(server.header("Dkron-Key-Retention")).contains("short");
         assertThat(server.job("a").disabled()).isTrue();
     }
 

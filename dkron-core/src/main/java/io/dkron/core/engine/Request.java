@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param caller who asks; the engine does nothing that this caller may not do
  * @param origin what is recorded of the caller with each change; empty for the node's own requests, which are not recorded
  * @param receipt with it, a late request is refused only if what it changes has changed since; without it, always
+ * @param shortKey whether the client needs its key only while it retries ({@link KeyQuota.Room#SHORT})
  */
 public record Request(
         String id,
@@ -25,7 +26,8 @@ public record Request(
         Instant until,
         Caller caller,
         Optional<Origin> origin,
-        Optional<Receipt> receipt) {
+        Optional<Receipt> receipt,
+        boolean shortKey) {
     public Request {
         Objects.requireNonNull(receipt, "receipt");
         Objects.requireNonNull(origin, "origin");
@@ -35,6 +37,16 @@ public record Request(
         if (id.isEmpty()) {
             throw new IllegalArgumentException("empty request id");
         }
+    }
+
+    public Request(
+            String id,
+            boolean clientKey,
+            Instant until,
+            Caller caller,
+            Optional<Origin> origin,
+            Optional<Receipt> receipt) {
+        this(id, clientKey, until, caller, origin, receipt, false);
     }
 
     /** A request without a receipt. */
@@ -59,22 +71,26 @@ public record Request(
 
     /** The same request by that caller. */
     public Request by(Caller other) {
-        return new Request(id, clientKey, until, other, origin, receipt);
+        return new Request(id, clientKey, until, other, origin, receipt, shortKey);
+    }
+
+    public Request withShortKey(boolean value) {
+        return new Request(id, clientKey, until, caller, origin, receipt, value);
     }
 
     /** The same request from there. */
     public Request from(Origin other) {
-        return new Request(id, clientKey, until, caller, Optional.of(other), receipt);
+        return new Request(id, clientKey, until, caller, Optional.of(other), receipt, shortKey);
     }
 
     /** A part of this request, with an id and a time limit of its own. */
     public Request part(String partId, Instant partUntil) {
-        return new Request(partId, clientKey, partUntil, caller, origin, receipt);
+        return new Request(partId, clientKey, partUntil, caller, origin, receipt, shortKey);
     }
 
     /** The same request with that receipt. */
     public Request with(Receipt other) {
-        return new Request(id, clientKey, until, caller, origin, Optional.of(other));
+        return new Request(id, clientKey, until, caller, origin, Optional.of(other), shortKey);
     }
 
     /** Whether its age was unknown when it was read, so that no part of it may get more time. */

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
  * @param expires when the record can be deleted
  * @param told the part of the answer that cannot be read from the store later
  * @param alsoChanged what the request changed, unless its kind and job imply it
+ * @param quota where a client's key is counted
  */
 public record RequestRecord(
         String id,
@@ -31,7 +32,8 @@ public record RequestRecord(
         boolean clientKey,
         Instant expires,
         Told told,
-        List<ChangeTarget> alsoChanged) {
+        List<ChangeTarget> alsoChanged,
+        KeyQuota quota) {
     /** The kinds of requests. */
     public enum Kind {
         SAVE,
@@ -90,7 +92,7 @@ public record RequestRecord(
             boolean clientKey,
             Instant expires,
             Told told) {
-        this(id, kind, job, revision, group, clientKey, expires, told, List.of());
+        this(id, kind, job, revision, group, clientKey, expires, told, List.of(), KeyQuota.UNKNOWN);
     }
 
     /** A request whose answer can be read from the store. */
@@ -108,7 +110,7 @@ public record RequestRecord(
     public RequestRecord with(Told other) {
         return other == told
                 ? this
-                : new RequestRecord(id, kind, job, revision, group, clientKey, expires, other, alsoChanged);
+                : new RequestRecord(id, kind, job, revision, group, clientKey, expires, other, alsoChanged, quota);
     }
 
     /** Everything that the request changed. Earlier versions do not record which jobs they restored. */

@@ -70,6 +70,10 @@ public final class RequestRecordJson {
         if (r.told().deleted().isPresent()) {
             json.writeStringField("deleted", r.told().deleted().get());
         }
+        if (!r.quota().equals(KeyQuota.UNKNOWN)) {
+            json.writeStringField("room", r.quota().room().name());
+            json.writeStringField("holder", r.quota().holder());
+        }
         writeTexts(json, "dependents", r.told().dependents());
         writeTexts(json, "cancelled", r.told().cancelled());
         writeTexts(json, "changed", r.alsoChanged());
@@ -107,7 +111,10 @@ public final class RequestRecordJson {
                                 .toList()),
                 lists.getOrDefault("changed", List.of()).stream()
                         .map(ChangeTarget::parse)
-                        .toList());
+                        .toList(),
+                new KeyQuota(
+                        KeyQuota.Room.named(f.getOrDefault("room", "")),
+                        f.getOrDefault("holder", "").intern()));
     }
 
     private static Map<String, String> fields(JsonParser json) throws IOException {

@@ -2,7 +2,6 @@ package io.dkron.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dkron.core.engine.commit.RequestMemory;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
@@ -139,7 +138,7 @@ class RequestsTest {
         bench.step(save(first, Bench.manual("a"), Condition.NONE, false));
         assertThat(bench.answers(first)).last().isInstanceOf(Outcome.Repeated.class);
         assertThat(bench.save(Bench.manual("a"))).isInstanceOf(Outcome.Saved.class);
-        bench.pass(RequestMemory.CLIENT_KEY.plusMinutes(1));
+        bench.pass(KeyQuota.Room.DAY.kept().plusMinutes(1));
         Request later = Request.system("later", true);
         bench.step(save(later, Bench.manual("a"), Condition.NONE, false));
         assertThat(bench.answer(later)).isInstanceOf(Outcome.Saved.class);

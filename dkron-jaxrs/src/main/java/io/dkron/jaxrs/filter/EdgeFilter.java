@@ -321,7 +321,8 @@ public class EdgeFilter implements Filter {
         response.setHeader("Access-Control-Allow-Methods", "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS");
         response.setHeader(
                 "Access-Control-Allow-Headers",
-                "Content-Type, Accept, Authorization, If-Match, If-None-Match, Idempotency-Key, Prefer, " + COMPAT);
+                "Content-Type, Accept, Authorization, If-Match, If-None-Match, Idempotency-Key, Dkron-Key-Retention, Prefer, "
+                        + COMPAT);
         response.setHeader("Access-Control-Max-Age", "600");
         response.setStatus(HttpServletResponse.SC_NO_CONTENT);
     }

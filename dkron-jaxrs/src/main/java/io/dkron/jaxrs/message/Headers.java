@@ -42,7 +42,11 @@ public final class Headers {
         if (key.isPresent() && !key.get().matches("[\\x21-\\x7e]([\\x20-\\x7e]{0,253}[\\x21-\\x7e])?")) {
             throw ApiProblem.header("Idempotency-Key", "must be 1 to 255 printable characters");
         }
-        return stamped(call, prefix(call) + call.id(), key.isPresent());
+        Optional<String> retention = call.header("Dkron-Key-Retention");
+        if (retention.filter(text -> !text.equals("short")).isPresent()) {
+            throw ApiProblem.header("Dkron-Key-Retention", "must be short, or left out");
+        }
+        return stamped(call, prefix(call) + call.id(), key.isPresent()).withShortKey(retention.isPresent());
     }
 
     /** The caller's request for a change that can be repeated without harm, so that it needs no key. */

@@ -70,6 +70,7 @@ final class RequestMessages {
                 : ForwardRequest.newBuilder()
                         .setId(message.getId())
                         .setClientKey(message.getClientKey())
+                        .setShortKey(message.getShortKey())
                         .setLimited(ForwardLimited.newBuilder()
                                 .setCaller(caller.name())
                                 .addAllGrants(caller.grants().stream()
@@ -82,7 +83,8 @@ final class RequestMessages {
     private static ForwardRequest plain(Event.Command asked) {
         ForwardRequest.Builder message = ForwardRequest.newBuilder()
                 .setId(asked.request().id())
-                .setClientKey(asked.request().clientKey());
+                .setClientKey(asked.request().clientKey())
+                .setShortKey(asked.request().shortKey());
         asked.request().origin().ifPresent(origin -> message.setOrigin(origin(origin)));
         if (asked instanceof Event.Save e) {
             message.setSave(save(e));

@@ -33,6 +33,7 @@ record TimeLeft(Duration left, Optional<Instant> until) {
             return ForwardRequest.newBuilder()
                     .setId(request.getId())
                     .setClientKey(request.getClientKey())
+                    .setShortKey(request.getShortKey())
                     .setPast(request)
                     .setLeftMillis(0)
                     .build();
@@ -64,7 +65,11 @@ record TimeLeft(Duration left, Optional<Instant> until) {
         Deadlines.Stamp arrival = deadlines.next();
         Instant now = arrival.receipt().at();
         Request request = new Request(
-                message.getId(), message.getClientKey(), until(message, arrival), RequestMessages.caller(message));
+                        message.getId(),
+                        message.getClientKey(),
+                        until(message, arrival),
+                        RequestMessages.caller(message))
+                .withShortKey(message.getShortKey());
         ForwardReceipt receipt = message.getReceipt();
         boolean expired = receipt.hasExpiresMillis() && now.toEpochMilli() > receipt.getExpiresMillis();
         return message.hasReceipt() && !expired ? request.with(new Receipt(now, receipt.getPosition())) : request;

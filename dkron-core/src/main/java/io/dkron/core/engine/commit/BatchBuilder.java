@@ -9,13 +9,16 @@ import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -31,6 +34,7 @@ final class BatchBuilder {
     private final Map<String, UnitOfWork.Write> writes = new LinkedHashMap<>();
     private final List<Effect> held = new ArrayList<>();
     private final List<RequestRecord> requests = new ArrayList<>();
+    private final Set<Duration> lifetimes = new HashSet<>(); // of the requests; each needs a bucket
     private final Map<UnitOfWork.Write, byte[]> bytes = new IdentityHashMap<>();
     private final Function<UnitOfWork.Write, byte[]> encoding = this::encode;
     private Optional<byte[]> rest = Optional.empty();
@@ -108,6 +112,7 @@ final class BatchBuilder {
             merge(unit.writes(), writes);
             held.addAll(unit.held());
             requests.addAll(unit.requests());
+            unit.requests().forEach(request -> lifetimes.add(RequestMemory.lifetime(request)));
         }
     }
 
@@ -126,7 +131,9 @@ final class BatchBuilder {
             return true;
         }
         Size all = sizeWith(more);
-        return all.keys() + OWN_KEYS <= limits.operations()
+        Set<Duration> buckets = new HashSet<>(lifetimes);
+        more.forEach(unit -> unit.requests().forEach(request -> buckets.add(RequestMemory.lifetime(request))));
+        return all.keys() + OWN_KEYS + Math.max(0, buckets.size() - 2) <= limits.operations()
                 && OWN_BYTES + left + all.requests() + all.bytes() <= limits.bytes()
                 && all.requests() <= limits.value();
     }

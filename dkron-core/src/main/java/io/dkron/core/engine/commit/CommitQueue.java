@@ -30,8 +30,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -309,8 +311,10 @@ public final class CommitQueue implements Writes {
         BatchBuilder builder = prepared.orElseGet(this::nextBatch);
         prepared = Optional.empty();
         Map<String, UnitOfWork.Write> writes = builder.writes();
-        remember(builder.requests(), false, next, writes);
-        remember(builder.requests(), true, next, writes);
+        builder.requests().stream()
+                .collect(Collectors.groupingBy(RequestMemory::lifetime, TreeMap::new, Collectors.toList()))
+                .values()
+                .forEach(bucket -> remember(bucket, next, writes));
         String todo = layout.keys().todo();
         if (builder.rest().filter(left -> left.length > 0).isPresent()) {
             writes.put(todo, new UnitOfWork.PutBytes(builder.rest().get()));
@@ -388,20 +392,18 @@ public final class CommitQueue implements Writes {
         return batch.put(layout.keys().leader(), LeaderRecords.JSON.write(next));
     }
 
-    private void remember(
-            List<RequestRecord> records, boolean clientKeys, LeaderRecord next, Map<String, UnitOfWork.Write> writes) {
-        List<RequestRecord> bucket =
-                records.stream().filter(r -> r.clientKey() == clientKeys).toList();
-        if (!bucket.isEmpty()) {
-            Instant expires = bucket.stream()
-                    .map(RequestRecord::expires)
-                    .max(Instant::compareTo)
-                    .orElseThrow();
-            String key =
-                    layout.keys().requests(Nanos.of(expires), next.term(), 2 * next.sequence() + (clientKeys ? 1 : 0));
-            writes.put(key, new UnitOfWork.PutBytes(RequestRecordJson.REQUESTS.write(bucket)));
-            requests.bucket(key, bucket);
-        }
+    private void remember(List<RequestRecord> bucket, LeaderRecord next, Map<String, UnitOfWork.Write> writes) {
+        Instant expires = bucket.stream()
+                .map(RequestRecord::expires)
+                .max(Instant::compareTo)
+                .orElseThrow();
+        String key = layout.keys()
+                .requests(
+                        Nanos.of(expires),
+                        next.term(),
+                        2 * next.sequence() + (bucket.get(0).clientKey() ? 1 : 0));
+        writes.put(key, new UnitOfWork.PutBytes(RequestRecordJson.REQUESTS.write(bucket)));
+        requests.bucket(key, bucket);
     }
 
     /** The batch is stored: returns what it held; nothing if it was not in flight. */

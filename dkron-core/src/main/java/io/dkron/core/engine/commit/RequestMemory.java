@@ -2,29 +2,31 @@ package io.dkron.core.engine.commit;
 
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.engine.ChangeTarget;
+import io.dkron.core.engine.KeyQuota;
 import io.dkron.core.engine.RequestRecord;
+import io.dkron.core.limit.Usage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Remembers which requests were done, and how (protocol P16). The store holds them in buckets, one or two for each
+ * Remembers which requests were done, and how (protocol P16). The store holds them in buckets, up to three for each
  * commit. The keys of the buckets ascend by expiry, so one delete forgets a whole bucket.
  *
  * <p>The key of a bucket also names its commit, so a new leader knows what changed after a given commit. The newest
  * forgotten bucket stays in the store without its records: it marks how far back that knowledge reaches.
  */
 public final class RequestMemory {
-    /** How long a client's own key is kept. */
-    public static final Duration CLIENT_KEY = Duration.ofHours(24);
 
     /** How long an id that a server made is kept. */
     public static final Duration SERVER_ID = Duration.ofMinutes(30);
@@ -44,7 +46,7 @@ public final class RequestMemory {
     /** The end of a bucket's key: term, and twice the number of the commit, plus one for clients' keys. */
     private static final Pattern COMMIT = Pattern.compile("-(\\d{1,7})-(\\d{1,13})$");
 
-    private record Bucket(List<RequestRecord> records, Instant expires, boolean clientKeys, long position) {}
+    private record Bucket(List<RequestRecord> records, Instant expires, long position) {}
 
     /**
      * The writes that remove forgotten requests from the store, in this order.
@@ -56,11 +58,12 @@ public final class RequestMemory {
     private final Map<String, RequestRecord> byId = new HashMap<>();
     private final TreeMap<String, Bucket> buckets = new TreeMap<>();
     private final Map<String, String> deleted = new LinkedHashMap<>(); // by id, the stored form of the job
+    private final TreeSet<String> serverBuckets = new TreeSet<>();
+    private final Map<KeyQuota.Room, Usage> usage = new EnumMap<>(KeyQuota.Room.class);
     private final ChangeIndex changes = new ChangeIndex();
     private Optional<String> mark = Optional.empty();
     private int deletedSize;
     private int serverIds;
-    private long clientBytes;
 
     public Optional<RequestRecord> find(String id) {
         return Optional.ofNullable(byId.get(id)).map(known -> {
@@ -87,7 +90,8 @@ public final class RequestMemory {
     }
 
     private void remember(RequestRecord done) {
-        byId.put(done.id(), light(done));
+        Optional.ofNullable(byId.put(done.id(), light(done))).ifPresent(replaced -> count(replaced, -1));
+        count(done, 1);
         done.told().deleted().ifPresent(job -> keep(done.id(), job));
     }
 
@@ -113,7 +117,7 @@ public final class RequestMemory {
     public void bucket(String key, List<RequestRecord> records) {
         long position = position(key);
         if (records.isEmpty() && changes.forgottenUpTo(position)) {
-            mark.ifPresent(older -> buckets.put(older, new Bucket(List.of(), Instant.EPOCH, false, 0)));
+            mark.ifPresent(older -> buckets.put(older, new Bucket(List.of(), Instant.EPOCH, 0)));
             mark = Optional.of(key);
             return;
         }
@@ -123,11 +127,13 @@ public final class RequestMemory {
                 .max(Instant::compareTo)
                 .orElse(Instant.EPOCH);
         List<RequestRecord> known = records.stream().map(RequestMemory::light).toList();
-        buckets.put(key, new Bucket(known, expires, clientKeys, position));
+        buckets.put(key, new Bucket(known, expires, position));
         records.forEach(this::remember);
         records.forEach(record -> changes.committed(record, position));
-        serverIds += clientKeys ? 0 : records.size();
-        clientBytes += clientKeys ? bytes(records) : 0;
+        if (!clientKeys) {
+            serverIds += records.size();
+            serverBuckets.add(key);
+        }
     }
 
     /** The {@link LeaderRecord#position} of the commit that wrote this bucket; 0 if the key has another form. */
@@ -138,13 +144,25 @@ public final class RequestMemory {
                 : 0;
     }
 
-    private static long bytes(List<RequestRecord> records) {
-        return records.stream().mapToLong(r -> RECORD + r.id().length()).sum();
+    /** The memory that a request with this id takes. */
+    public static long bytes(String id) {
+        return RECORD + (long) id.length();
     }
 
-    /** How many bytes of memory the requests with a client's key take, which cannot be forgotten before their time. */
-    public long clientBytes() {
-        return clientBytes;
+    private void count(RequestRecord record, int sign) {
+        if (record.clientKey()) {
+            usage(record.quota().room()).add(record.quota().holder(), sign * bytes(record.id()));
+        }
+    }
+
+    /** The bytes that clients' keys take, which cannot be forgotten before their time. */
+    public Usage usage(KeyQuota.Room room) {
+        return usage.computeIfAbsent(room, any -> new Usage());
+    }
+
+    /** Records share a bucket if this is equal, since a bucket is kept until its last record expires. */
+    static Duration lifetime(RequestRecord record) {
+        return record.clientKey() ? record.quota().room().kept() : SERVER_ID;
     }
 
     /** When the next bucket expires. */
@@ -159,14 +177,13 @@ public final class RequestMemory {
         Optional<String> before = mark;
         List<String> keys = new ArrayList<>();
         while (!buckets.isEmpty()) {
-            Bucket oldest = buckets.firstEntry().getValue();
-            boolean tooMuch = !oldest.clientKeys() && serverIds > MOST_SERVER_IDS;
-            if (oldest.expires().isAfter(now) && !tooMuch) {
+            boolean expired = !buckets.firstEntry().getValue().expires().isAfter(now);
+            if (!expired && serverIds <= MOST_SERVER_IDS) {
                 break;
             }
-            serverIds -= oldest.clientKeys() ? 0 : oldest.records().size();
-            clientBytes -= oldest.clientKeys() ? bytes(oldest.records()) : 0;
-            String key = buckets.pollFirstEntry().getKey();
+            String key = expired ? buckets.firstKey() : serverBuckets.first();
+            Bucket oldest = buckets.remove(key);
+            serverIds -= serverBuckets.remove(key) ? oldest.records().size() : 0;
             if (changes.forgottenUpTo(oldest.position())) {
                 mark.ifPresent(keys::add);
                 mark = Optional.of(key);
@@ -174,7 +191,10 @@ public final class RequestMemory {
                 keys.add(key);
             }
             oldest.records().forEach(r -> changes.forget(r, oldest.position()));
-            oldest.records().stream().filter(r -> byId.remove(r.id(), r)).forEach(r -> forgetJob(r.id()));
+            oldest.records().stream().filter(r -> byId.remove(r.id(), r)).forEach(r -> {
+                forgetJob(r.id());
+                count(r, -1);
+            });
         }
         return new Forgotten(mark.equals(before) ? Optional.empty() : mark, keys);
     }

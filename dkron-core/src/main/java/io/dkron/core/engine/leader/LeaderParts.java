@@ -35,6 +35,7 @@ import io.dkron.core.engine.request.CommandRouter;
 import io.dkron.core.engine.request.CordonHooks;
 import io.dkron.core.engine.request.HookRequests;
 import io.dkron.core.engine.request.JobRequests;
+import io.dkron.core.engine.request.KeyQuotaPolicy;
 import io.dkron.core.engine.request.Permissions;
 import io.dkron.core.engine.request.PoolHooks;
 import io.dkron.core.engine.request.QueueRequests;
@@ -216,10 +217,11 @@ final class LeaderParts {
             Takeover takeover) {
         Layout layout = context.layout();
         ChangeTargets targets = new ChangeTargets(jobs, removal);
-        Replies replies = new Replies(commits, targets);
+        KeyQuotaPolicy keys = new KeyQuotaPolicy(memory, context.settings().jobsHeap());
+        Replies replies = new Replies(commits, targets, keys);
         return new Requests(
                 memory,
-                context.settings().jobsHeap(),
+                keys,
                 jobs,
                 replies,
                 targets,

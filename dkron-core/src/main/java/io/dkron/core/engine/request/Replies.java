@@ -5,6 +5,7 @@ import io.dkron.core.engine.CommandType;
 import io.dkron.core.engine.CommandTypes;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.KeyQuota;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.RequestRecord;
 import io.dkron.core.engine.RequestRecord.Kind;
@@ -24,10 +25,12 @@ public final class Replies {
 
     private final Writes writes;
     private final ChangeTargets targets;
+    private final KeyQuotaPolicy keys;
 
-    public Replies(Writes writes, ChangeTargets targets) {
+    public Replies(Writes writes, ChangeTargets targets, KeyQuotaPolicy keys) {
         this.writes = writes;
         this.targets = targets;
+        this.keys = keys;
     }
 
     /**
@@ -54,7 +57,8 @@ public final class Replies {
     /** The same for a request whose answer says what the store will not say later. */
     void done(Event.Command asked, Optional<Job> job, OptionalLong group, Told told) {
         CommandType<?> type = CommandTypes.of(asked);
-        Duration kept = asked.request().clientKey() ? RequestMemory.CLIENT_KEY : RequestMemory.SERVER_ID;
+        KeyQuota quota = asked.request().clientKey() ? keys.quotaOf(asked) : KeyQuota.UNKNOWN;
+        Duration kept = asked.request().clientKey() ? quota.room().kept() : RequestMemory.SERVER_ID;
         writes.done(new RequestRecord(
                 asked.request().id(),
                 type.recordKind().orElseThrow(),
@@ -64,7 +68,8 @@ public final class Replies {
                 asked.request().clientKey(),
                 asked.now().plus(kept),
                 told,
-                targets.recorded(asked)));
+                targets.recorded(asked),
+                quota));
     }
 
     /** A repeatable command has no record of its own, but what it changed is recorded, under {@link #changeId}. */
@@ -80,7 +85,8 @@ public final class Replies {
                     false,
                     asked.now().plus(RequestMemory.SERVER_ID),
                     Told.NOTHING,
-                    changed));
+                    changed,
+                    KeyQuota.UNKNOWN));
         }
     }
 

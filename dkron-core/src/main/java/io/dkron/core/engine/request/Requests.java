@@ -24,27 +24,25 @@ import java.util.Optional;
  * handlers.
  */
 public final class Requests {
-    private static final int KEYS_SHARE = 2; // remembered keys may take half as much memory as the jobs
 
     private final RequestMemory memory;
-    private final long jobsHeap;
+    private final KeyQuotaPolicy keys;
     private final Jobs jobs;
     private final Replies replies;
     private final ChangeTargets targets;
     private final Permissions permissions;
     private final CommandRouter router;
 
-    /** @param jobsHeap most bytes of memory that all jobs together may take */
     public Requests(
             RequestMemory memory,
-            long jobsHeap,
+            KeyQuotaPolicy keys,
             Jobs jobs,
             Replies replies,
             ChangeTargets targets,
             Permissions permissions,
             CommandRouter router) {
         this.memory = memory;
-        this.jobsHeap = jobsHeap;
+        this.keys = keys;
         this.jobs = jobs;
         this.replies = replies;
         this.targets = targets;
@@ -68,10 +66,8 @@ public final class Requests {
             replies.answer(asked, refused.get());
         } else if (asked.request().isLate(now) && mayUndoNewerChange(asked)) {
             replies.answer(asked, new Outcome.TooLate());
-        } else if (asked.request().clientKey() && memory.clientBytes() > jobsHeap / KEYS_SHARE) {
-            replies.answer(asked, noRoomForKeys());
         } else {
-            router.route(asked, now);
+            keys.refusal(asked).ifPresentOrElse(full -> replies.answer(asked, full), () -> router.route(asked, now));
         }
     }
 
@@ -83,13 +79,6 @@ public final class Requests {
                 || affected.isEmpty()
                 || affected.get().stream()
                         .anyMatch(target -> memory.changedSince(target, position.get(), Replies.changeId(asked)));
-    }
-
-    private Outcome noRoomForKeys() {
-        return new Outcome.CapacityExceeded("Requests with an Idempotency-Key from the last "
-                + RequestMemory.CLIENT_KEY.toHours() + " hours take " + (memory.clientBytes() >> 20)
-                + " MB of the leader's memory, which is the limit. Send the request without the key, or give every server"
-                + " more memory, for example with DKRON_JAVA_OPTS=-Xmx1g.");
     }
 
     private Outcome repeated(Event.Command asked, RequestRecord before) {

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RequestMemoryTest {
@@ -44,5 +45,25 @@ class RequestMemoryTest {
         assertThat(memory.find("r0").orElseThrow().told()).isEqualTo(RequestRecord.Told.NOTHING);
         assertThat(memory.find("r1").orElseThrow().told().deleted()).contains(large);
         assertThat(memory.find("r4").orElseThrow().told().deleted()).contains(large);
+    }
+
+    @Test
+    void aKeyThatExpiresSoonerDoesNotShieldTooManyIdsOfServers() {
+        memory.bucket("a", List.of(deletion("key", "{}")));
+        memory.bucket(
+                "b",
+                IntStream.rangeClosed(0, RequestMemory.MOST_SERVER_IDS)
+                        .mapToObj(i -> new RequestRecord(
+                                "r" + i,
+                                RequestRecord.Kind.PAUSE,
+                                Optional.empty(),
+                                0,
+                                OptionalLong.empty(),
+                                false,
+                                EXPIRES))
+                        .toList());
+
+        assertThat(memory.forget(EXPIRES.minusSeconds(1)).deleted()).containsExactly("b");
+        assertThat(memory.find("key")).isPresent();
     }
 }
