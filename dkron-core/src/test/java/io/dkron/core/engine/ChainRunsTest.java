@@ -416,17 +416,27 @@ class ChainRunsTest {
     }
 
     @Test
-    void aResumeNeedsTheRoleForEachJobThatItStarts() {
+    void aResumeStartsOnlyTheJobsThatTheCallerMayRun() {
         chains.diamond();
         bench.run("root");
         chains.succeed("root");
         List.of("left", "right").forEach(job -> chains.fail(job, 1));
         chains.succeed("cleanup");
 
+        assertThat(chains.resumeAs("run:left")).isEqualTo(new Outcome.Done());
+        bench.restart(Reason.NO_LEADER);
+        chains.succeed("left");
+        chains.succeed("cleanup");
+        assertThat(chains.states())
+                .isEqualTo("cleanup=success join=not_reached left=success right=failed root=success");
+
         assertThat(chains.resumeAs("run:left")).isEqualTo(new Outcome.Forbidden(Role.RUN, Optional.empty()));
         assertThat(chains.resumeAs("run:left", "read"))
                 .isEqualTo(new Outcome.Forbidden(Role.RUN, Optional.of(new JobName("right"))));
-        assertThat(chains.resumeAs("run:left", "run:right")).isEqualTo(new Outcome.Done());
+        assertThat(chains.resumeAs("run:right")).isEqualTo(new Outcome.Done());
+        List.of("right", "join", "cleanup").forEach(chains::succeed);
+        assertThat(chains.newest().state()).isEqualTo(ChainRun.State.SUCCESS);
+        assertThat(bench.executions("left")).hasSize(2);
     }
 
     @Test

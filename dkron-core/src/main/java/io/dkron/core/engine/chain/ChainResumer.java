@@ -1,5 +1,6 @@
 package io.dkron.core.engine.chain;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
@@ -37,18 +38,28 @@ public final class ChainResumer {
                 || resumed.getOrDefault(read.id(), 0) > read.resumes();
     }
 
-    /** The jobs that a resume starts at once; empty if there is nothing to resume. */
-    public List<JobEntry> restarts(ChainRunRecords read) {
-        return ResumePlan.of(read.steps(), jobs).restart().stream()
+    /** The jobs that this caller's resume starts at once; empty if there is nothing to resume. */
+    public List<JobEntry> restarts(ChainRunRecords read, Caller caller) {
+        return ResumePlan.of(read.steps(), jobs, caller).restart().stream()
                 .flatMap(step -> jobs.find(step.job()).stream())
                 .toList();
     }
 
     /** Decides the resume in the present step. {@link ChainRunner#advance} does the rest. */
-    public void resume(ChainRunRecords read) {
+    public void resume(ChainRunRecords read, Caller caller) {
         jobs.quarantine().lift(WorkOwner.of(read.run()));
         ChainRun again = read.run().resumed();
-        chains.put(chains.load(read), again);
+        OpenChainRun chain = chains.load(read);
+        ResumePlan own = ResumePlan.of(read.steps(), jobs, caller);
+        if (own.equals(ResumePlan.of(read.steps(), jobs, Caller.SYSTEM))) {
+            chains.put(chain, again);
+        } else {
+            // A next leader would not know the caller, and restart foreign jobs too. So the steps go first: after a
+            // crash
+            // in between the chain run has still ended, and the repeated request finds the same plan.
+            apply(own, chain);
+            chains.put(chain, again.afterReset());
+        }
         resumed.remove(again.id());
         resumed.put(again.id(), again.resumes());
         if (resumed.size() > REMEMBERED) {
@@ -58,10 +69,13 @@ public final class ChainResumer {
 
     /** Resets the steps, each in a step of the engine. After a crash in between, the next leader does it again. */
     void reset(OpenChainRun chain) {
-        ResumePlan plan = ResumePlan.of(chain.steps(), jobs);
+        apply(ResumePlan.of(chain.steps(), jobs, Caller.SYSTEM), chain);
+        chains.put(chain, chain.run().afterReset());
+    }
+
+    private void apply(ResumePlan plan, OpenChainRun chain) {
         plan.reset().forEach(step -> put(chain, step, StepState.WAITING));
         plan.restart().forEach(step -> put(chain, step, isUnjudged(chain, step) ? StepState.WAITING : StepState.READY));
-        chains.put(chain, chain.run().afterReset());
     }
 
     /** Its condition may not be met, so it must not start whatever its parents did. */

@@ -1,5 +1,7 @@
 package io.dkron.core.engine.chain;
 
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Role;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.state.JobEntry;
@@ -28,12 +30,13 @@ record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
     private static final Set<StepState> RESUMABLE =
             EnumSet.of(StepState.FAILED, StepState.CANCELLED, StepState.SKIPPED, StepState.READY);
 
-    static ResumePlan of(Collection<ChainStep> steps, Jobs jobs) {
+    /** @param caller only the jobs that it may run are restarted */
+    static ResumePlan of(Collection<ChainStep> steps, Jobs jobs, Caller caller) {
         Map<JobName, ChainStep> byJob = steps.stream().collect(Collectors.toMap(ChainStep::job, Function.identity()));
         List<ChainStep> broken = steps.stream()
                 .filter(step -> RESUMABLE.contains(step.state()))
                 .filter(step -> jobOf(step, jobs)
-                        .filter(entry -> !entry.definition().disabled())
+                        .filter(entry -> !entry.definition().disabled() && caller.may(Role.RUN, entry.definition()))
                         .isPresent())
                 .toList();
         Function<JobName, Collection<JobName>> followers = parent -> jobs.childrenOf(parent).stream()

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Resumes chain runs. The caller needs the role that it would need to run the jobs by hand. */
+/** Resumes chain runs. Only the jobs that the caller may run by hand start again; the others stay as they are. */
 public record ChainRunRequests(Replies replies, ChainResumer resumer, ChangeLog changes) {
     Outcome resume(Event.ResumeChainRun event) {
         ChainRun run = event.records().run();
@@ -23,19 +23,22 @@ public record ChainRunRequests(Replies replies, ChainResumer resumer, ChangeLog 
         if (run.steps() != event.records().steps().size()) {
             return new Outcome.NotResumable("Some of its records were deleted. Run its first job again.");
         }
-        List<JobEntry> restarted = resumer.restarts(event.records());
-        if (restarted.isEmpty()) {
+        List<JobEntry> broken = resumer.restarts(event.records(), Caller.SYSTEM);
+        if (broken.isEmpty()) {
             return new Outcome.NotResumable(
                     "None of its jobs failed, was cancelled or was skipped, except for disabled and deleted ones.");
         }
         Caller caller = event.request().caller();
-        for (JobEntry entry : restarted) {
-            if (!caller.may(Role.RUN, entry.definition())) {
-                return new Outcome.Forbidden(
-                        Role.RUN, Optional.of(entry.name()).filter(name -> caller.may(Role.READ, entry.definition())));
-            }
+        List<JobEntry> restarted = resumer.restarts(event.records(), caller);
+        if (restarted.isEmpty()) {
+            return new Outcome.Forbidden(
+                    Role.RUN,
+                    broken.stream()
+                            .filter(entry -> caller.may(Role.READ, entry.definition()))
+                            .map(JobEntry::name)
+                            .findFirst());
         }
-        resumer.resume(event.records());
+        resumer.resume(event.records(), caller);
         changes.note(
                 event, new Subject(Subject.RUN, restarted.get(0).name().value()), "resumed", "chain run " + run.id());
         replies.done(event, Optional.empty(), OptionalLong.empty());
