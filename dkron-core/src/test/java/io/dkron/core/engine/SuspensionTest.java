@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -349,5 +350,28 @@ class SuspensionTest {
 
         assertThat(bench.job("a").state().errorCount()).isEqualTo(3);
         assertThat(alerts("a")).isEmpty();
+    }
+
+    @Test
+    void thoseOfOneJobEndWithItAndWiderOnesStay() {
+        Bench small = Bench.led(SimulationTest.SMALLEST);
+        small.save(manual("a"));
+        IntStream.range(0, 150)
+                .forEach(i -> small.step(MaintenanceSamples.suspend(
+                        small.now,
+                        small.request(),
+                        i == 0 ? "b*" : "a",
+                        Optional.of(small.now.plusSeconds(i == 1 ? 1 : 3_600)))));
+        small.delete("a", false);
+        small.save(Bench.every("a", 10));
+        small.passInSeconds(10);
+
+        assertThat(small.orders).hasSize(1);
+        assertThat(StoredKinds.SUSPENSIONS.entries(small.store, small.layout.keys()))
+                .toIterable()
+                .hasSize(1);
+        assertThat(small.all(Effect.WakeAt.class))
+                .last()
+                .matches(wake -> wake.at().isAfter(small.now));
     }
 }

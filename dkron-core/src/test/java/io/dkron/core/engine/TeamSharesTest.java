@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.job.Overlap;
+import io.dkron.core.queue.ForcedStartRule;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -135,5 +138,58 @@ class TeamSharesTest {
                 .isTrue();
         assertThat(StoredKinds.SUSPENSIONS.entries(bench.store, bench.layout.keys()))
                 .isExhausted();
+    }
+
+    private Outcome force(Team team, String job) {
+        String id = ((Outcome.RunQueued) team.run(job)).id();
+        return team.ask(request -> new Event.StartQueued(bench.now, request, new JobName(job), id));
+    }
+
+    @Test
+    void exceedingAPoolNeedsAGrantForAllItsJobs() {
+        queue.pool("shared", 1);
+        queue.pool("both", 1, "billing-*", "shop-*");
+        queue.pool("own", 1, "billing-*");
+        for (String pool : List.of("shared", "both", "own")) {
+            billing.save(QueueBench.using("billing-" + pool, pool, 1));
+            billing.run("billing-" + pool);
+        }
+        billing.run("billing-a");
+        bench.orders.clear();
+
+        assertThat(force(billing, "billing-shared")).isInstanceOf(Outcome.Forbidden.class);
+        assertThat(force(billing, "billing-both")).isInstanceOf(Outcome.Forbidden.class);
+        force(billing, "billing-own");
+        force(billing, "billing-a");
+        force(Team.of(bench, "anna", "edit"), "billing-shared");
+        assertThat(queue.running()).containsExactly("billing-own", "billing-a", "billing-shared");
+        assertThat(ForcedStartRule.allows(billing.caller(), daily("billing-a").build(), List.of(), true))
+                .isFalse();
+    }
+
+    @Test
+    void anApplicationKeepsItsNamesWithinThoseOfAnotherButGetsNoNewOnes() {
+        queue.pool("shop-eu", 1);
+        queue.pool("shop-eu-db", 1);
+        String old = "{'name':'eu-old','pools':{'shop-eu':1}}";
+        shop.register("shop", "1", old);
+        Team europe = Team.of(bench, "europe", "work:shop-eu");
+        assertThat(europe.register("shop-eu", "1", "{'name':'sum','pools':{'shop-eu-db':1}}")
+                        .done())
+                .isTrue();
+        bench.restart(Reason.NO_LEADER);
+
+        for (String taken : List.of(
+                "{'name':'eu-new'}", "{'name':'x','pools':{'shop-eu':1}}", "{'name':'x','pools':{'shop-eu-db':1}}")) {
+            assertThat(((Outcome.Invalid) shop.register("shop", "2", old, taken)).problems())
+                    .singleElement()
+                    .asString()
+                    .contains("among the names of the application shop-eu");
+        }
+        assertThat(shop.register("shop", "3", old, "{'name':'europe'}", "{'name':'eu'}")
+                        .done())
+                .isTrue();
+        assertThat(bench.find("shop-europe")).isPresent();
+        assertThat(bench.find("shop-eu-new")).isEmpty();
     }
 }

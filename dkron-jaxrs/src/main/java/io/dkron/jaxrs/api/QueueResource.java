@@ -2,11 +2,14 @@ package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
+import io.dkron.core.queue.ForcedStartRule;
+import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueueSnapshot.Item;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -20,6 +23,7 @@ import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.QueueService;
+import io.dkron.server.service.RecordService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -50,6 +54,9 @@ public class QueueResource {
 
     @Inject
     private JobService jobs;
+
+    @Inject
+    private RecordService records;
 
     /** In the order in which the runs get slots. Those of jobs that the caller may not see are only counted. */
     @GET
@@ -117,6 +124,11 @@ public class QueueResource {
     }
 
     private static Response started(Call call, JobName job, String id, Outcome outcome) {
+        if (outcome instanceof Outcome.Forbidden refusal && refusal.job().isEmpty()) {
+            throw ApiProblem.of(
+                    ProblemType.FORBIDDEN,
+                    "Starting this run now would exceed a pool or the slots of a node. That needs the role edit for all jobs that share them.");
+        }
         if (!outcome.done()) {
             return OutcomeMapper.of(call, outcome);
         }
@@ -143,7 +155,7 @@ public class QueueResource {
         return item.job().definition().get(JobFields.POOLS);
     }
 
-    private static Map<String, Object> shown(Call call, Item item) {
+    private Map<String, Object> shown(Call call, Item item) {
         JobDefinition job = item.job().definition();
         PendingRun run = item.run().run();
         Map<String, Long> pools = new TreeMap<>();
@@ -165,7 +177,20 @@ public class QueueResource {
         Optional.of(run.input().params()).filter(all -> !all.isEmpty()).ifPresent(all -> fields.put("params", all));
         run.input().backfill().ifPresent(backfill -> fields.put("backfill", backfill));
         fields.put("may_cancel", call.caller().may(Role.RUN, job));
-        fields.put("may_start", call.caller().may(Role.EDIT, job));
+        fields.put("may_start", mayStart(call, item));
         return fields;
+    }
+
+    private boolean mayStart(Call call, Item item) {
+        List<Pool> full = pools(item).keySet().stream()
+                .filter(pool -> item.waitsFor().contains("pool:" + pool))
+                .flatMap(pool -> records.find(StoredKinds.POOLS, pool).stream())
+                .toList();
+        return !item.waitsFor().contains("quarantine")
+                && ForcedStartRule.allows(
+                        call.caller(),
+                        item.job().definition(),
+                        full,
+                        item.waitsFor().contains("nodes"));
     }
 }

@@ -14,6 +14,8 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.queue.ForcedStartRule;
+import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
 import java.time.Instant;
@@ -204,6 +206,20 @@ public final class RunAdmission {
     public void cancel(String id, Instant now) {
         dispatcher.refresh();
         queue.find(id).ifPresent(run -> dispatcher.drop(run, QueueListener.Cause.CANCELLED, now));
+    }
+
+    /** Whether the caller may exceed the limits that {@link #force} would exceed now. */
+    public boolean mayForce(Caller caller, JobEntry entry, String id, Map<String, Pool> pools) {
+        QueuedRun.Rank rank = queue.find(id).orElseThrow().rank(entry.definition());
+        SlotScheduler scheduler = dispatcher.scheduler();
+        return ForcedStartRule.allows(
+                caller,
+                entry.definition(),
+                scheduler.fullPools(entry, rank).stream()
+                        .filter(pools::containsKey)
+                        .map(pools::get)
+                        .toList(),
+                placement.wouldOverfill(entry, scheduler.reservedBefore(() -> rank)));
     }
 
     /** Starts a queued run of the job in the present step, beyond all limits. It stays queued if no node is available. */

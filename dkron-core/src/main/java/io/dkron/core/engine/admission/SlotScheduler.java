@@ -167,6 +167,14 @@ final class SlotScheduler {
                 && placement.hasRoom(entry, reservedBefore(rank));
     }
 
+    /** The job's pools that have no room for a run at this rank. */
+    List<String> fullPools(JobEntry entry, Rank rank) {
+        return entry.definition().get(JobFields.POOLS).entrySet().stream()
+                .filter(need -> !fits(need.getKey(), need.getValue(), rank))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     /** By node: the slots that are kept for earlier runs, which wait for that node. */
     ToIntFunction<String> reservedBefore(Supplier<Rank> rank) {
         return node -> {

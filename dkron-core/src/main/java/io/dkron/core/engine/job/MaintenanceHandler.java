@@ -72,6 +72,7 @@ public final class MaintenanceHandler {
                 writes.endStep();
             }
         }
+        findNextEnd(); // the suspension that was due may have been deleted with its job
     }
 
     /** Call after a cordon was put or deleted. */

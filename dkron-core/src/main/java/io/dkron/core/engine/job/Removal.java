@@ -2,6 +2,7 @@ package io.dkron.core.engine.job;
 
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.RemainingWork;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.admission.PendingRuns;
 import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.commit.Writes;
@@ -10,12 +11,15 @@ import io.dkron.core.engine.notice.Outbox;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.ManagedRecords;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.kind.RecordChange;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.store.Keys;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -32,6 +36,7 @@ import java.util.TreeMap;
 public final class Removal {
     private final Keys keys;
     private final Jobs jobs;
+    private final ManagedRecords records;
     private final Writes writes;
     private final SizeLimits sizes;
     private final Delivery delivery;
@@ -47,6 +52,7 @@ public final class Removal {
     public Removal(
             Keys keys,
             Jobs jobs,
+            ManagedRecords records,
             Writes writes,
             SizeLimits sizes,
             Delivery delivery,
@@ -57,6 +63,7 @@ public final class Removal {
             Map<JobName, Long> purges) {
         this.keys = keys;
         this.jobs = jobs;
+        this.records = records;
         this.writes = writes;
         this.sizes = sizes;
         this.delivery = delivery;
@@ -99,12 +106,25 @@ public final class Removal {
         int[] left = {family.size()};
         for (JobEntry entry : family) {
             writes.part(() -> rest);
+            endSuspensions(entry, rest);
             recorder.changes(Optional.of(entry.job()), Optional.empty());
             remove(entry, () -> {
                 if (--left[0] == 0) {
                     gone.run();
                 }
             });
+        }
+    }
+
+    /** A suspension of this one job must not stop the next job of that name, which may be another team's. */
+    private void endSuspensions(JobEntry entry, RemainingWork rest) {
+        for (Suspension each : List.copyOf(records.all(StoredKinds.SUSPENSIONS).values())) {
+            if (each.jobs().equals(entry.name().value())) {
+                records.apply(RecordChange.of(StoredKinds.SUSPENSIONS, each.id(), Optional.empty()));
+                writes.guard(entry.name());
+                writes.info("suspension ended with its job id=" + each.id() + " job=" + entry.name());
+                writes.part(() -> rest);
+            }
         }
     }
 

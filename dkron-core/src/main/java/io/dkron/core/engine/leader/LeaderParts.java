@@ -165,6 +165,7 @@ final class LeaderParts {
         removal = new Removal(
                 layout.keys(),
                 jobs,
+                records,
                 commits,
                 sizes,
                 runs.delivery(),
@@ -257,7 +258,7 @@ final class LeaderParts {
                                 retention,
                                 outbox,
                                 changes),
-                        new QueueRequests(jobs, admission, replies, changes),
+                        new QueueRequests(jobs, records.all(StoredKinds.POOLS), admission, replies, changes),
                         new HookRequests(
                                 replies, jobs, commits, admission, changes, takeover.records(StoredKinds.HOOK_LOGS)),
                         new BackfillRequests(jobs, runs.placement(), sizes, registry, backfills, changes)));

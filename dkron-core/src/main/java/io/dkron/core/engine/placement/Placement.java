@@ -102,6 +102,14 @@ public final class Placement {
                 && full.stream().allMatch(member -> reserved.applyAsInt(member.name()) == 0);
     }
 
+    /** Whether a run that starts on all its nodes at once would need one that has no room. */
+    public boolean wouldOverfill(JobEntry entry, ToIntFunction<String> reserved) {
+        int full = fullNodes(entry, reserved).size();
+        return full > 0
+                && candidates(entry).size() - full
+                        < TargetSelector.count(entry.definition().tags());
+    }
+
     /** The nodes among which a new run would choose, and that have no room for it. */
     public List<String> fullNodes(JobEntry entry, ToIntFunction<String> reserved) {
         return candidates(entry).stream()

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.request;
 
+import io.dkron.core.access.Role;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.admission.RunAdmission;
@@ -8,11 +9,14 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.JobName;
+import io.dkron.core.queue.Pool;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Cancels a queued run, or starts it regardless of what it waits for. */
-public record QueueRequests(Jobs jobs, RunAdmission admission, Replies replies, ChangeLog changes) {
+public record QueueRequests(
+        Jobs jobs, Map<String, Pool> pools, RunAdmission admission, Replies replies, ChangeLog changes) {
     Outcome cancel(Event.CancelQueued command) {
         Optional<JobEntry> entry = jobOf(command.job(), command.id());
         if (entry.isEmpty()) {
@@ -32,6 +36,9 @@ public record QueueRequests(Jobs jobs, RunAdmission admission, Replies replies, 
         }
         if (jobs.quarantine().contains(command.job())) {
             return new Outcome.Quarantined(command.job());
+        }
+        if (!admission.mayForce(command.request().caller(), entry.get(), command.id(), pools)) {
+            return new Outcome.Forbidden(Role.EDIT, Optional.empty());
         }
         OptionalLong group =
                 admission.force(entry.get(), command.id(), command.now()).startedGroup();

@@ -9,6 +9,8 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.limit.SharedLimit;
 import io.dkron.core.limit.Usage;
 import io.dkron.core.problem.Problem;
@@ -24,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Decides which deployment of an application rules: the newest that has a live worker. */
 final class DeploymentHandler {
@@ -86,10 +90,30 @@ final class DeploymentHandler {
             return full.map(Outcome.CapacityExceeded::new);
         }
         List<Problem> problems = deployment.jobs().stream()
-                .flatMap(job -> declarer.conflicts(job).stream()
+                .flatMap(job -> Stream.concat(declarer.conflicts(job).stream(), foreignNames(app, job))
                         .map(problem -> new Problem("jobs", "job " + job.name() + ": " + JobDeclarer.text(problem))))
                 .toList();
         return problems.isEmpty() ? Optional.empty() : Optional.of(new Outcome.Invalid(problems));
+    }
+
+    /** The names that {@code billing} newly declares within those of {@code billing-eu}. */
+    private Stream<Problem> foreignNames(String app, JobDefinition declared) {
+        Optional<JobDefinition> stored = declarer.owned(declared);
+        Set<String> usedPools =
+                stored.map(job -> job.get(JobFields.POOLS).keySet()).orElse(Set.of());
+        return Stream.concat(
+                foreign(app, "name", declared.name().value()).filter(any -> stored.isEmpty()),
+                declared.get(JobFields.POOLS).keySet().stream()
+                        .filter(pool -> !usedPools.contains(pool))
+                        .flatMap(pool -> foreign(app, "pools." + pool, pool + "-")));
+    }
+
+    private Stream<Problem> foreign(String app, String field, String name) {
+        return IntStream.range(app.length() + 1, name.length())
+                .filter(end -> name.charAt(end) == '-')
+                .mapToObj(end -> name.substring(0, end))
+                .filter(histories::containsKey)
+                .map(owner -> new Problem(field, "is among the names of the application " + owner));
     }
 
     /** Returns whether the worker's deployment rules. */

@@ -85,7 +85,7 @@ public final class JobDeclarer {
     }
 
     /** The stored job of this declaration; empty if there is none, or it runs something else. */
-    private Optional<JobDefinition> owned(JobDefinition declared) {
+    Optional<JobDefinition> owned(JobDefinition declared) {
         return jobs.find(declared.name())
                 .map(JobEntry::definition)
                 .filter(stored -> WorkerTarget.of(stored).equals(WorkerTarget.of(declared)));
