@@ -41,3 +41,8 @@ test('a hanging run and its alert are one problem, and other alerts are late', (
     ]);
     assert.deepEqual(groupProblems({}, []), []);
 });
+
+test('a quarantine has the first group, and does not count as late', () => {
+    const groups = groupProblems({}, [{ job: 'a', kind: 'done_by' }, { job: 'b', kind: 'quarantine' }]);
+    assert.deepEqual(groups.map(({ kind, problems }) => [kind, problems.map(({ name }) => name)]), [['quarantined', ['b']], ['late', ['a']]]);
+});

@@ -30,7 +30,7 @@ import { say, sayCount } from './words.js';
 
 /** @type {State[]} */
 const STATES = ['unacknowledged', 'acknowledged', 'closed'];
-const KINDS = ['start_within', 'done_by', 'longest', 'unusual', 'suspend_after'];
+const KINDS = ['start_within', 'done_by', 'longest', 'unusual', 'suspend_after', 'quarantine'];
 const COLUMNS = ['state', 'name', 'what', 'opened', 'response', 'actions'];
 const RELOAD_INTERVAL = 1000;
 

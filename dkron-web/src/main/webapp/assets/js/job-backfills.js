@@ -146,7 +146,7 @@ function openForm(job, changed) {
     ], say('backfills.start'), () => start(job.name, body()).then(changed));
     dialog.addEventListener('change', async () => {
         const asked = body();
-        const text = from.value && to.value
+        const text = [from, to].every(({ value }) => /^[1-9]/.test(value)) // a year that is being typed is 0002, 0020, 0202
             ? await preview(job.name, asked).then((times) => sayCount('backfills.instants', times.length), (failure) => failure.message) : '';
         if (JSON.stringify(asked) === JSON.stringify(body())) {
             count.replaceChildren(bdi(text));

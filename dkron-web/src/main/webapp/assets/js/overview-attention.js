@@ -23,6 +23,7 @@ const FOLDED_ROWS = 4;
 
 /** @type {Record<string, {look: string, icon: string, parts: (problem: Problem) => RowParts, all?: string}>} */
 const KINDS = {
+    quarantined: { look: 'failed', icon: 'disabled', parts: alertParts },
     failed: { look: 'failed', icon: 'failed', parts: failedParts, all: runsPage({ state: 'failed', range: '7d' }) },
     suspended: { look: 'failed', icon: 'disabled', parts: alertParts },
     missed: { look: 'missed', icon: 'missed', parts: missedParts, all: runsPage({ state: 'missed', range: '7d' }) },

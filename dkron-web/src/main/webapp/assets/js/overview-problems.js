@@ -21,10 +21,12 @@ export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE }, 
         .filter((alert) => wanted(alert.kind) && !hanging.some((job) => job.alert === alert))
         .map((alert) => ({ name: alert.job, alert }));
     const long = others((kind) => kind === 'longest');
-    const late = others((kind) => !['longest', 'unusual', 'suspend_after'].includes(kind));
+    const late = others((kind) => !['longest', 'unusual', 'suspend_after', 'quarantine'].includes(kind));
     const suspended = others((kind) => kind === 'suspend_after');
+    const quarantined = others((kind) => kind === 'quarantine');
     const unusual = others((kind) => kind === 'unusual');
     return [
+        { kind: 'quarantined', total: quarantined.length, problems: quarantined },
         { kind: 'failed', total: broken.total, problems: broken.jobs },
         { kind: 'suspended', total: suspended.length, problems: suspended },
         { kind: 'missed', total: missed.total, problems: missed.jobs },

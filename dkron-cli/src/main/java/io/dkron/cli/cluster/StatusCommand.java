@@ -7,6 +7,7 @@ import io.dkron.cli.job.ApiCommand;
 import io.dkron.cli.job.Surroundings;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.TextTable;
+import io.dkron.core.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,9 +42,18 @@ public final class StatusCommand extends ApiCommand {
         if (!cordoned.isEmpty()) {
             rows.add(row("Cordoned", String.join(", ", cordoned)));
         }
+        Fields.list(overview, "quarantined").stream()
+                .map(Json::object)
+                .forEach(each -> rows.add(row("Quarantined", quarantined(each))));
         rows.add(row("As seen by", Fields.text(cluster, "node")));
         TextTable.print(rows, out());
         return leader.isEmpty() || !storeUp ? FAILED : OK;
+    }
+
+    private static String quarantined(Map<String, Object> entry) {
+        String id = Fields.text(entry, "id");
+        return (id.isEmpty() ? "" : Fields.text(entry, "kind") + " " + id + " of ") + "job "
+                + Fields.text(entry, "job");
     }
 
     private static List<String> row(String label, String value) {

@@ -103,6 +103,7 @@ public class OverviewResource {
                 executions.unended().stream()
                         .filter(each -> sight.has(each.job()))
                         .count());
+        quarantined(json.name("quarantined"), sight);
         members(json);
         cluster(json);
         wanted.range().ifPresent(range -> results(json.name("results"), range, all));
@@ -115,6 +116,21 @@ public class OverviewResource {
             owners(json.name("owners"), all, wanted.owners());
         }
         json.endObject();
+    }
+
+    private void quarantined(JsonOut json, JobVisibility sight) {
+        json.startArray();
+        records.all(StoredKinds.QUARANTINE).values().stream()
+                .filter(fault -> sight.has(fault.owner().job()))
+                .limit(MOST_BROKEN)
+                .forEach(fault -> json.startObject()
+                        .text("kind", fault.owner().kind().text())
+                        .text("id", fault.owner().id())
+                        .text("job", fault.owner().job().value())
+                        .time("failed_at", fault.at())
+                        .text("error", fault.error())
+                        .endObject());
+        json.endArray();
     }
 
     private boolean isSuspended(Job job) {

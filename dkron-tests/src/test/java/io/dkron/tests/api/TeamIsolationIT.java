@@ -70,6 +70,34 @@ class TeamIsolationIT {
     }
 
     @Test
+    void aTeamListsItsOwnBackfillsAndCannotLiftAnAdminsSuspension() {
+        String team = token("iso-filler", "'grants':['edit:team=fill']");
+        expect(201, save(team, "iso-fill", "fill", ""));
+        expect(201, save(admin, "iso-foreign", "other", ""));
+        String suspension = "/v1/suspensions/"
+                + expect(201, as(admin, "POST", "/v1/suspensions", "{'jobs':'iso-fill','reason':'incident'}"))
+                        .json()
+                        .path("id")
+                        .asText();
+        String year = "{'from':'2020-01-01','to':'2020-12-31'}";
+        expect(400, as(team, "POST", "/v1/jobs/iso-fill/backfills", year.replace("2020", "0020")));
+        expect(400, as(team, "POST", "/v1/jobs/iso-fill/backfills", year, "Dkron-Key-Retention", "long"));
+        expect(201, as(team, "POST", "/v1/jobs/iso-fill/backfills", year));
+        expect(201, as(admin, "POST", "/v1/jobs/iso-foreign/backfills", year));
+
+        assertThat(as(admin, "GET", "/v1/backfills", "").json().findValuesAsText("job"))
+                .containsSubsequence("iso-foreign", "iso-fill");
+        assertThat(as(team, "GET", "/v1/backfills", "").json().findValuesAsText("job"))
+                .containsExactly("iso-fill");
+        assertThat(as(team, "GET", "/v1/backfills?state=finished", "").json()).isEmpty();
+        assertThat(as(team, "GET", "/v1/suspensions?job=iso-fill", "").json().findValuesAsText("may_resume"))
+                .containsExactly("false");
+        expect(403, as(team, "DELETE", suspension, ""));
+        expect(200, as(team, "DELETE", "/v1/jobs/iso-fill", ""));
+        expect(404, as(admin, "DELETE", suspension, ""));
+    }
+
+    @Test
     void noAnswerNamesAHiddenJob() {
         String team = token("iso-reader", "'grants':['edit:team=iso']");
         expect(201, as(admin, "PUT", "/v1/calendars/iso", "{}"));
