@@ -19,13 +19,13 @@ import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.secret.SecretDirectory;
 import io.dkron.server.secret.SecretService;
 import io.dkron.server.service.AppliedIndex;
-import io.dkron.server.service.BackfillPlanningGate;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.GroupWaits;
 import io.dkron.server.service.Heap;
 import io.dkron.server.service.JsonEvents;
 import io.dkron.server.service.KnownExecutions;
 import io.dkron.server.service.LeaderRoute;
+import io.dkron.server.service.PlanningGate;
 import io.dkron.server.service.QueueCache;
 import io.dkron.server.service.ReadModel;
 import io.dkron.server.service.ReadRoom;
@@ -137,9 +137,9 @@ record ReadSide(
         return AccessFactory.create(parts.settings(), accounts, secretService, leader, parts.answers());
     }
 
-    /** What the leader plans backfills from. */
-    BackfillPlanningGate.Source forBackfills(StoreGuard store, Layout layout, BooleanSupplier leads) {
-        return new BackfillPlanningGate.Source(
+    /** What the leader computes plans and previews from. */
+    PlanningGate.Source forPlanning(StoreGuard store, Layout layout, BooleanSupplier leads) {
+        return new PlanningGate.Source(
                 name -> model.jobs().find(name).map(CatalogJob::job).filter(job -> leads.getAsBoolean()),
                 records,
                 id -> StoredKinds.BACKFILL_PLANS.find(store, layout.keys(), id));

@@ -38,7 +38,6 @@ import io.dkron.server.rpc.MemberOutputs;
 import io.dkron.server.rpc.OperatorService;
 import io.dkron.server.rpc.PeerChannels;
 import io.dkron.server.rpc.RemoteRoute;
-import io.dkron.server.service.BackfillPlanningGate;
 import io.dkron.server.service.BackfillService;
 import io.dkron.server.service.ChainRunService;
 import io.dkron.server.service.ClientWriters;
@@ -56,6 +55,7 @@ import io.dkron.server.service.LeaderRoute;
 import io.dkron.server.service.NodeOutputs;
 import io.dkron.server.service.OutputFollower;
 import io.dkron.server.service.PlacementService;
+import io.dkron.server.service.PlanningGate;
 import io.dkron.server.service.QueueService;
 import io.dkron.server.service.RecordService;
 import io.dkron.server.service.ReportingService;
@@ -123,7 +123,7 @@ public final class Server {
     private final PlacementService placement;
     private final NodeOutputs outputs;
     private final LaggingAnswers lagging = new LaggingAnswers();
-    private final BackfillPlanningGate planning;
+    private final PlanningGate planning;
     private final LeaderBarrier barrier;
     private final StallWatch stalls = new StallWatch(System::nanoTime);
     private final Deadlines deadlines;
@@ -158,8 +158,7 @@ public final class Server {
         membership = new Membership(
                 parts.cluster(), parts.agent(), copy.model(), leading.writer(), clocks::offsets, parts.workers());
         features = new FeatureGate(membership::serversWithout);
-        planning = new BackfillPlanningGate(
-                copy.forBackfills(guard, layout, leading::leads), clocks.engine(), parts.answers());
+        planning = new PlanningGate(copy.forPlanning(guard, layout, leading::leads), clocks.engine(), parts.answers());
         loops = new VitalLoops(parts.loops(), this::stopping, this::end);
         RemoteRoute.Parts routing = new RemoteRoute.Parts(
                 leading::leads,

@@ -35,7 +35,10 @@ public sealed interface Outcome {
         }
     }
 
-    /** The result of a dry run: the job as it would be stored. Nothing was stored. */
+    /**
+     * The result of a dry run: the job as it would be stored. Nothing was stored. The engine does not search calendars for its
+     * {@code next}, since any reader could keep it busy that way; the leader's server adds that.
+     */
     record Checked(Job job, boolean creates) implements Outcome {
         @Override
         public boolean done() {

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * When a job is due according to its schedule, zone, anchor and calendars. The engine itself considers {@code starts_at},
+ * When a job is due according to its schedule, zone, anchor and calendars. Only {@link #nextFiring} considers {@code starts_at},
  * {@code expires_at} and {@code disabled}. Pure, immutable.
  */
 public interface Timetable {
@@ -18,6 +18,22 @@ public interface Timetable {
 
     /** The due instants after {@code after}, up to and including {@code until}. Fast, however many there are. */
     Span between(Instant after, Instant until);
+
+    /** The next due instant at which this job is enabled, and within {@code starts_at} and {@code expires_at}. */
+    default Optional<Instant> nextFiring(JobDefinition definition, Instant after) {
+        if (definition.disabledOrRetired()
+                || definition.hasParents()
+                || definition.schedule().isEmpty()) {
+            return Optional.empty();
+        }
+        Instant from = definition
+                .startsAt()
+                .map(s -> s.minusNanos(1))
+                .filter(s -> s.isAfter(after))
+                .orElse(after);
+        return next(from)
+                .filter(at -> definition.expiresAt().map(e -> !at.isAfter(e)).orElse(true));
+    }
 
     /** The zone of its times of day. */
     ZoneId zone();

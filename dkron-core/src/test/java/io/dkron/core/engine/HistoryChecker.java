@@ -2,7 +2,6 @@ package io.dkron.core.engine;
 
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
-import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Unreadable;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
@@ -408,7 +407,7 @@ final class HistoryChecker {
         for (Job job : jobs.values()) {
             Timetable timetable = timetables.of(job.definition(), job.state().anchor());
             Instant soon = now.plus(TimeKeeper.STEP);
-            Optional<Instant> latest = JobEntry.nextAfter(job.definition(), timetable, soon);
+            Optional<Instant> latest = timetable.nextFiring(job.definition(), soon);
             boolean late = job.state().next().isPresent()
                     && latest.filter(job.state().next().get()::isAfter).isPresent();
             boolean recurs = timetable.kind() == Timetable.Kind.PERIOD || timetable.kind() == Timetable.Kind.INTERVAL;

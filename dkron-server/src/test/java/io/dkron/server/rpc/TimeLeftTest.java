@@ -3,6 +3,7 @@ package io.dkron.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.agent.rpc.proto.ForwardRequest;
+import io.dkron.core.access.Caller;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Receipt;
 import io.dkron.core.engine.Request;
@@ -10,6 +11,7 @@ import io.dkron.server.service.Deadlines;
 import io.dkron.server.service.StallWatch;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -82,5 +84,14 @@ class TimeLeftTest {
         nanos.addAndGet(Duration.ofSeconds(5).toNanos());
         TimeLeft left = new TimeLeft(Duration.ofSeconds(1), Optional.of(NOW.plusSeconds(7200)));
         assertThat(TimeLeft.read(left.with(PAUSE), leader).isLate(NOW)).isTrue();
+    }
+
+    @Test
+    void aShortKeyStaysShortForALimitedCallerAndWhenItIsLate() {
+        Request brief = Request.system("r", true).withShortKey(true).by(Caller.NOBODY);
+        ForwardRequest sent = RequestMessages.of(new Event.Pause(NOW, brief, true));
+        assertThat(List.of(Duration.ZERO, Duration.ofSeconds(1)))
+                .allMatch(left -> TimeLeft.read(new TimeLeft(left, Optional.empty()).with(sent), leader)
+                        .shortKey());
     }
 }

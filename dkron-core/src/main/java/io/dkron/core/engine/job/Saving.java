@@ -126,13 +126,18 @@ public final class Saving {
                                         .isPresent()));
     }
 
+    /** The job for the answer to a dry run; see {@link Outcome.Checked}. */
+    public Job preview(JobDefinition definition, Instant now) {
+        return merged(definition, definition.days().calendars().isEmpty(), now);
+    }
+
     /** The job as it will be with this definition. */
-    public Job merged(JobDefinition definition, Instant now) {
+    private Job merged(JobDefinition definition, boolean findNext, Instant now) {
         Optional<JobEntry> stored = jobs.find(definition.name());
         if (stored.isEmpty()) {
             JobState state = JobState.created(uids.get(), now.truncatedTo(ChronoUnit.SECONDS));
             long numbers = removal.lastNumber(definition.name());
-            Optional<Instant> next = jobs.nextFiring(definition, state.anchor(), now);
+            Optional<Instant> next = findNext ? jobs.nextFiring(definition, state.anchor(), now) : Optional.empty();
             return new Job(
                     definition, state.with().lastNumber(numbers).next(next).build());
         }
@@ -143,8 +148,10 @@ public final class Saving {
         Optional<Instant> lastDue = state.lastDue();
         if (retimed(old, definition)) {
             lastDue = lastDue.filter(due -> ClockRules.blocks(jobs.timetable(definition, anchor), due, now));
-            next = jobs.nextFiring(
-                    definition, anchor, lastDue.filter(now::isBefore).orElse(now));
+            next = findNext
+                    ? jobs.nextFiring(
+                            definition, anchor, lastDue.filter(now::isBefore).orElse(now))
+                    : Optional.empty();
         }
         return new Job(
                 definition,
@@ -187,7 +194,7 @@ public final class Saving {
     public JobEntry save(JobDefinition definition, Instant now, ChangeLog.Recorder recorder) {
         jobs.find(definition.name())
                 .ifPresent(e -> firing.beforeSave(e, definition, retimed(e.definition(), definition), now));
-        Job merged = merged(definition, now);
+        Job merged = merged(definition, true, now);
         Optional<JobEntry> stored = jobs.find(definition.name());
         recorder.changes(stored.map(JobEntry::job), Optional.of(merged));
         if (stored.isEmpty()) {

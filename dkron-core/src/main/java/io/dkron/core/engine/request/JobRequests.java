@@ -77,7 +77,7 @@ public final class JobRequests {
         }
         boolean created = jobs.find(event.definition().name()).isEmpty();
         if (event.dryRun()) {
-            return new Outcome.Checked(saving.merged(event.definition(), event.now()), created);
+            return new Outcome.Checked(saving.preview(event.definition(), event.now()), created);
         }
         JobEntry entry = saving.save(event.definition(), event.now(), changes.of(event));
         OptionalLong group = OptionalLong.empty();

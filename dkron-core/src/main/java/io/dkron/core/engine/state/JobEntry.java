@@ -216,23 +216,8 @@ public final class JobEntry {
 
     /** The next firing after {@code after}, within {@code starts_at} and {@code expires_at}. */
     public Optional<Instant> nextAfter(Instant after) {
-        return nextAfter(definition(), timetable(), after)
+        return timetable()
+                .nextFiring(definition(), after)
                 .filter(next -> groups.isEmpty() || !timetable().followsRuns());
-    }
-
-    public static Optional<Instant> nextAfter(JobDefinition definition, Timetable timetable, Instant after) {
-        if (definition.disabledOrRetired()
-                || definition.hasParents()
-                || definition.schedule().isEmpty()) {
-            return Optional.empty();
-        }
-        Instant from = definition
-                .startsAt()
-                .map(s -> s.minusNanos(1))
-                .filter(s -> s.isAfter(after))
-                .orElse(after);
-        return timetable
-                .next(from)
-                .filter(at -> definition.expiresAt().map(e -> !at.isAfter(e)).orElse(true));
     }
 }

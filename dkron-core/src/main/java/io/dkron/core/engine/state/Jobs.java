@@ -170,7 +170,7 @@ public final class Jobs {
                 && find(definition.name())
                         .filter(entry -> !entry.groups().isEmpty())
                         .isPresent();
-        return waits ? Optional.empty() : JobEntry.nextAfter(definition, timetable, after);
+        return waits ? Optional.empty() : timetable.nextFiring(definition, after);
     }
 
     /** Sets when to check the job next; empty for never. At one instant, a higher priority gets free slots first. */

@@ -25,14 +25,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Plans backfills in front of the leader's engine, whose one thread also fires all jobs. It answers dry runs itself, and
- * passes all other commands on. Thread-safe.
+ * Searches schedules for backfills and dry runs, so that the engine's one thread, which also fires all jobs, need not. It
+ * answers previews of backfills itself, and passes all other commands on. Thread-safe.
  */
-public final class BackfillPlanningGate {
-    private static final System.Logger LOG = System.getLogger(BackfillPlanningGate.class.getName());
+public final class PlanningGate {
+    private static final System.Logger LOG = System.getLogger(PlanningGate.class.getName());
     private static final int MAX_PER_CALLER = 8;
 
     /** As from an engine with too many events: the server that asked tries again. */
@@ -55,7 +56,7 @@ public final class BackfillPlanningGate {
     private final Timetable.Factory timetables = new ScheduleTimetables(ZoneId.systemDefault());
     private final Map<String, Integer> planning = new ConcurrentHashMap<>(); // by caller
 
-    public BackfillPlanningGate(Source source, InstantSource clock, Executor executor) {
+    public PlanningGate(Source source, InstantSource clock, Executor executor) {
 
         this.source = source;
         this.clock = clock;
@@ -69,36 +70,44 @@ public final class BackfillPlanningGate {
 
     private CompletionStage<Outcome> ask(
             LeaderRoute engine, Request request, Function<Instant, ? extends Event.Command> event) {
-        if (event.apply(Instant.EPOCH) instanceof Event.StartBackfill start) {
+        Event.Command command = event.apply(Instant.EPOCH);
+        if (command instanceof Event.Save save
+                && save.dryRun()
+                && !save.definition().days().calendars().isEmpty()) {
+            return engine.ask(request, event)
+                    .thenCompose(outcome -> outcome instanceof Outcome.Checked checked
+                            ? submit(request, () -> CompletableFuture.completedStage(withNext(checked)))
+                            : CompletableFuture.completedStage(outcome));
+        }
+        if (command instanceof Event.StartBackfill start) {
             Optional<Job> job = source.jobs()
                     .apply(start.job())
                     .filter(found -> request.caller().may(Role.RUN, found.definition()));
             if (job.isPresent()) { // otherwise the engine refuses it before it plans
-                return submit(engine, start, job.get());
+                return submit(request, () -> plan(engine, start, job.get()));
             }
         }
         return engine.ask(request, event);
     }
 
-    private CompletionStage<Outcome> submit(LeaderRoute engine, Event.StartBackfill start, Job job) {
-        String caller = start.request().caller().name();
+    private CompletionStage<Outcome> submit(Request request, Supplier<CompletionStage<Outcome>> work) {
+        String caller = request.caller().name();
         CompletionStage<CompletionStage<Outcome>> planned = planning.merge(caller, 1, Integer::sum) > MAX_PER_CALLER
                 ? CompletableFuture.completedStage(CompletableFuture.completedStage(BUSY))
-                : CompletableFuture.completedStage(job).thenApplyAsync(found -> plan(engine, start, found), executor);
+                : CompletableFuture.completedStage(work).thenApplyAsync(Supplier::get, executor);
         return planned.whenComplete(
                         (any, failure) -> planning.compute(caller, (name, open) -> open == 1 ? null : open - 1))
                 .thenCompose(Function.identity())
                 .exceptionally(failure -> {
-                    LOG.log(Level.ERROR, "backfill not planned job=" + job.name(), failure);
+                    LOG.log(Level.ERROR, "schedule not computed for a request", failure);
                     return new Outcome.Unavailable(
-                            start.request().id(), "it could not be planned; see the leader's log");
+                            request.id(), "the schedule could not be computed; see the leader's log");
                 });
     }
 
     private CompletionStage<Outcome> plan(LeaderRoute engine, Event.StartBackfill start, Job job) {
-        Timetable timetable = timetables.of(
-                job.definition(), job.state().anchor(), source.records().all(StoredKinds.CALENDARS));
-        BackfillDraft draft = BackfillPlanner.draft(job, timetable, start.wanted(), clock.instant());
+
+        BackfillDraft draft = BackfillPlanner.draft(job, timetable(job), start.wanted(), clock.instant());
         if (!start.dryRun()) {
             return engine.ask(
                     start.request(),
@@ -117,5 +126,23 @@ public final class BackfillPlanningGate {
                 .filter(backfill -> backfill.jobUid().equals(job.state().uid()))
                 .flatMap(
                         backfill -> source.plans().apply(backfill.id()).stream().flatMap(backfill::covered));
+    }
+
+    private Outcome withNext(Outcome.Checked checked) {
+        Job job = checked.job();
+        Timetable timetable = timetable(job);
+        if (job.state().next().isPresent()
+                || (timetable.followsRuns() && !job.state().live().isEmpty())) {
+            return checked;
+        }
+        Instant now = clock.instant();
+        Optional<Instant> next = timetable.nextFiring(
+                job.definition(), job.state().lastDue().filter(now::isBefore).orElse(now));
+        return new Outcome.Checked(job.with(job.state().with().next(next).build()), checked.creates());
+    }
+
+    private Timetable timetable(Job job) {
+        return timetables.of(
+                job.definition(), job.state().anchor(), source.records().all(StoredKinds.CALENDARS));
     }
 }

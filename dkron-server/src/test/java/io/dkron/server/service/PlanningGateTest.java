@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
 import io.dkron.core.backfill.BackfillRequest;
+import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobState;
 import io.dkron.core.kind.RecordCache;
 import io.dkron.core.store.Keys;
@@ -25,19 +27,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class BackfillPlanningGateTest {
+class PlanningGateTest {
     private static final Instant NOW = Instant.parse("2026-03-01T10:00:00Z");
     private static final Job JOB = new Job(
             JobDefinition.named("report").schedule("@hourly").timezone("UTC").build(), JobState.created("uid", NOW));
 
     private final List<Event.Command> atEngine = new ArrayList<>();
     private final Deque<Runnable> tasks = new ArrayDeque<>();
-    private final LeaderRoute route = new BackfillPlanningGate(
-                    new BackfillPlanningGate.Source(
+    private final LeaderRoute route = new PlanningGate(
+                    new PlanningGate.Source(
                             name -> Optional.of(JOB),
                             new RecordCache(new Keys("dkron"), new MemoryStore(Limits.NONE), StoredKinds.all()),
                             id -> Optional.empty()),
@@ -45,7 +48,10 @@ class BackfillPlanningGateTest {
                     tasks::add)
             .before((request, event) -> {
                 atEngine.add(event.apply(NOW));
-                return CompletableFuture.completedStage(new Outcome.Done());
+                return CompletableFuture.completedStage(
+                        event.apply(NOW) instanceof Event.Save save
+                                ? new Outcome.Checked(new Job(save.definition(), JOB.state()), true)
+                                : new Outcome.Done());
             });
 
     private CompletableFuture<Outcome> ask(String grant, String from, boolean dryRun) {
@@ -91,5 +97,23 @@ class BackfillPlanningGateTest {
 
         tasks.remove().run();
         assertThat(ask("run", "2026-02-01", true)).isNotDone();
+    }
+
+    @Test
+    void theDryRunOfAJobWithCalendarsGetsItsNextFiringHere() {
+        JobDefinition job = JOB.definition()
+                .with()
+                .set(JobFields.EXCLUDE, List.of("holidays"))
+                .build();
+        Request request = Request.system("r", false);
+        CompletionStage<Outcome> answer =
+                route.ask(request, now -> new Event.Save(now, request, job, List.of(), Condition.NONE, false, true));
+        tasks.remove().run();
+
+        assertThat(((Outcome.Checked) answer.toCompletableFuture().join())
+                        .job()
+                        .state()
+                        .next())
+                .contains(NOW.plusSeconds(3_600));
     }
 }
