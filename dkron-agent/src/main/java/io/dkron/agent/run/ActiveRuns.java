@@ -202,7 +202,7 @@ final class ActiveRuns {
                 result.finishedAt(),
                 order.secrets().masked(result.error()),
                 tail(run), // before lost(): reading may fail too
-                run.printed().lost(),
+                order.secrets().masked(run.printed().lost()),
                 result.termination(),
                 values(run),
                 run.details().with(RunDetails.PHASE, "")));

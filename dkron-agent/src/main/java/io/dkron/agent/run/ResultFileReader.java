@@ -33,6 +33,6 @@ final class ResultFileReader {
         if (SecretUse.missing(order.executor(), order.config(), order.secrets()).isPresent()) {
             return ResultValues.dropped("the node was restarted, and no longer has the secrets that it must mask");
         }
-        return ResultValues.parse(bytes).masked(order.secrets());
+        return ResultValues.parse(bytes, order.secrets());
     }
 }

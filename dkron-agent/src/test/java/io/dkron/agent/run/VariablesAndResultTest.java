@@ -101,6 +101,15 @@ class VariablesAndResultTest {
     }
 
     @Test
+    void theLinesOfASecretDoNotBecomeValues() {
+        RunOrder order = shell("echo \"settings=$A\" >\"$DKRON_RESULT\"", "env_secrets", "A=x")
+                .with(new SecretValues(Map.of("x", "USER=pay\nPASSWORD=tulip"), ""));
+        try (TestNode node = new TestNode(directory)) {
+            assertThat(node.run(order).result().values()).isEqualTo(Map.of("settings", "***"));
+        }
+    }
+
+    @Test
     void thereIsNoFileUnlessTheProcessWritesOne() {
         try (TestNode node = new TestNode(directory)) {
             RunReport report = node.run(shell("[ -n \"$DKRON_RESULT\" ] && [ ! -e \"$DKRON_RESULT\" ]"));

@@ -45,6 +45,11 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
      * @param file needs no more than one byte beyond {@link #MAX_BYTES}
      */
     public static ResultValues parse(byte[] file) {
+        return parse(file, SecretValues.NONE);
+    }
+
+    /** As {@link #parse(byte[])}, with secrets masked. A value is skipped if a secret overlaps its key. */
+    public static ResultValues parse(byte[] file, SecretValues secrets) {
         if (file.length > MAX_BYTES) {
             return dropped(TOO_LARGE);
         }
@@ -53,6 +58,8 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
             return dropped("it is not UTF-8 text");
         }
         List<String> lines = List.of(text.get().split("\n", -1));
+        // Whole lines are masked, since a secret can span key and value. Masking keeps the line breaks.
+        List<String> masked = List.of(secrets.masked(text.get()).split("\n", -1));
         SortedMap<String, String> values = byVariable();
         String warning = "";
         for (int i = 0; i < lines.size(); i++) {
@@ -61,18 +68,23 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
                 if (warning.isEmpty() && !lines.get(i).isBlank()) {
                     warning = "line " + (i + 1) + " was skipped: it is not KEY=value";
                 }
-            } else if (entry.group(2) != null) {
-                values.put(entry.group(1), entry.group(2));
-            } else {
-                List<String> rest = lines.subList(i + 1, lines.size());
-                int length = rest.indexOf(entry.group(3));
-                if (length < 0) {
-                    warning = "line " + (i + 1) + " and all after it were skipped: its delimiter does not follow";
-                    break;
-                }
-                values.put(entry.group(1), String.join("\n", rest.subList(0, length)));
-                i += length + 1;
+                continue;
             }
+            boolean oneLine = entry.group(2) != null;
+            int end = oneLine ? i : i + lines.subList(i, lines.size()).indexOf(entry.group(3));
+            if (end < i) {
+                warning = "line " + (i + 1) + " and all after it were skipped: its delimiter does not follow";
+                break;
+            }
+            String prefix = entry.group(1) + (oneLine ? "=" : "<<");
+            if (!masked.get(i).startsWith(prefix)) {
+                warning = "a value was skipped: its key contains a secret";
+            } else if (oneLine) {
+                values.put(entry.group(1), masked.get(i).substring(prefix.length()));
+            } else {
+                values.put(entry.group(1), String.join("\n", masked.subList(i + 1, end)));
+            }
+            i = end;
         }
         return new ResultValues(inNaturalOrder(values), warning);
     }
@@ -91,29 +103,6 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
             }
         }
         return bytes > MAX_BYTES ? dropped(TOO_LARGE) : new ResultValues(inNaturalOrder(values), warning);
-    }
-
-    /** With secrets masked in the values. A key that contains one is dropped. */
-    public ResultValues masked(SecretValues secrets) {
-        if (values.isEmpty() || secrets.byName().isEmpty()) {
-            return this;
-        }
-        SortedMap<String, String> masked = new TreeMap<>();
-        // NUL is in no key and no value, so it can separate them; one pass then builds one matcher.
-        StringBuilder all = new StringBuilder();
-        values.forEach(
-                (key, value) -> all.append(key).append('\0').append(value).append('\0'));
-        String[] parts = secrets.masked(all.toString()).split("\0", -1);
-        if (parts.length != 2 * values.size() + 1) {
-            return dropped("it contains a secret that cannot be masked");
-        }
-        for (int i = 0; i + 1 < parts.length; i += 2) {
-            if (values.containsKey(parts[i])) {
-                masked.put(parts[i], parts[i + 1]);
-            }
-        }
-        return new ResultValues(
-                masked, masked.size() < values.size() ? "a value was skipped: its key contains a secret" : warning);
     }
 
     public boolean isNone() {
@@ -146,5 +135,10 @@ public record ResultValues(SortedMap<String, String> values, String warning) {
         } catch (CharacterCodingException e) {
             return Optional.empty();
         }
+    }
+
+    @Override
+    public String toString() {
+        return "ResultValues[" + values.size() + " values]";
     }
 }

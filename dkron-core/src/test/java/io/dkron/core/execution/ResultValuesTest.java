@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.job.SecretValues;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ResultValuesTest {
     private static ResultValues parse(String text) {
         return ResultValues.parse(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static ResultValues parse(String text, String secret) {
+        return ResultValues.parse(text.getBytes(StandardCharsets.UTF_8), new SecretValues(Map.of("db", secret), ""));
     }
 
     @Test
@@ -54,10 +61,35 @@ class ResultValuesTest {
                 .isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "USER=pay\nPASSWORD=tulip",
+                "USER=pay\r\nPASSWORD=tulip\r\n",
+                "Server=db;Password=tulip",
+                "tulip==",
+                "first\ntulip=",
+                "tulip<<LAST\ntulip2\nLAST"
+            })
+    void aSecretThatLooksLikeEntriesIsInNoKeyValueOrWarning(String secret) {
+        for (String file : List.of(secret, "a=" + secret, "a_" + secret, "a<<END\n" + secret + "\nEND")) {
+            ResultValues result = parse(file + "\nrows=7\n", secret);
+
+            assertThat(result.values() + result.warning()).as(file).doesNotContain("tulip", "pay");
+            assertThat(result.values()).as(file).containsEntry("rows", "7");
+        }
+    }
+
+    @Test
+    void maskingDoesNotChangeWhereAValueEnds() {
+        assertThat(parse("a<<LAST\ntulip\nb=1\nLAST\ntulip<<END\nc=1\nEND", "tulip\nLAST")
+                        .values())
+                .isEqualTo(Map.of("a", "***\nb=1"));
+    }
+
     @Test
     void secretsAreMaskedInValuesAndDroppedAsKeys() {
-        ResultValues result =
-                parse("a=x hunter22 y\nhunter22=1\nb=\n").masked(new SecretValues(Map.of("db", "hunter22"), ""));
+        ResultValues result = parse("a=x hunter22 y\nhunter22=1\nb=\n", "hunter22");
         assertThat(result.values()).isEqualTo(Map.of("a", "x *** y", "b", ""));
         assertThat(result.warning()).isEqualTo("a value was skipped: its key contains a secret");
     }
