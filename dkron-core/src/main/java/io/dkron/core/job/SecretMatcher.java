@@ -2,11 +2,13 @@ package io.dkron.core.job;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
  * Finds secrets in UTF-8 text, with any of their bytes percent-encoded: encoders differ in which characters they leave
- * alone, in the case of the digits, and in writing a space as {@code +}. Immutable.
+ * alone, in the case of the digits, and in writing a space as {@code +}. Likewise with any of their characters escaped
+ * as in JSON. Immutable.
  */
 public final class SecretMatcher {
     /** The text ends inside what may be a secret. */
@@ -24,6 +26,7 @@ public final class SecretMatcher {
                 .toList();
         secrets.forEach(secret -> begins[secret[0] & 0xff] = true);
         begins['%'] = true;
+        begins['\\'] = true;
         begins['+'] |= begins[' '];
     }
 
@@ -39,10 +42,11 @@ public final class SecretMatcher {
         for (byte[] secret : secrets) {
             int literal = literal(secret, text, at);
             int encoded = encoded(secret, text, at);
-            if (!last && (literal == UNDECIDED || encoded == UNDECIDED)) {
+            int json = inJson(secret, text, at);
+            if (!last && (literal == UNDECIDED || encoded == UNDECIDED || json == UNDECIDED)) {
                 return UNDECIDED;
             }
-            longest = Math.max(longest, Math.max(literal, encoded));
+            longest = Math.max(Math.max(longest, json), Math.max(literal, encoded));
         }
         return longest;
     }
@@ -74,6 +78,51 @@ public final class SecretMatcher {
             }
         }
         return at - start;
+    }
+
+    private static int inJson(byte[] secret, byte[] text, int start) {
+        int at = start;
+        int matched = 0;
+        while (matched < secret.length) {
+            if (at == text.length || (text[at] == '\\' && at + 1 == text.length)) {
+                return UNDECIDED;
+            } else if (text[at] != '\\') {
+                if (text[at++] != secret[matched++]) {
+                    return 0;
+                }
+            } else if (text[at + 1] != 'u') {
+                int kind = "\"\\/bft".indexOf(text[at + 1]);
+                if (kind < 0 || "\"\\/\b\f\t".charAt(kind) != secret[matched++]) {
+                    return 0;
+                }
+                at += 2;
+            } else {
+                // In UTF-8 the leading ones of the first byte count the bytes of a character.
+                int bytes = Math.max(1, Integer.numberOfLeadingZeros(~(secret[matched] << 24)));
+                int length = unicodeEscape(new String(secret, matched, bytes, StandardCharsets.UTF_8), text, at);
+                if (length <= 0) {
+                    return length;
+                }
+                matched += bytes;
+                at += length;
+            }
+        }
+        return at - start;
+    }
+
+    private static int unicodeEscape(String character, byte[] text, int at) {
+        StringBuilder escape = new StringBuilder();
+        character
+                .chars()
+                .forEach(unit -> escape.append("\\u").append(HexFormat.of().toHexDigits((char) unit)));
+        for (int i = 0; i < escape.length(); i++) {
+            if (at + i == text.length) {
+                return UNDECIDED;
+            } else if (Character.toLowerCase(text[at + i] & 0xff) != escape.charAt(i)) {
+                return 0;
+            }
+        }
+        return escape.length();
     }
 
     private static int escape(byte wanted, byte[] text, int at) {
