@@ -8,6 +8,8 @@ import io.dkron.core.job.ContainerConfig.PullPolicy;
 import io.dkron.core.job.ContainerConfig.Volume;
 import io.dkron.core.job.SecretUse;
 import io.dkron.core.time.GoDuration;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +20,9 @@ import java.util.concurrent.ThreadLocalRandom;
  * at the engine again before the next one. For the run's thread.
  */
 final class ContainerStarter {
+    private static final Logger LOG = System.getLogger(ContainerStarter.class.getName());
+    private static final String VOLUME_IN_USE = "another container has a volume above or below one of this job's,"
+            + " and the upper one is writable; the node's log names it";
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
     private final ContainerHost host;
@@ -28,6 +33,7 @@ final class ContainerStarter {
     private final String name;
     private boolean hasImage;
     private String obstacle = "";
+    private Optional<String> lastRival = Optional.empty();
 
     ContainerStarter(
             ContainerHost host, RunContext context, ContainerConfig config, EngineApi engine, RunControl control) {
@@ -174,9 +180,12 @@ final class ContainerStarter {
         Optional<String> rival = volumes.isEmpty()
                 ? Optional.empty()
                 : MountGuard.rival(name, volumes, engine.list(ContainerLabels.NODE));
-        heldUpBy(rival.map(other -> "the container " + other
-                        + " has a volume above or below one of this job's, and the upper one is writable")
-                .orElse(""));
+        if (rival.isPresent() && !rival.equals(lastRival)) {
+            LOG.log(Level.INFO, "container waits for a volume container={0} other={1}", name, rival.get());
+        }
+        lastRival = rival;
+        // The rival's name contains that of its job, which readers of this execution may not be allowed to see.
+        heldUpBy(rival.isPresent() ? VOLUME_IN_USE : "");
         context.describe(RunDetails.PHASE, rival.isPresent() ? "waiting-for-volume" : "");
         return rival.isPresent();
     }

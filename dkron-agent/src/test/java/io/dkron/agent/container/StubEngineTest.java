@@ -16,12 +16,14 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,8 +45,8 @@ class StubEngineTest {
     }
 
     private RunReport run(String... config) {
-        try (TestNode node =
-                new TestNode(directory, new ContainerExecutor("n", directory.resolve("s"), List.of(), List.of()))) {
+        try (TestNode node = new TestNode(
+                directory, new ContainerExecutor("n", directory.resolve("s"), List.of(directory), List.of()))) {
             return node.run(TestNode.order("docker", config));
         }
     }
@@ -52,17 +54,17 @@ class StubEngineTest {
     /** Runs a job whose container the engine has already, in this state. */
     private RunReport runWithState(String state) throws IOException {
         try (ServerSocketChannel server = listen()) {
-            new Thread(() -> serve(server, state)).start();
+            new Thread(() -> serve(server, call -> answer(call, state))).start();
             return run("image", "app", "mem_limit", "1MB");
         }
     }
 
-    private void serve(ServerSocketChannel server, String state) {
+    private void serve(ServerSocketChannel server, UnaryOperator<String> answers) {
         while (server.isOpen()) {
             try (SocketChannel client = server.accept()) {
                 String call = String.valueOf(new BufferedReader(Channels.newReader(client, UTF_8)).readLine());
                 calls.add(call);
-                client.write(ByteBuffer.wrap(answer(call, state).getBytes(UTF_8)));
+                client.write(ByteBuffer.wrap(answers.apply(call).getBytes(UTF_8)));
             } catch (IOException e) {
                 calls.add("closed: " + e);
             }
@@ -98,6 +100,25 @@ class StubEngineTest {
 
         assertThat(report.termination().reason()).contains(Reason.OUTCOME_UNKNOWN);
         assertThat(calls).noneMatch(call -> call.startsWith("POST"));
+    }
+
+    @Test
+    void theErrorAboutAVolumeDoesNotNameTheOtherContainer() throws IOException {
+        Path inner = Files.createDirectory(directory.resolve("inner"));
+        String others = """
+                [{"Names":["/dkron-payroll-1"],"State":"running",
+                  "Labels":{"io.dkron.name":"dkron-payroll-1","io.dkron.mounts.writable":"%s"}}]""".formatted(directory);
+        UnaryOperator<String> answers = call -> call.contains("/containers/dkron-")
+                ? "HTTP/1.1 404 Not Found\r\n\r\n"
+                : "HTTP/1.1 200 OK\r\nApi-Version: 1.99\r\n\r\n" + (call.contains("/containers/json") ? others : "{}");
+        try (ServerSocketChannel server = listen()) {
+            new Thread(() -> serve(server, answers)).start();
+
+            assertThat(run("image", "app", "volumes", inner + ":/v", "start_timeout", "5s")
+                            .error())
+                    .contains("another container has a volume")
+                    .doesNotContain("payroll");
+        }
     }
 
     @Test
