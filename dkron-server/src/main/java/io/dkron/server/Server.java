@@ -198,7 +198,7 @@ public final class Server {
                 this::stuck,
                 caughtUp::trouble,
                 copy.commits()::incomplete,
-                settings.string(Setting.REGION));
+                parts.agent()::troubles);
         jobs = new JobService(copy.model(), route);
         records = new RecordService(copy.records(), route);
         backfills = new BackfillService(copy.records(), route);
@@ -469,7 +469,7 @@ public final class Server {
         return new HealthStatus(parts.agent().troubles(), Optional.of(leading.leads()));
     }
 
-    /** Vital threads and plug-ins that have ended or make no progress, a sentence each. */
+    /** Vital threads that have ended or make no progress, a sentence each. */
     private List<String> stuck() {
         List<String> stuck = new ArrayList<>(loops.lost());
         if (stuck.isEmpty()
@@ -477,7 +477,6 @@ public final class Server {
                 && !leading.loop().turnedWithin(ENGINE_STUCK)) {
             stuck.add("the engine has made no progress for " + ENGINE_STUCK.toSeconds() + " s");
         }
-        stuck.addAll(parts.agent().troubles());
         return stuck;
     }
 

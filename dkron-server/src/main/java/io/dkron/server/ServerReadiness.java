@@ -1,10 +1,7 @@
 package io.dkron.server;
 
-import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.node.LifeCycle;
 import io.dkron.core.cluster.LeaderRecord;
-import io.dkron.core.cluster.Member;
-import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.job.Jitter;
 import io.dkron.core.job.Job;
 import io.dkron.server.cluster.ClusterPart;
@@ -23,11 +20,14 @@ import java.util.function.Supplier;
 
 /**
  * Decides whether a server is ready: its vital threads make progress, it is a member, its store answers, there is a
- * leader, and its copy has caught up with the leader. If it leads itself, no due firing may be delayed.
+ * leader, and its copy has caught up with the leader. The state of jobs never decides: a firing may wait for a worker
+ * or a request, and a load balancer would keep both away from an unready server.
  */
 final class ServerReadiness implements Readiness {
     /** A firing that is due for longer is delayed by something; before that, it is being handled. */
     private static final Duration IN_WORK = Duration.ofSeconds(5);
+
+    private static final Duration MAX_COMMIT_TIME = Duration.ofSeconds(5);
 
     private final StoreGuard guard;
     private final StoreWriter writer;
@@ -38,14 +38,14 @@ final class ServerReadiness implements Readiness {
     private final Supplier<List<String>> stuck;
     private final Supplier<Optional<String>> behind;
     private final Supplier<Optional<String>> incomplete;
-    private final String region;
+    private final Supplier<List<String>> pluginsDown;
     private volatile boolean draining;
 
     /**
      * @param stuck vital threads that have ended or make no progress, a sentence each
      * @param behind why this server's copy may lack changes that clients were told are stored; empty if it has them all
      * @param incomplete why no server may lead on this store yet; empty unless a restore or migration is unfinished
-     * @param region see {@link TargetSelector}
+     * @param pluginsDown plug-ins that have ended, a sentence each
      */
     ServerReadiness(
             StoreGuard guard,
@@ -57,7 +57,7 @@ final class ServerReadiness implements Readiness {
             Supplier<List<String>> stuck,
             Supplier<Optional<String>> behind,
             Supplier<Optional<String>> incomplete,
-            String region) {
+            Supplier<List<String>> pluginsDown) {
         this.guard = guard;
         this.writer = writer;
         this.cluster = cluster;
@@ -67,16 +67,16 @@ final class ServerReadiness implements Readiness {
         this.stuck = stuck;
         this.behind = behind;
         this.incomplete = incomplete;
-        this.region = region;
+        this.pluginsDown = pluginsDown;
     }
 
     void draining() {
         draining = true;
     }
 
-    /** How many jobs have a firing that is due but delayed. */
+    /** How many jobs have a firing that is overdue while this leader cannot record firings; 0 while it can. */
     long held() {
-        return writer.eligible() ? overdue().size() : 0;
+        return overdue().size();
     }
 
     /** 1 while the store answers, as far as calls and the election showed; else 0. */
@@ -96,9 +96,13 @@ final class ServerReadiness implements Readiness {
             reasons.add("the node stops");
         }
         reasons.addAll(stuck.get());
+        reasons.addAll(pluginsDown.get());
+        if (commitHangs()) {
+            reasons.add("store: a commit has not finished for " + MAX_COMMIT_TIME.toSeconds() + " s");
+        }
         reasons.addAll(reasonsToRefuseChanges());
         model.leader().flatMap(LeaderRecord::needsUpgrade).ifPresent(reasons::add);
-        List<Instant> overdue = writer.eligible() ? overdue() : List.of();
+        List<Instant> overdue = overdue();
         overdue.stream()
                 .min(Instant::compareTo)
                 .ifPresent(since -> reasons.add(overdue.size() + " firings are delayed, the oldest since " + since));
@@ -150,12 +154,24 @@ final class ServerReadiness implements Readiness {
         return draining || life.state() == LifeCycle.State.STOPPING || life.state() == LifeCycle.State.STOPPED;
     }
 
-    /** When delayed firings were due, one for each job. Those that wait for their nodes do not count. */
+    private boolean commitHangs() {
+        return writer.eligible() && writer.commitExceeds(MAX_COMMIT_TIME);
+    }
+
+    private boolean stalled() {
+        return !stuck.get().isEmpty()
+                || commitHangs()
+                || guard.trouble().isPresent()
+                || writer.trouble().isPresent();
+    }
+
+    /** When the firings of a stalled leader were due, one for each job. Under a working one they wait on purpose. */
     private List<Instant> overdue() {
+        if (!writer.eligible() || !stalled()) {
+            return List.of();
+        }
         Instant limit = clock.instant().minus(IN_WORK);
-        List<Member> members = cluster.peers().all().stream().map(Peer::outlook).toList();
         List<Instant> overdue = new ArrayList<>();
-        boolean anyAway = members.stream().anyMatch(Member::away);
         for (CatalogJob known : model.jobs().unordered()) {
             Job job = known.job();
             Instant next = job.state()
@@ -163,8 +179,7 @@ final class ServerReadiness implements Readiness {
                     .filter(limit::isAfter)
                     .map(due -> due.plus(Jitter.delay(job.definition())))
                     .orElse(Instant.MAX);
-            if (next.isBefore(limit)
-                    && !(anyAway && TargetSelector.allAway(job.definition().tags(), members, region))) {
+            if (next.isBefore(limit)) {
                 overdue.add(next);
             }
         }

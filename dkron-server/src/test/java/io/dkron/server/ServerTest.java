@@ -18,6 +18,7 @@ import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.MemoryStore;
 import io.dkron.core.store.Store;
@@ -39,10 +40,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -138,6 +141,49 @@ class ServerTest {
             assertThat(server.cluster().readiness().reasons()).isEmpty();
         });
         assertThat(save(JobDefinition.named("b").schedule("@manually").build())).isInstanceOf(Outcome.Saved.class);
+    }
+
+    @Test
+    void aWaitingFiringLeavesTheServerReadyButAHangingCommitDoesNot() {
+        save(JobDefinition.named("a")
+                .schedule("@every 1s")
+                .executor(WorkerTarget.EXECUTOR)
+                .executorConfig(new TreeMap<>(new WorkerTarget("billing", "invoices").config()))
+                .build());
+        await("an overdue firing")
+                .atMost(60, TimeUnit.SECONDS)
+                .until(() -> next("a").isBefore(Instant.now().minusSeconds(6)));
+        assertThat(server.cluster().readiness().reasons()).isEmpty();
+        assertThat(server.metrics().text()).contains("dkron_firings_held 0\n");
+
+        store.commits.acquireUninterruptibly();
+        try {
+            server.jobs()
+                    .save(
+                            request(),
+                            JobDefinition.named("b").schedule("@manually").build(),
+                            List.of(),
+                            Condition.NONE,
+                            JobService.SaveMode.STORE);
+            await().atMost(60, TimeUnit.SECONDS)
+                    .untilAsserted(() -> assertThat(server.cluster().readiness().reasons())
+                            .contains("store: a commit has not finished for 5 s"));
+            assertThat(server.metrics().text()).contains("dkron_firings_held 1\n");
+        } finally {
+            store.commits.release();
+        }
+        await().atMost(60, TimeUnit.SECONDS)
+                .until(() -> server.cluster().readiness().reasons().isEmpty());
+    }
+
+    private Instant next(String job) {
+        return server.jobs()
+                .find(new JobName(job))
+                .orElseThrow()
+                .job()
+                .state()
+                .next()
+                .orElseThrow();
     }
 
     @Test
@@ -342,6 +388,7 @@ class ServerTest {
 
     /** A store that can be away for commits. */
     private static final class FlakyStore extends ForwardingStore {
+        private final Semaphore commits = new Semaphore(1); // they hang while a test holds it
         private volatile Optional<String> trouble = Optional.empty();
         private volatile Optional<Error> error = Optional.empty();
 
@@ -364,6 +411,8 @@ class ServerTest {
 
         @Override
         public io.dkron.core.store.CommitResult commit(io.dkron.core.store.Batch batch) {
+            commits.acquireUninterruptibly();
+            commits.release();
             error.ifPresent(thrown -> {
                 throw thrown;
             });

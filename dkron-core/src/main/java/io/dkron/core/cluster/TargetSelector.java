@@ -48,12 +48,6 @@ public final class TargetSelector {
         return count(tags) < 1 ? List.of() : matching(tags, members, region, Member::away);
     }
 
-    /** Whether no member accepts runs with these tags now, but one may do so again soon. */
-    public static boolean allAway(SortedMap<String, String> tags, Collection<Member> members, String region) {
-        return matching(tags, members, region).isEmpty()
-                && !away(tags, members, region).isEmpty();
-    }
-
     /** Whether a job with these tags can run on more than {@code members} members. */
     public static boolean wantsMoreThan(int members, SortedMap<String, String> tags) {
         return members < count(tags);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -87,6 +88,7 @@ public final class StoreWriter implements Runnable {
     private volatile boolean eligible;
     private volatile Optional<String> trouble = Optional.of("this server is starting");
     private volatile Thread thread;
+    private volatile OptionalLong commitSent = OptionalLong.empty();
     private Duration pause = FIRST_PAUSE;
     private long lastTaken;
     private boolean taken;
@@ -168,6 +170,12 @@ public final class StoreWriter implements Runnable {
         return eligible;
     }
 
+    /** Whether a commit of the engine has been in flight for longer than this. */
+    public boolean commitExceeds(Duration limit) {
+        OptionalLong sent = commitSent;
+        return sent.isPresent() && nanoTime.getAsLong() - sent.getAsLong() > limit.toNanos();
+    }
+
     /** Why this node does not lead; empty while it does. */
     public Optional<String> trouble() {
         return trouble;
@@ -220,6 +228,7 @@ public final class StoreWriter implements Runnable {
     private void perform(Effect.Commit effect) {
         CommitResult result;
         long sent = nanoTime.getAsLong();
+        commitSent = OptionalLong.of(sent);
         try {
             result = store.commit(effect.batch());
         } catch (RuntimeException | Error e) {
@@ -227,6 +236,7 @@ public final class StoreWriter implements Runnable {
             LOG.log(Level.ERROR, "store threw on commit", e);
             result = new CommitResult.Unknown(e.toString());
         }
+        commitSent = OptionalLong.empty();
         if (result instanceof CommitResult.Committed) {
             trust.acknowledged(sent);
         }
