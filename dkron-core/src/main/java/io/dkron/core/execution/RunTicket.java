@@ -1,6 +1,7 @@
 package io.dkron.core.execution;
 
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -16,7 +17,10 @@ public record RunTicket(SortedMap<String, Integer> pools, Optional<Instant> queu
     public static final RunTicket NONE = new RunTicket(new TreeMap<>(), Optional.empty());
 
     public RunTicket {
-        pools = RunInput.copyOf(pools);
+        // Not by RunInput.copyOf: initialising that class needs NONE, which may be under construction here.
+        pools = pools.isEmpty()
+                ? Collections.emptySortedMap()
+                : Collections.unmodifiableSortedMap(new TreeMap<>(pools));
         Objects.requireNonNull(queuedAt, "queuedAt");
     }
 }
