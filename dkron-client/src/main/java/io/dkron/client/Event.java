@@ -19,8 +19,9 @@ public final class Event {
         return data;
     }
 
+    /** Without the data, which can hold commands and parameters. */
     @Override
     public String toString() {
-        return type + " " + data;
+        return "event " + type;
     }
 }

@@ -21,7 +21,12 @@ final class EventConnection implements Flow.Subscriber<String> {
     /** The server sends a comment every 15 s. */
     private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(45).toNanos();
 
-    record Message(String id, String type, String data) {}
+    record Message(String id, String type, String data) {
+        @Override
+        public String toString() {
+            return "Message[" + id + " " + type + "]";
+        }
+    }
 
     private record Line(String text, IOException end) {}
 

@@ -30,6 +30,11 @@ class DkronClientTest {
             .build();
 
     @Test
+    void anEventPrintsNoData() {
+        assertThat(new Event("job", JsonMap.of(Map.of("command", "backup")))).hasToString("event job");
+    }
+
+    @Test
     void aChangeIsRepeatedAtEveryServerUnderOneKey() {
         first.then(HttpExchange::close).then(502, "<html>Bad Gateway");
         second.thenProblem(503, "no-leader").then(202, "{}", "Dkron-Execution-Group", "1767247200000000001");

@@ -119,7 +119,12 @@ final class ActiveRun implements JobRun {
     }
 
     /** A report and roughly its size. */
-    record Report(Map<String, Object> fields, int bytes) {}
+    record Report(Map<String, Object> fields, int bytes) {
+        @Override
+        public String toString() {
+            return "Report[" + bytes + " bytes]";
+        }
+    }
 
     /** The end with all output, or else what is new since the last call; empty if nothing is. */
     synchronized Optional<Report> report(int outputLimit) {

@@ -129,6 +129,6 @@ public final class JobDeclaration {
 
     @Override
     public String toString() {
-        return name + " " + fields + (parents.isEmpty() ? "" : " after " + parents);
+        return name + " " + fields.asMap().keySet() + (parents.isEmpty() ? "" : " after " + parents);
     }
 }

@@ -10,7 +10,12 @@ final class OutputTail extends Writer {
     private static final int MAX_WRITE_CHARS = 16 * 1024;
 
     /** @param offset bytes before the text */
-    record Slice(String text, long offset, long end) {}
+    record Slice(String text, long offset, long end) {
+        @Override
+        public String toString() {
+            return "Slice[" + offset + " to " + end + "]";
+        }
+    }
 
     private byte[] bytes = new byte[0];
     private int length;

@@ -46,6 +46,12 @@ class DeclarationsTest {
     }
 
     @Test
+    void aDeclarationPrintsNoValues() {
+        assertThat(JobDeclaration.named("mail").with("params", Map.of("to", Map.of("default", "anna"))))
+                .hasToString("mail [params]");
+    }
+
+    @Test
     void onlyWhatTheAnnotationsSetIsDeclared() {
         jobs.addAnnotated(new Billing());
 

@@ -100,4 +100,9 @@ record SecretScript(String text, List<String> wrapped) {
     String lines() {
         return text.isEmpty() ? "" : "+" + text.stripTrailing().replace("\n", "\n+") + "\n";
     }
+
+    @Override
+    public String toString() {
+        return "SecretScript";
+    }
 }

@@ -133,7 +133,12 @@ record ShellCommand(
     }
 
     /** @param file where PATH has it, if that was looked up */
-    private record Program(List<String> argv, Optional<Path> file) {}
+    private record Program(List<String> argv, Optional<Path> file) {
+        @Override
+        public String toString() {
+            return "Program";
+        }
+    }
 
     private static Program script(String command) {
         String first = command.strip().split("\\s", 2)[0];
@@ -247,5 +252,10 @@ record ShellCommand(
             throw new CannotRunException("shell: Error parsing job memory limit: " + problem);
         }
         return OptionalLong.of(bytes.get());
+    }
+
+    @Override
+    public String toString() {
+        return "ShellCommand";
     }
 }

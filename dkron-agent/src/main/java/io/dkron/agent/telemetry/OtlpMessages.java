@@ -304,5 +304,10 @@ final class OtlpMessages {
         public int getTotalAttributeCount() {
             return labels.size();
         }
+
+        @Override
+        public String toString() {
+            return "OutputRecord[" + run + "]";
+        }
     }
 }

@@ -122,4 +122,9 @@ public record Account(
         }
         return used;
     }
+
+    @Override
+    public String toString() {
+        return "Account[" + kind + " " + name + "]";
+    }
 }

@@ -46,6 +46,11 @@ public record ChainRun(
         public Origin {
             params = Collections.unmodifiableSortedMap(new TreeMap<>(params));
         }
+
+        @Override
+        public String toString() {
+            return "Origin[" + trigger + " at " + at + "]";
+        }
     }
 
     public enum State {

@@ -37,4 +37,9 @@ public record ParentEnd(StepState state, List<Integer> exitCodes, SortedMap<Stri
     public ParentEnd withoutResult() {
         return result.isEmpty() ? this : new ParentEnd(state, exitCodes, Collections.emptySortedMap(), true);
     }
+
+    @Override
+    public String toString() {
+        return "ParentEnd[" + state + " " + exitCodes + "]";
+    }
 }

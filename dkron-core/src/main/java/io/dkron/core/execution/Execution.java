@@ -488,4 +488,9 @@ public record Execution(
                     details);
         }
     }
+
+    @Override
+    public String toString() {
+        return "Execution[" + id + " of " + job + ", attempt " + key.attempt() + ", " + state + "]";
+    }
 }

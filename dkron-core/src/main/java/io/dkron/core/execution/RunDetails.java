@@ -51,4 +51,9 @@ public record RunDetails(SortedMap<String, String> values) {
             json.name("details").map(values);
         }
     }
+
+    @Override
+    public String toString() {
+        return "RunDetails[" + values.size() + " values]";
+    }
 }

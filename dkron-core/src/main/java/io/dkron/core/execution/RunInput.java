@@ -75,4 +75,9 @@ public record RunInput(
     public RunInput withTicket(RunTicket value) {
         return new RunInput(at, params, chain, alone, backfill, upstream, value);
     }
+
+    @Override
+    public String toString() {
+        return "RunInput[at=" + at + ", chain=" + chain + ", backfill=" + backfill + "]";
+    }
 }

@@ -172,4 +172,9 @@ public record RunOrder(
     public Optional<Duration> timeLimit(Optional<Duration> configured) {
         return Stream.concat(timeout.stream(), configured.stream()).min(Comparator.naturalOrder());
     }
+
+    @Override
+    public String toString() {
+        return "RunOrder[" + id + " of " + job + ", " + executor + "]";
+    }
 }

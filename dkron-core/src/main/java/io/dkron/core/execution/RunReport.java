@@ -112,4 +112,9 @@ public record RunReport(
     public int size() {
         return output.bytes().length + result.size();
     }
+
+    @Override
+    public String toString() {
+        return "RunReport[" + id + " of " + job + ", " + state + "]";
+    }
 }

@@ -138,4 +138,9 @@ public record RunVariables(
                         upper.append(c < 128 && Character.isLetterOrDigit(c) ? (char) Character.toUpperCase(c) : '_'));
         return upper.toString();
     }
+
+    @Override
+    public String toString() {
+        return "RunVariables[" + params.size() + " parameters]";
+    }
 }

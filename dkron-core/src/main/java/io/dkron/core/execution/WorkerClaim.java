@@ -42,4 +42,9 @@ public record WorkerClaim(String worker, String token) {
     public String journal() {
         return UNCLAIMED + worker + "/" + token;
     }
+
+    @Override
+    public String toString() {
+        return "WorkerClaim[" + worker + "]";
+    }
 }

@@ -28,4 +28,9 @@ public record RunResult(
             throw new IllegalArgumentException("the state of a result must be an end, not " + state);
         }
     }
+
+    @Override
+    public String toString() {
+        return "RunResult[" + state + " " + termination + "]";
+    }
 }

@@ -61,4 +61,9 @@ public record Difference(String field, Object before, Object after) {
         });
         return flat;
     }
+
+    @Override
+    public String toString() {
+        return "Difference[" + field + "]";
+    }
 }

@@ -84,4 +84,9 @@ public record HookDelivery(Instant at, String label, String address, Result resu
                         ? OptionalLong.of(Long.parseLong(Json.text(json, "group")))
                         : OptionalLong.empty());
     }
+
+    @Override
+    public String toString() {
+        return "HookDelivery[" + result + " at " + at + "]";
+    }
 }

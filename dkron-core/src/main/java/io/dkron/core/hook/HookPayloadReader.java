@@ -20,9 +20,19 @@ public final class HookPayloadReader {
     /** What a body asks for. */
     public sealed interface Payload {
         /** @param params JSON values by parameter, not checked yet; without those that the body lacks */
-        record Run(Map<String, Object> params) implements Payload {}
+        record Run(Map<String, Object> params) implements Payload {
+            @Override
+            public String toString() {
+                return "Run[" + params.size() + " parameters]";
+            }
+        }
 
-        record NoRun(HookDelivery.Result result, String reason) implements Payload {}
+        record NoRun(HookDelivery.Result result, String reason) implements Payload {
+            @Override
+            public String toString() {
+                return "NoRun[" + result + "]";
+            }
+        }
     }
 
     private HookPayloadReader() {}

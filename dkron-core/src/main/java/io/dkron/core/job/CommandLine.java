@@ -131,4 +131,9 @@ public record CommandLine(List<String> words, List<String> unexpanded) {
             }
         }
     }
+
+    @Override
+    public String toString() {
+        return "CommandLine[" + words.size() + " words]";
+    }
 }

@@ -79,4 +79,9 @@ public record ContainerConfig(
     public static Validated<ContainerConfig> parse(Map<String, String> config) {
         return new ContainerConfigReader(config).read();
     }
+
+    @Override
+    public String toString() {
+        return "ContainerConfig[" + image + "]";
+    }
 }

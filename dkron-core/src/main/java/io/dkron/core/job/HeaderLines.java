@@ -24,6 +24,11 @@ public final class HeaderLines {
             Objects.requireNonNull(name, "name");
             Objects.requireNonNull(value, "value");
         }
+
+        @Override
+        public String toString() {
+            return "Header[" + name + "]";
+        }
     }
 
     private HeaderLines() {}

@@ -217,12 +217,13 @@ public final class JobDefinition {
         return Arrays.hashCode(values);
     }
 
+    /** Without the values, which hold commands and variables. */
     @Override
     public String toString() {
         return JobFields.all().stream()
                 .filter(this::isSet)
-                .map(field -> field + "=" + get(field))
-                .collect(Collectors.joining(", ", "JobDefinition[", "]"));
+                .map(JobField::jsonName)
+                .collect(Collectors.joining(", ", "JobDefinition[" + name + " with ", "]"));
     }
 
     /** Builds definitions without checks, which are left to {@link JobJson}. Not thread-safe. */

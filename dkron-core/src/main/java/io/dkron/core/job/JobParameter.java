@@ -146,4 +146,9 @@ public record JobParameter(
     private static String quoted(String value) {
         return "\"" + (value.length() <= 40 ? value : value.substring(0, value.offsetByCodePoints(0, 20)) + "…") + "\"";
     }
+
+    @Override
+    public String toString() {
+        return "JobParameter[" + name + " " + type + "]";
+    }
 }

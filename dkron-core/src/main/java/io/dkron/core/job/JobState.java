@@ -295,4 +295,9 @@ public record JobState(
                     unknown);
         }
     }
+
+    @Override
+    public String toString() {
+        return "JobState[" + uid + ", revision " + revision + ", " + status + ", next=" + next + "]";
+    }
 }

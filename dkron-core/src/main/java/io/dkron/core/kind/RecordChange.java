@@ -84,4 +84,9 @@ public record RecordChange<T>(
     public Set<Feature> features() {
         return value.map(kind::features).orElse(Set.of());
     }
+
+    @Override
+    public String toString() {
+        return "RecordChange[" + kind + " " + name + "]";
+    }
 }

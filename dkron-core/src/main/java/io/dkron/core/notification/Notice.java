@@ -145,4 +145,9 @@ public record Notice(
     public Notice asLast() {
         return new Notice(channel, moment, subject, recipient, tries, due, true);
     }
+
+    @Override
+    public String toString() {
+        return "Notice[" + channel + " " + moment + " of " + subject.job() + ", " + tries + " tries]";
+    }
 }

@@ -218,4 +218,9 @@ public record NoticeSummary(
         paragraphs.removeIf(String::isBlank);
         return String.join("\n\n", paragraphs) + "\n";
     }
+
+    @Override
+    public String toString() {
+        return "NoticeSummary[" + state + "]";
+    }
 }

@@ -62,4 +62,9 @@ public record Secret(
     public Set<Feature> features() {
         return callers.isEmpty() ? Set.of() : Set.of(Feature.SECRET_CALLERS);
     }
+
+    @Override
+    public String toString() {
+        return "Secret[" + name + "]";
+    }
 }

@@ -18,7 +18,12 @@ public sealed interface WorkerCall {
     /** @param slots how many runs the worker takes at a time, including those that it holds */
     record Poll(int slots, Duration maxWait, Set<String> running, Set<String> cancelling) implements WorkerCall {}
 
-    record Claim(String token, List<String> runs) implements WorkerCall {}
+    record Claim(String token, List<String> runs) implements WorkerCall {
+        @Override
+        public String toString() {
+            return "Claim[" + runs + "]";
+        }
+    }
 
     record Report(List<RunUpdate> updates) implements WorkerCall {}
 
@@ -48,5 +53,10 @@ public sealed interface WorkerCall {
             String error,
             Termination termination,
             Optional<Duration> duration,
-            ResultValues result) {}
+            ResultValues result) {
+        @Override
+        public String toString() {
+            return "RunUpdate[" + id + " " + state + "]";
+        }
+    }
 }

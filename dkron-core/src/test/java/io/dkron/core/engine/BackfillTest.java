@@ -189,7 +189,10 @@ class BackfillTest {
         assertThat(plan(missed)).containsExactly(february(32));
 
         bench.save(report("0 0 * * * *"));
-        assertThat(ask(bench.request(), missed, true).toString()).contains("the schedule has changed");
+        assertThat(((Outcome.Invalid) ask(bench.request(), missed, true))
+                        .problems()
+                        .toString())
+                .contains("the schedule has changed");
     }
 
     @Test

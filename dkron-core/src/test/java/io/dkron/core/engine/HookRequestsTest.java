@@ -139,9 +139,11 @@ class HookRequestsTest {
 
     @Test
     void theSecretObeysItsScope() {
-        assertThat(save(HOOK + "," + PARAMS).toString()).contains("hook.secret", "there is no secret s");
+        assertThat(((Outcome.Invalid) save(HOOK + "," + PARAMS)).problems().toString())
+                .contains("hook.secret", "there is no secret s");
         setSecret(Optional.of(List.of("other-*")));
-        assertThat(save(HOOK + "," + PARAMS).toString()).contains("hook.secret", "is for other jobs");
+        assertThat(((Outcome.Invalid) save(HOOK + "," + PARAMS)).problems().toString())
+                .contains("hook.secret", "is for other jobs");
 
         saveWithHook("");
 

@@ -104,7 +104,7 @@ public final class OutcomeMapper {
     public static Response of(Call call, Outcome outcome) {
         BiFunction<Call, Outcome, Response> response = RESPONSES.get(outcome.getClass());
         if (response == null) {
-            throw new IllegalStateException("no response for " + outcome);
+            throw new IllegalStateException("no response for " + outcome.getClass());
         }
         return response.apply(call, outcome);
     }

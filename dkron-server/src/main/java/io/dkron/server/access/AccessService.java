@@ -75,7 +75,12 @@ public final class AccessService {
      * @param secret in clear, told this once; empty where nothing was stored
      * @param account as it is stored if {@code outcome} is {@link Outcome#done}
      */
-    public record Made(Outcome outcome, Optional<String> secret, Account account) {}
+    public record Made(Outcome outcome, Optional<String> secret, Account account) {
+        @Override
+        public String toString() {
+            return "Made[" + account + "]";
+        }
+    }
 
     /** Whether a text that is sent as a password is taken for a token. */
     public static boolean looksLikeToken(String password) {

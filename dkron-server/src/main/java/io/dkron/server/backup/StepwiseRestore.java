@@ -191,7 +191,7 @@ public final class StepwiseRestore implements Iterator<List<Item>> {
     private static Matcher at(Problem problem) {
         Matcher at = PLACE.matcher(problem.field());
         if (!at.matches()) {
-            throw new IllegalStateException("a problem of a restore names no job: " + problem);
+            throw new IllegalStateException("a problem of a restore names no job: " + problem.field());
         }
         return at;
     }

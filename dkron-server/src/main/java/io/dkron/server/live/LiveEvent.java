@@ -66,5 +66,15 @@ public record LiveEvent(EventId id, Type type, Optional<JobName> job, String dat
             Objects.requireNonNull(job, "job");
             Objects.requireNonNull(data, "data");
         }
+
+        @Override
+        public String toString() {
+            return "Draft[" + type + " " + job + "]";
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "LiveEvent[" + id + " " + type + "]";
     }
 }

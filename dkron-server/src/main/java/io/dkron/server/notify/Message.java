@@ -35,4 +35,9 @@ record Message(Notice notice, NoticeSummary summary, String reporter, String out
         String job = URLEncoder.encode(notice.subject().job().value(), StandardCharsets.UTF_8);
         return job + "/" + URLEncoder.encode(notice.idempotencyKey(), StandardCharsets.UTF_8);
     }
+
+    @Override
+    public String toString() {
+        return "Message[" + notice + "]";
+    }
 }

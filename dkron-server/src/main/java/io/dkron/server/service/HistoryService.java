@@ -73,7 +73,7 @@ public final class HistoryService {
                         what.name(),
                         action,
                         request.origin().map(Origin::caller).orElse(""),
-                        outcome);
+                        outcome.getClass().getSimpleName());
             }
         });
     }

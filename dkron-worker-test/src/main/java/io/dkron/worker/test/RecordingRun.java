@@ -19,7 +19,12 @@ final class RecordingRun implements JobRun {
             String id,
             Instant scheduledAt,
             Map<String, String> params,
-            Map<String, Map<String, String>> parentResults) {}
+            Map<String, Map<String, String>> parentResults) {
+        @Override
+        public String toString() {
+            return "Input[" + id + " of " + job + "]";
+        }
+    }
 
     private final Input input;
     private final int attempt;

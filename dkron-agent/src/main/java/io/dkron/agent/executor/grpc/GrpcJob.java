@@ -120,4 +120,9 @@ record GrpcJob(
     String text() {
         return address + "/" + service + "/" + method;
     }
+
+    @Override
+    public String toString() {
+        return "GrpcJob[" + service + "/" + method + "]";
+    }
 }

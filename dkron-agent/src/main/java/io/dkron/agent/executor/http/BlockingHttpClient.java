@@ -28,7 +28,12 @@ public final class BlockingHttpClient implements AutoCloseable {
     public static final int MAX_BODY = 64 << 10;
 
     /** @param url {@code user:password@} in it becomes a header */
-    public record Request(String method, String url, List<Header> headers, byte[] body) {}
+    public record Request(String method, String url, List<Header> headers, byte[] body) {
+        @Override
+        public String toString() {
+            return "Request[" + method + "]";
+        }
+    }
 
     /** @param body its first {@link #MAX_BODY} bytes, as they came */
     public record Response(int status, String contentType, String contentEncoding, byte[] body) {

@@ -176,4 +176,9 @@ record HttpJob(
     String text() {
         return method + " " + Secrets.url(url.toString());
     }
+
+    @Override
+    public String toString() {
+        return "HttpJob[" + method + "]";
+    }
 }

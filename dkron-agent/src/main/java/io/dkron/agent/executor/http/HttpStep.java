@@ -81,4 +81,9 @@ record HttpStep(URI url, String method, byte[] body, List<Header> headers, int r
     private static boolean is(Header header, Set<String> names) {
         return names.contains(header.name().toLowerCase(Locale.ROOT));
     }
+
+    @Override
+    public String toString() {
+        return "HttpStep[" + method + ", " + redirects + " redirects]";
+    }
 }
