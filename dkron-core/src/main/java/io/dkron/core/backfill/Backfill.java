@@ -159,4 +159,9 @@ public record Backfill(
     private static List<Instant> plus(List<Instant> instants, Instant at) {
         return Stream.concat(instants.stream(), Stream.of(at)).sorted().toList();
     }
+
+    @Override
+    public String toString() {
+        return "Backfill[" + id + " of " + job + ", " + cursor.next() + " of " + total + "]";
+    }
 }

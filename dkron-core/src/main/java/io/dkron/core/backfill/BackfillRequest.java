@@ -92,4 +92,9 @@ public record BackfillRequest(
                 "params",
                 params);
     }
+
+    @Override
+    public String toString() {
+        return "BackfillRequest[" + from + " to " + to + "]";
+    }
 }

@@ -55,5 +55,10 @@ public sealed interface AccountChange {
                     && account.secret().equals(secret)
                     && account.lastUsed().filter(last -> !last.isBefore(hour)).isEmpty();
         }
+
+        @Override
+        public String toString() {
+            return "Used[" + token + "]";
+        }
     }
 }

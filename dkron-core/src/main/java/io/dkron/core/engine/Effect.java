@@ -91,7 +91,12 @@ public sealed interface Effect {
      * the deadline at the latest. If it comes seconds later, it is ignored, and the original output is stored.
      */
     record Process(Execution execution, Map<String, SortedMap<String, String>> processors, Instant deadline)
-            implements Effect {}
+            implements Effect {
+        @Override
+        public String toString() {
+            return "Process[" + execution + " " + processors.keySet() + "]";
+        }
+    }
 
     /**
      * Read the ids of the job's executions, off the engine's thread; then send {@link Event.ExecutionsListed} or {@link

@@ -315,6 +315,11 @@ public sealed interface Event {
         public Set<Feature> features() {
             return JobFeatures.of(definition);
         }
+
+        @Override
+        public String toString() {
+            return "Save[" + definition.name() + ", request " + request.id() + "]";
+        }
     }
 
     /**
@@ -538,6 +543,11 @@ public sealed interface Event {
         @Override
         public Set<Feature> features() {
             return Set.of(Feature.WEBHOOKS);
+        }
+
+        @Override
+        public String toString() {
+            return "DeliverHook[" + job + ", request " + request.id() + "]";
         }
     }
 

@@ -203,7 +203,12 @@ public sealed interface Outcome {
     record KeyReused(RequestRecord before) implements Outcome {}
 
     /** Nothing was stored: these fields are wrong. */
-    record Invalid(List<Problem> problems) implements Outcome {}
+    record Invalid(List<Problem> problems) implements Outcome {
+        @Override
+        public String toString() {
+            return "Invalid" + problems.stream().map(Problem::field).toList(); // messages quote the input
+        }
+    }
 
     record JobNotFound(JobName job) implements Outcome {}
 
@@ -282,6 +287,11 @@ public sealed interface Outcome {
         @Override
         public boolean done() {
             return true;
+        }
+
+        @Override
+        public String toString() {
+            return "Reply[" + body.size() + " fields]";
         }
     }
 

@@ -70,6 +70,11 @@ public record RequestRecord(
         public Told withoutJob() {
             return deleted.isEmpty() ? this : new Told(Optional.empty(), dependents, cancelled);
         }
+
+        @Override
+        public String toString() {
+            return "Told[dependents=" + dependents + ", cancelled=" + cancelled + "]";
+        }
     }
 
     public RequestRecord {

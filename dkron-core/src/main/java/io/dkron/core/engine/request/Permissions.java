@@ -2,6 +2,7 @@ package io.dkron.core.engine.request;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
+import io.dkron.core.access.ProcessorPolicy;
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.CommandType;
 import io.dkron.core.engine.CommandTypes;
@@ -73,7 +74,9 @@ public final class Permissions {
                 && caller.grantsToSave(wanted).isEmpty()) {
             return forbidden(Role.EDIT, wanted.name());
         }
-        return allowed && replaces ? parents(caller, wanted) : forbidden(needed, wanted.name());
+        return allowed && replaces
+                ? parents(caller, wanted).or(() -> processors(caller, wanted))
+                : forbidden(needed, wanted.name());
     }
 
     /**
@@ -100,6 +103,12 @@ public final class Permissions {
                 .filter(cycle -> !Lineage.cycle(wanted.name(), visible).equals(Optional.of(cycle)))
                 .map(cycle -> new Outcome.Invalid(List.of(new Problem(
                         wanted.fieldOf(cycle.parent()), "makes a cycle through jobs that you may not see"))));
+    }
+
+    private Optional<Outcome> processors(Caller caller, JobDefinition wanted) {
+        List<Problem> problems =
+                ProcessorPolicy.check(caller, wanted, jobs.find(wanted.name()).map(JobEntry::definition));
+        return problems.isEmpty() ? Optional.empty() : Optional.of(new Outcome.Invalid(problems));
     }
 
     private boolean isVisible(Caller caller, JobName job) {
