@@ -1,16 +1,20 @@
 package io.dkron.core.execution;
 
+import io.dkron.core.job.ParameterValues;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.time.InputLimits;
 import java.io.ByteArrayOutputStream;
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The stored form of a {@link RunInput}: the field {@value #FIELD} of the record that holds it. */
+/** A {@link RunInput} in a request, and its stored form: the field {@value #FIELD} of the record that holds it. */
 public final class RunInputJson {
     public static final String FIELD = "input";
 
@@ -18,6 +22,22 @@ public final class RunInputJson {
             Set.of("at", "params", "chain", "alone", "backfill", "upstream", "pools", "queued_at");
 
     private RunInputJson() {}
+
+    /** Reads {@code at}, {@code alone} and {@code params} of a request, and adds what is wrong with them to the problems. */
+    public static RunInput requested(JsonFields in, Problems problems) {
+        Optional<Instant> at = in.time("at");
+        at.ifPresent(time -> InputLimits.checkManualRun("at", time, problems));
+        boolean alone = in.bool("alone", false);
+        SortedMap<String, String> values = new TreeMap<>();
+        in.object("params").orElse(Map.of()).forEach((name, value) -> {
+            if (value != Json.NULL) {
+                ParameterValues.text(value, why -> problems.add("params." + name, why))
+                        .ifPresent(text -> values.put(name, text));
+            }
+        });
+        RunInput input = RunInput.NONE.withParams(values).withAlone(alone);
+        return at.map(input::withAt).orElse(input);
+    }
 
     /** Writes the field into an open object, unless the input is empty. */
     public static void write(JsonOut json, RunInput input) {

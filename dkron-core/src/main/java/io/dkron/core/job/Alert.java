@@ -3,6 +3,7 @@ package io.dkron.core.job;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.time.InputLimits;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
@@ -44,7 +45,19 @@ public record Alert(
     }
 
     /** Somebody sees to it; without {@code until}, for as long as it is open. */
-    public record Acknowledgement(String by, String note, Optional<Instant> until) {}
+    public record Acknowledgement(String by, String note, Optional<Instant> until) {
+        private static final int MAX_NOTE = 200;
+
+        /** Reads {@code note} and {@code until} of a request, and adds what is wrong with it to the problems. */
+        public static Acknowledgement requested(JsonFields in, String by, Instant now, Problems problems) {
+            String note = in.text("note", "").strip();
+            Optional<Instant> until = in.time("until");
+            in.unknown().forEach(field -> problems.add(field, "is unknown; send note and until"));
+            problems.unless(note.length() <= MAX_NOTE, "note", "must have at most " + MAX_NOTE + " characters");
+            until.ifPresent(end -> InputLimits.checkEnd("until", end, now, problems));
+            return new Acknowledgement(by, note, until);
+        }
+    }
 
     /**
      * The state of a run that closed an alert without succeeding.

@@ -3,7 +3,7 @@ package io.dkron.core.maintenance;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
-import java.time.Duration;
+import io.dkron.core.time.InputLimits;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,7 +19,6 @@ import java.util.Optional;
  */
 public record MaintenanceWindow(String reason, Instant since, Optional<Instant> until, String by) {
     private static final int MAX_REASON = 200;
-    private static final Duration LONGEST = Duration.ofDays(10_000); // further ahead it is a typing error
 
     public MaintenanceWindow {
         Objects.requireNonNull(reason, "reason");
@@ -36,12 +35,8 @@ public record MaintenanceWindow(String reason, Instant since, Optional<Instant> 
                 .unless(
                         reason.length() <= MAX_REASON && reason.chars().noneMatch(Character::isISOControl),
                         "reason",
-                        "must be one line of at most " + MAX_REASON + " characters")
-                .unless(until.map(now::isBefore).orElse(true), "until", "must be in the future")
-                .unless(
-                        until.map(now.plus(LONGEST)::isAfter).orElse(true),
-                        "until",
-                        "must be within " + LONGEST.toDays() + " days; omit it for no end");
+                        "must be one line of at most " + MAX_REASON + " characters");
+        until.ifPresent(end -> InputLimits.checkMaintenanceEnd("until", end, now, problems));
         return new MaintenanceWindow(reason, now, until, by);
     }
 

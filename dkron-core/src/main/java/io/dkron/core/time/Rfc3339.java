@@ -24,8 +24,6 @@ public final class Rfc3339 {
     public static final int MOST_BYTES = 30;
 
     private static final byte[] LONGEST_FORM = "0000-00-00T00:00:00.000000000Z".getBytes(StandardCharsets.US_ASCII);
-    private static final long MIN_SECOND = -62_167_219_200L; // 0000-01-01T00:00:00Z
-    private static final long MAX_SECOND = 253_402_300_799L; // 9999-12-31T23:59:59Z
     private static final int DATE_AND_TIME = "2006-01-02T15:04:05".length();
     private static final int HTML_LENGTH = "2006-01-02T15:04".length();
     private static final int SECONDS_PER_DAY = 86_400;
@@ -124,7 +122,7 @@ public final class Rfc3339 {
      */
     public static int write(Instant instant, byte[] out) {
         long epochSecond = instant.getEpochSecond();
-        if (epochSecond < MIN_SECOND || epochSecond > MAX_SECOND) {
+        if (!InputLimits.isStorable(epochSecond)) {
             throw new IllegalArgumentException("the year must be 0000 to 9999: " + instant);
         }
         LocalDate date = LocalDate.ofEpochDay(Math.floorDiv(epochSecond, SECONDS_PER_DAY));
@@ -144,9 +142,9 @@ public final class Rfc3339 {
     }
 
     private static Optional<Instant> within(long epochSecond, int nanos) {
-        return epochSecond < MIN_SECOND || epochSecond > MAX_SECOND
-                ? Optional.empty()
-                : Optional.of(Instant.ofEpochSecond(epochSecond, nanos));
+        return InputLimits.isStorable(epochSecond)
+                ? Optional.of(Instant.ofEpochSecond(epochSecond, nanos))
+                : Optional.empty();
     }
 
     /** The local time {@code yyyy-mm-ddThh:mm} at the start of the text, in seconds; MIN_VALUE if it is invalid. */

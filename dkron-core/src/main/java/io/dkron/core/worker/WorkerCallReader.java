@@ -10,6 +10,7 @@ import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.time.InputLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +35,6 @@ final class WorkerCallReader {
     private static final int MAX_MESSAGE = 200;
     private static final int MAX_ERROR = 1_000;
     private static final int MAX_RUN_ID = 1_100;
-    private static final long MAX_OFFSET = 1L << 50;
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]*");
     private static final Set<String> FIELDS = Set.of(
             "version",
@@ -175,7 +175,7 @@ final class WorkerCallReader {
             report.wrong("state", "must be running, success, failed or cancelled");
             state = ExecutionState.RUNNING;
         }
-        long millis = report.integer("duration_ms", 0, MAX_OFFSET, -1);
+        long millis = report.integer("duration_ms", 0, InputLimits.MAX_REPORTED, -1);
         return new WorkerCall.RunUpdate(
                 id,
                 state,
@@ -206,7 +206,7 @@ final class WorkerCallReader {
 
     private static OutputTail output(JsonFields report) {
         byte[] bytes = report.text("output", "").getBytes(UTF_8);
-        long end = report.integer("output_offset", 0, MAX_OFFSET, 0) + bytes.length;
+        long end = report.integer("output_offset", 0, InputLimits.MAX_REPORTED, 0) + bytes.length;
         return new OutputTail(Arrays.copyOfRange(bytes, Math.max(0, bytes.length - MAX_OUTPUT), bytes.length), end);
     }
 

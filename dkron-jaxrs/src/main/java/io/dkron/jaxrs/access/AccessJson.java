@@ -12,7 +12,7 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
-import io.dkron.core.time.GoDuration;
+import io.dkron.core.time.InputLimits;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.server.access.AccessService;
@@ -142,9 +142,6 @@ final class AccessJson {
 
     /** How long a token lasts; empty for ever. */
     static Optional<Duration> lasts(JsonFields in, Problems problems) {
-        String text = in.text("expires_in", "");
-        Optional<Duration> lasts = GoDuration.parse(text).filter(time -> !time.isNegative() && !time.isZero());
-        problems.unless(text.isEmpty() || lasts.isPresent(), "expires_in", "must be a duration such as 720h");
-        return text.isEmpty() ? Optional.empty() : lasts;
+        return InputLimits.lifetime("expires_in", in.text("expires_in", ""), problems);
     }
 }

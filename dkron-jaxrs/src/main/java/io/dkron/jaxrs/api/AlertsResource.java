@@ -43,8 +43,6 @@ import java.util.concurrent.CompletionStage;
 @Path("v1/alerts")
 @ApplicationScoped
 public class AlertsResource {
-    private static final int LONGEST_NOTE = 200;
-
     @Inject
     private JobService jobs;
 
@@ -117,18 +115,10 @@ public class AlertsResource {
         Problems problems = new Problems();
         JsonFields in = new JsonFields(
                 body.length == 0 ? Map.of() : Json.object(Json.readSent(body)), List.of("note", "until"), "", problems);
-        Alert.Acknowledgement seen = new Alert.Acknowledgement(
-                call.caller().name().isEmpty()
-                        ? call.origin().address()
-                        : call.caller().name(),
-                in.text("note", "").strip(),
-                in.time("until"));
-        in.unknown().forEach(field -> problems.add(field, "is unknown; send note and until"));
-        problems.unless(
-                        seen.note().length() <= LONGEST_NOTE,
-                        "note",
-                        "must have at most " + LONGEST_NOTE + " characters")
-                .unless(seen.until().map(Instant.now()::isBefore).orElse(true), "until", "must be in the future");
+        String by = call.caller().name().isEmpty()
+                ? call.origin().address()
+                : call.caller().name();
+        Alert.Acknowledgement seen = Alert.Acknowledgement.requested(in, by, Instant.now(), problems);
         if (!problems.isEmpty()) {
             throw ApiProblem.fields(ProblemType.MALFORMED, problems.list());
         }
