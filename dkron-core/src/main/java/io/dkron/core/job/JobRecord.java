@@ -135,8 +135,9 @@ final class JobRecord {
                 live(in),
                 in.list("last_nodes").stream().map(Object::toString).toList(),
                 status == JobStatus.RUNNING && !ours ? JobStatus.NONE : status,
-                in.integer("success_count", 0, Long.MAX_VALUE, 0),
-                in.integer("error_count", 0, Long.MAX_VALUE, 0),
+                // Older versions stored counters that had wrapped.
+                in.integer("success_count", Long.MIN_VALUE, Long.MAX_VALUE, 0),
+                in.integer("error_count", Long.MIN_VALUE, Long.MAX_VALUE, 0),
                 in.time("last_success"),
                 in.time("last_error"),
                 in.integer("missed_count", 0, Long.MAX_VALUE, 0),

@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import io.dkron.core.time.InputLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -61,6 +62,8 @@ public record JobState(
         Objects.requireNonNull(status, "status");
         Objects.requireNonNull(lastSuccess, "lastSuccess");
         Objects.requireNonNull(lastError, "lastError");
+        successCount = InputLimits.saturated(successCount);
+        errorCount = InputLimits.saturated(errorCount);
         live = List.copyOf(live);
         lastNodes = List.copyOf(lastNodes);
         recent = RecentGroups.of(recent);

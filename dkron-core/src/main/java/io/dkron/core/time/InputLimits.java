@@ -66,4 +66,9 @@ public final class InputLimits {
         problems.unless(text.isEmpty() || lifetime.isPresent(), field, "must be a duration such as 720h");
         return lifetime;
     }
+
+    /** A counter after an addition: it stays at the largest value, which a restore can set, instead of wrapping. */
+    public static long saturated(long counter) {
+        return counter < 0 ? Long.MAX_VALUE : counter;
+    }
 }

@@ -741,4 +741,15 @@ class JobJsonTest {
     private static String text(byte[] json) {
         return new String(json, StandardCharsets.UTF_8);
     }
+
+    @Test
+    void countersStayAtTheLargestValueAndWrappedOnesAreRead() {
+        JobState read = JobJson.read(
+                        Json.write(Map.of("name", "a", "success_count", Long.MIN_VALUE, "error_count", Long.MAX_VALUE)))
+                .state();
+
+        assertThat(read.successCount()).isEqualTo(Long.MAX_VALUE);
+        assertThat(read.with().errorCount(read.errorCount() + 1).build().errorCount())
+                .isEqualTo(Long.MAX_VALUE);
+    }
 }

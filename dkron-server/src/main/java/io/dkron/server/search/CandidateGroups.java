@@ -6,6 +6,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.RecentGroup;
+import io.dkron.core.time.InputLimits;
 import io.dkron.core.time.Nanos;
 import java.time.Duration;
 import java.time.Instant;
@@ -120,7 +121,8 @@ final class CandidateGroups {
         if (state.live().stream().anyMatch(id -> id.number() < first)) {
             return true;
         }
-        if (recent.size() < RECENT && state.successCount() + state.errorCount() <= recent.size()) {
+        if (recent.size() < RECENT
+                && InputLimits.saturated(state.successCount() + state.errorCount()) <= recent.size()) {
             return false;
         }
         Optional<Instant> limit = recent.stream().findFirst().map(CandidateGroups::end);
