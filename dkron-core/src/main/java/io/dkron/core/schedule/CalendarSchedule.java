@@ -111,7 +111,7 @@ public final class CalendarSchedule {
                         && at.isBefore(before)
                         && isFree(at)
                         && origin(day.atTime(time)).isPresent()) {
-                    return Optional.of(at);
+                    return at.getEpochSecond() > Seconds.MAX ? Optional.empty() : Optional.of(at);
                 }
             }
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.schedule.DayRules;
 import io.dkron.core.schedule.WorkCalendar;
@@ -110,5 +111,19 @@ class CalendarsTest {
         bench.restart(Reason.DOWN);
         assertThat(bench.job("a").state().missedCount()).isOne();
         assertThat(next("a")).isEqualTo("2026-03-01T10:32:00Z");
+    }
+
+    @Test
+    void noRunIsMovedBeyondTheYear9999() {
+        WorkCalendar eve = WorkCalendar.of("eve", Map.of("days", List.of("12-31")));
+        bench.step(EngineSamples.changeCalendar(bench.now, bench.request(), "eve", Optional.of(eve), Condition.NONE));
+
+        bench.save(Bench.manual("last")
+                .schedule("0 0 12 31 12 *")
+                .startsAt(Optional.of(Instant.parse("9999-12-01T00:00:00Z")))
+                .set(JobFields.EXCLUDE, List.of("eve"))
+                .set(JobFields.ON_EXCLUDED, DayRules.OnExcluded.AFTER));
+
+        assertThat(bench.job("last").state().next()).isEmpty();
     }
 }
