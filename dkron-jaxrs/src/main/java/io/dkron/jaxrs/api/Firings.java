@@ -9,6 +9,7 @@ import io.dkron.core.schedule.CalendarSchedule;
 import io.dkron.core.schedule.Every;
 import io.dkron.core.schedule.ScheduleText;
 import io.dkron.core.schedule.WorkCalendar;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -29,7 +30,15 @@ import java.util.Optional;
 record Firings(String description, ZoneId zone, List<Instant> next, CalendarSchedule onDays) {
     private static final ScheduleTimetables SCHEDULES = new ScheduleTimetables(ZoneId.systemDefault());
 
+    /** Calendars that leave hardly a day free make each firing a search through years. */
+    private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(3);
+
     static Firings of(Job job, int count, Map<String, WorkCalendar> calendars) {
+        return of(job, count, calendars, SEARCH_TIMEOUT);
+    }
+
+    /** @param timeout after it, no further firing is searched for */
+    static Firings of(Job job, int count, Map<String, WorkCalendar> calendars, Duration timeout) {
         JobDefinition definition = job.definition();
         BoundSchedule plain = SCHEDULES.plain(definition, job.state().anchor());
         CalendarSchedule onDays = ScheduleTimetables.onDays(definition, plain, calendars);
@@ -37,7 +46,7 @@ record Firings(String description, ZoneId zone, List<Instant> next, CalendarSche
                 ? ""
                 : ScheduleText.describe(plain.schedule()) + definition.days().text();
         int known = plain.schedule() instanceof Every every && every.afterRun() ? 1 : count;
-        return new Firings(words, plain.zone(), firings(job, onDays, known), onDays);
+        return new Firings(words, plain.zone(), firings(job, onDays, known, timeout), onDays);
     }
 
     /** A warning if the job's schedule leaves out a made-up working day. */
@@ -50,12 +59,14 @@ record Firings(String description, ZoneId zone, List<Instant> next, CalendarSche
                                 + "; let it fire daily, and put the weekend into the calendar");
     }
 
-    private static List<Instant> firings(Job job, CalendarSchedule bound, int count) {
+    private static List<Instant> firings(Job job, CalendarSchedule bound, int count, Duration timeout) {
+        long start = System.nanoTime();
         List<Instant> firings = new ArrayList<>();
         Optional<Instant> next = job.state().next();
         while (next.isPresent() && firings.size() < count && !expired(job, next.get())) {
             firings.add(next.get());
-            next = bound.next(next.get());
+            boolean more = firings.size() < count && System.nanoTime() - start < timeout.toNanos();
+            next = more ? bound.next(next.get()) : Optional.empty();
         }
         return firings;
     }

@@ -7,6 +7,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobState;
 import io.dkron.jaxrs.message.Rendered;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Map;
@@ -34,6 +35,13 @@ class FiringsTest {
                 .isEqualTo("{\"description\":\"every day at 02:30\",\"timezone\":\"Europe/Berlin\",\"next\":["
                         + "{\"utc\":\"2026-03-29T01:00:00Z\",\"local\":\"2026-03-29T03:00:00+02:00\",\"note\":\"gap\"},"
                         + "{\"utc\":\"2026-03-30T00:30:00Z\",\"local\":\"2026-03-30T02:30:00+02:00\",\"note\":null}]}");
+    }
+
+    @Test
+    void aSearchThatTimesOutListsWhatItHasFound() {
+        Job job = job("0 30 2 * * *", "2026-03-29T01:00:00Z");
+        assertThat(Firings.of(job, 100, Map.of(), Duration.ZERO).next())
+                .containsExactly(Instant.parse("2026-03-29T01:00:00Z"));
     }
 
     @Test
