@@ -38,7 +38,8 @@ public final class StoreCheck {
     private final Map<JobName, List<JobName>> parents = new LinkedHashMap<>();
     private final Set<JobName> fromDkron1 = new HashSet<>();
     private final Set<JobName> purged = new HashSet<>();
-    private final Set<String> awaited = new HashSet<>(); // keys of executions with notifications in the outbox
+    // By key, the executions with notifications in the outbox, and whether they are deleted after the delivery.
+    private final Map<String, Boolean> awaited = new LinkedHashMap<>();
     private long jobs;
     private long executions;
     private long findings;
@@ -105,8 +106,8 @@ public final class StoreCheck {
                 name(entry, keys.purges()).ifPresent(purged::add);
             } else if (value.orElse(null) instanceof Notice notice) {
                 // Its execution is kept until it is delivered, even if the job was deleted.
-                awaited.add(
-                        keys.execution(notice.subject().job(), notice.subject().execution()));
+                Notice.Subject subject = notice.subject();
+                awaited.merge(keys.execution(subject.job(), subject.execution()), notice.last(), Boolean::logicalOr);
             }
         });
     }
@@ -160,11 +161,12 @@ public final class StoreCheck {
         }
         Set<ExecutionId> ofJob = live.get(execution.job());
         if (ofJob == null) {
-            if (!purged.contains(execution.job()) && !awaited.contains(entry.key())) {
+            if (!purged.contains(execution.job()) && !awaited.containsKey(entry.key())) {
                 found(entry.key(), "its job does not exist, so it is never displayed or deleted");
             }
         } else if (!ofJob.remove(execution.id())
                 && !execution.state().ended()
+                && !awaited.getOrDefault(entry.key(), false)
                 && !fromDkron1.contains(execution.job())) {
             found(entry.key(), "is " + execution.state().text() + ", but not listed in its job, so it never ends");
         }

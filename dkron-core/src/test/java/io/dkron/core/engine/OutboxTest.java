@@ -15,6 +15,7 @@ import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Limits;
+import io.dkron.core.upkeep.StoreCheck;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -430,5 +431,20 @@ class OutboxTest {
         assertThat(waiting(small)).isEmpty();
         assertThat(small.executions("a")).isEmpty();
         assertThat(told(small)).hasSize(5 * 40);
+    }
+
+    @Test
+    void aRunThatAwaitsItsNotificationIsNoFindingUnderANewJobOfItsName() {
+        Bench own = Bench.led();
+        own.settings = own.settings.telling(NoticeRules.NONE.on(Set.of(Channel.values())));
+        own.restart(Reason.DOWN);
+        own.save(Bench.manual("a"));
+        own.run("a");
+        own.delete("a", false);
+        own.save(Bench.manual("a"));
+
+        StoreCheck.Summary summary = StoreCheck.run(own.store, own.layout, finding -> {});
+
+        assertThat(summary).isEqualTo(new StoreCheck.Summary(1, 1, 0));
     }
 }
