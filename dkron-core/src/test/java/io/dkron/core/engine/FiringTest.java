@@ -9,6 +9,7 @@ import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Concurrency;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Misfire;
@@ -314,5 +315,20 @@ class FiringTest {
         bench.releaseCommits();
 
         assertThat(bench.orders).extracting(RunOrder::job).hasSize(50).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void theLargestMisfireLimitStartsABoundedNumberOfRuns() {
+        bench.save(Bench.every("a", 1)
+                .concurrency(Concurrency.FORBID)
+                .set(JobFields.MISFIRE, Misfire.ALL)
+                .set(JobFields.MISFIRE_LIMIT, Integer.MAX_VALUE)
+                .set(JobFields.MISFIRE_GRACE, "24h"));
+
+        bench.now = bench.now.plusSeconds(4_000);
+        bench.restart(Reason.DOWN);
+
+        assertThat(bench.job("a").state().skippedCount()).isEqualTo(3_599);
+        assertThat(bench.job("a").state().missedCount()).isEqualTo(400);
     }
 }

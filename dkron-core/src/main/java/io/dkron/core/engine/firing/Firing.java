@@ -14,6 +14,7 @@ import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.Jitter;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.Misfire;
@@ -32,6 +33,8 @@ import java.util.Optional;
  * the job's {@code next}, so the delay needs no record.
  */
 public final class Firing {
+    private static final int MAX_CONCURRENT_CATCH_UP = 3_600;
+
     private final LeaderContext context;
     private final Jobs jobs;
     private final Writes writes;
@@ -205,7 +208,7 @@ public final class Firing {
                 lateUpTo(through, now),
                 oldest,
                 unknown ? Misfire.SKIP : mode,
-                policy.limit());
+                Math.min(policy.limit(), maxCatchUp(entry.definition())));
         misses.missed(entry, verdict.missed(), reason(entry, next), now);
         List<Instant> fire = verdict.fire();
         for (int i = 0; i + 1 < fire.size(); i++) { // a step each: after a crash, next says what is left to do
@@ -219,6 +222,12 @@ public final class Firing {
         if (!fire.isEmpty()) {
             scheduled(entry, newest, now);
         }
+    }
+
+    /** Late firings are all decided at once, and the cost of starting them grows with the square of their number. */
+    private static int maxCatchUp(JobDefinition job) {
+        boolean queues = job.get(JobFields.OVERLAP).waits() || job.isSet(JobFields.POOLS);
+        return MAX_CONCURRENT_CATCH_UP + (queues ? job.get(JobFields.QUEUE_LIMIT) : 0);
     }
 
     /**
