@@ -105,6 +105,10 @@ public final class CalendarSchedule {
         List<LocalTime> times = masks().times();
         LocalDate last = LocalDate.ofInstant(before, zone);
         for (LocalDate day = LocalDate.ofInstant(after, zone); !day.isAfter(last); day = day.plusDays(1)) {
+            if (times.size() > 2
+                    && isExcludedThroughout(day.atTime(times.get(0)), day.atTime(times.get(times.size() - 1)))) {
+                continue;
+            }
             for (LocalTime time : times) {
                 Instant at = instant(day.atTime(time));
                 if (at.isAfter(after)
@@ -116,6 +120,12 @@ public final class CalendarSchedule {
             }
         }
         return Optional.empty();
+    }
+
+    /** Spares the look at each time of day, which through eight excluded years holds the engine for 250 ms. */
+    private boolean isExcludedThroughout(LocalDateTime first, LocalDateTime last) {
+        Instant from = instant(first);
+        return !isFree(from) && nextEdge(from).isAfter(instant(last));
     }
 
     /** A day with a firing among the excluded days that border on that one. */
