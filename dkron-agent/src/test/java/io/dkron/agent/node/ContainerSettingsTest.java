@@ -54,6 +54,12 @@ class ContainerSettingsTest {
     }
 
     @Test
+    void theSocketAloneAllowsTheNetworksBridgeAndNone() {
+        assertThat(ContainerSettings.from(withSocket(), data).orElseThrow().networks())
+                .containsExactly("bridge", "none");
+    }
+
+    @Test
     void mountsAreAbsolutePathsOfTheHost() {
         assertThat(settings(Map.of(Setting.CONTAINER_MOUNTS, "/srv/a,data,/srv/b:/b"))
                         .problems())

@@ -105,7 +105,7 @@ public final class AgentCommand implements Callable<Integer> {
                         .orElse("");
     }
 
-    private static SettingSource flags(ParseResult parsed) {
+    static SettingSource flags(ParseResult parsed) {
         return setting -> Optional.ofNullable(setting.isFlag() ? parsed.matchedOption(setting.flag()) : null)
                 .map(option -> texts(setting, option.originalStringValues()))
                 .map(texts -> new SettingSource.Given(setting.flag(), texts));

@@ -54,6 +54,11 @@ public interface SettingSource {
         return setting -> line(setting, setting.property(), lookup.apply(setting.property()));
     }
 
+    /** The default of each setting that has one. */
+    static SettingSource defaults() {
+        return setting -> line(setting, setting.key(), Optional.of(setting.fallback()));
+    }
+
     private static Optional<Given> line(Setting setting, String origin, Optional<String> text) {
         return text.filter(value -> !value.isEmpty())
                 .map(value -> new Given(

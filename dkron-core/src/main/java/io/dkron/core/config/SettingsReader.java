@@ -38,9 +38,8 @@ final class SettingsReader {
         for (Setting setting : Setting.values()) {
             Optional<SettingSource.Given> found = find(setting);
             found.ifPresent(value -> take(setting, value));
-            if (found.isEmpty() && !setting.fallback().isEmpty() && !byInterface(setting)) {
-                values.put(
-                        setting, value(setting, new SettingSource.Given(setting.key(), List.of(setting.fallback()))));
+            if (found.isEmpty() && !byInterface(setting)) {
+                SettingSource.defaults().find(setting).ifPresent(text -> values.put(setting, value(setting, text)));
             }
         }
         ownAddresses();
