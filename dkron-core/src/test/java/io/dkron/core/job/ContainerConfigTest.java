@@ -123,4 +123,22 @@ class ContainerConfigTest {
         assertThatThrownBy(() -> saved(Map.of("entrypoint", "sh", "command", "-c ${param:n}"), params))
                 .hasMessageContaining("would run the value as code");
     }
+
+    @Test
+    void givingTheDocumentedDefaultsEqualsOmittingThem() {
+        Map<String, String> given = Map.of(
+                "image",
+                "alpine:latest",
+                "command",
+                "date",
+                "shell",
+                "false",
+                "pull",
+                "missing",
+                "start_timeout",
+                "5m");
+        assertThat(ContainerConfig.parse(given).orThrow())
+                .isEqualTo(ContainerConfig.parse(Map.of("image", "alpine", "command", "date"))
+                        .orThrow());
+    }
 }

@@ -25,6 +25,10 @@ class JobFieldsTest {
         return JobFields.all().stream();
     }
 
+    static Stream<JobField<?>> optionalFields() {
+        return fields().filter(field -> field != JobFields.NAME);
+    }
+
     @ParameterizedTest
     @MethodSource("fields")
     void theExampleIsStoredAndReturnedAsItWasSent(JobField<?> field) {
@@ -35,6 +39,30 @@ class JobFieldsTest {
         for (Profile dialect : List.of(Profile.V4, Profile.V1)) {
             assertThat(shown(stored, dialect)).containsEntry(field.jsonName(), field.exampleJson());
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("optionalFields")
+    void sendingTheDefaultEqualsOmittingTheField(JobField<?> field) {
+        // A job needs a schedule or a parent.
+        Map<String, Object> omitted = field == JobFields.SCHEDULE
+                ? Map.of("name", "a", "parent_job", "b")
+                : Map.of("name", "a", "schedule", "@daily");
+        Map<String, Object> given = new LinkedHashMap<>(omitted);
+        given.put(field.jsonName(), field.defaultJson());
+        for (Profile dialect : List.of(Profile.V4, Profile.V1)) {
+            JobJson.Reading reading = JobJson.Reading.of(dialect, name -> false);
+            assertThat(JobJson.parse(Json.write(given), reading).definition())
+                    .isEqualTo(JobJson.parse(Json.write(omitted), reading).definition());
+        }
+    }
+
+    @Test
+    void aNeedIsOnSuccessByDefault() {
+        Map<String, Object> given = Map.of("name", "a", "needs", List.of(Map.of("job", "b", "on", "success")));
+        Map<String, Object> omitted = Map.of("name", "a", "needs", List.of(Map.of("job", "b")));
+        assertThat(JobJson.parse(Json.write(given), V4).definition())
+                .isEqualTo(JobJson.parse(Json.write(omitted), V4).definition());
     }
 
     @ParameterizedTest
