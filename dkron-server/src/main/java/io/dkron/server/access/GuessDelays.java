@@ -28,7 +28,7 @@ final class GuessDelays {
 
     /** How long this address has to wait before it may try this name again; zero where it need not. */
     synchronized Duration left(String address, String name) {
-        Wrong before = wrong.get(key(address, name));
+        Wrong before = wrong.get(AttemptKey.of(address, name));
         if (before == null || before.count() < FREE) {
             return Duration.ZERO;
         }
@@ -48,14 +48,10 @@ final class GuessDelays {
             long oldest = wrong.values().stream().mapToLong(Wrong::last).min().orElse(now);
             wrong.values().removeIf(each -> each.last() == oldest);
         }
-        wrong.merge(key(address, name), new Wrong(1, now), (old, one) -> new Wrong(old.count() + 1, now));
+        wrong.merge(AttemptKey.of(address, name), new Wrong(1, now), (old, one) -> new Wrong(old.count() + 1, now));
     }
 
     synchronized void right(String address, String name) {
-        wrong.remove(key(address, name));
-    }
-
-    private static String key(String address, String name) {
-        return address + " " + name;
+        wrong.remove(AttemptKey.of(address, name));
     }
 }
