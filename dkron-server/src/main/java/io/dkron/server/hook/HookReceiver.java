@@ -14,6 +14,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobHook;
 import io.dkron.core.job.JobName;
+import io.dkron.server.hook.GuessLimiter.Decision;
 import io.dkron.server.secret.CannotOpenException;
 import io.dkron.server.secret.SecretDirectory;
 import io.dkron.server.service.CatalogJob;
@@ -34,7 +35,6 @@ import java.util.function.LongSupplier;
 public final class HookReceiver {
     private static final System.Logger LOG = System.getLogger(HookReceiver.class.getName());
     private static final int DELIVERIES_PER_MINUTE = 60;
-    private static final int WRONG_TOKENS_PER_MINUTE = 10;
 
     /** What the sender is told. */
     public sealed interface Reply {
@@ -57,7 +57,7 @@ public final class HookReceiver {
     private final InstantSource clock;
     private final RateLimiter runs;
     private final RateLimiter notes;
-    private final RateLimiter guesses;
+    private final GuessLimiter guesses;
     private final RateLimiter warnings;
 
     /** @param logs reads the stored list of a job's deliveries */
@@ -75,7 +75,7 @@ public final class HookReceiver {
         this.clock = clock;
         runs = new RateLimiter(DELIVERIES_PER_MINUTE, nanoTime);
         notes = new RateLimiter(DELIVERIES_PER_MINUTE, nanoTime);
-        guesses = new RateLimiter(WRONG_TOKENS_PER_MINUTE, nanoTime);
+        guesses = new GuessLimiter(nanoTime);
         warnings = new RateLimiter(1, nanoTime);
     }
 
@@ -90,20 +90,20 @@ public final class HookReceiver {
     /** @param request with a random id, the deadline and the sender's address; its caller does not count */
     public CompletionStage<Reply> receive(Request request, JobName name, HookRequest delivery) {
         String address = request.origin().map(Origin::address).orElse("");
-        // Before the job is looked up, so that a 429 does not tell whether it exists.
-        boolean guess = delivery.token().isPresent();
-        if (guess && !guesses.tryAcquire(address)) {
-            return done(new Reply.Throttled(guesses.interval()));
-        }
         Optional<Job> job = jobs.find(name).map(CatalogJob::job);
         Optional<JobHook> hook = job.flatMap(found -> found.definition().get(JobFields.HOOK));
-        if (hook.isEmpty()) {
+        boolean guess = delivery.token().isPresent();
+        Decision decision = guess ? guesses.acquire(address, name, hook.isPresent()) : Decision.VERIFY;
+        if (decision == Decision.THROTTLE) {
+            return done(new Reply.Throttled(guesses.retryAfter()));
+        }
+        if (decision == Decision.REFUSE || hook.isEmpty()) {
             return done(new Reply.Unauthorized());
         }
         HookVerifier.Verdict verdict = verify(job.get(), hook.get(), delivery);
         if (verdict instanceof HookVerifier.Verdict.Authentic authentic) {
             if (guess) {
-                guesses.release(address);
+                guesses.release(address, name);
             }
             HookDelivery received = new HookDelivery(
                     clock.instant(), delivery.label(), address, HookDelivery.Result.STARTED, "", OptionalLong.empty());

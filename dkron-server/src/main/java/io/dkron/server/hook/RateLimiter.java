@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * least recently is forgotten. Thread-safe.
  */
 final class RateLimiter {
-    private static final int MAX_KEYS = 10_000;
+    static final int MAX_KEYS = 10_000;
     private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
     private final long interval;

@@ -138,8 +138,12 @@ class HooksAndBackfillsIT {
     }
 
     @Test
-    void guessingATokenIsThrottled() {
+    void guessingATokenIsThrottledForThatJobOnly() {
         saveHook("token");
+        assertThat(IntStream.range(0, 40)
+                        .map(i -> api.post("/v1/hooks/missing", "{}", "X-Gitlab-Token", "old")
+                                .status()))
+                .containsOnly(401, 429);
         assertThat(api.post("/v1/hooks/asked", "{}", "Authorization", "Bearer " + SECRET)
                         .status())
                 .isEqualTo(202);
