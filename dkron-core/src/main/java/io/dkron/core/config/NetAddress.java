@@ -64,15 +64,9 @@ public record NetAddress(String name, InetAddress address, int prefix, boolean u
      * @throws IllegalArgumentException if {@code network} is not a network
      */
     public boolean isIn(String network) {
-        String[] parts = network.split("/", 2);
-        byte[] base = literal(parts[0]).getAddress();
-        byte[] own = address.getAddress();
-        int bits = parts.length == 2 ? Integer.parseInt(parts[1]) : base.length * 8;
-        if (base.length != own.length) {
-            return false;
-        }
-        int shift = own.length * 8 - bits;
-        return new BigInteger(1, base).shiftRight(shift).equals(new BigInteger(1, own).shiftRight(shift));
+        return IpRange.parse(network)
+                .orElseThrow(() -> new IllegalArgumentException("no address: \"" + network + "\""))
+                .contains(address);
     }
 
     /** The network, such as {@code 10.0.0.0/8}. */
@@ -102,7 +96,7 @@ public record NetAddress(String name, InetAddress address, int prefix, boolean u
             throw new IllegalArgumentException(
                     (fromNetwork ? network() : text()) + " plus " + steps + " is outside the network");
         }
-        return new NetAddress(name, literal(text(moved, own.length)), prefix, up, defaultRoute);
+        return new NetAddress(name, IpRange.address(text(moved, own.length)).orElseThrow(), prefix, up, defaultRoute);
     }
 
     List<String> flags() {
@@ -132,18 +126,6 @@ public record NetAddress(String name, InetAddress address, int prefix, boolean u
             return InetAddress.getByAddress(raw).getHostAddress();
         } catch (java.net.UnknownHostException e) {
             throw new IllegalStateException("an address has 4 or 16 bytes", e);
-        }
-    }
-
-    /** Parses an IP address; never resolves a name. */
-    private static InetAddress literal(String text) {
-        if (!text.matches("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*")) {
-            throw new IllegalArgumentException("no address: \"" + text + "\"");
-        }
-        try {
-            return InetAddress.getByName(text);
-        } catch (java.net.UnknownHostException e) {
-            throw new IllegalArgumentException("no address: \"" + text + "\"", e);
         }
     }
 }
