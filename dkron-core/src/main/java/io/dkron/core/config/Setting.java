@@ -87,6 +87,11 @@ public enum Setting {
             SettingType.STRING,
             "",
             "path of API and dashboard behind a proxy, such as /dkron; overrides X-Forwarded-Prefix"),
+    HTTP_TRUSTED_PROXIES(
+            "http-trusted-proxies",
+            SettingType.LIST,
+            "",
+            "addresses and CIDR ranges of proxies whose X-Forwarded-For names the client"),
     HTTP_CORS_ORIGINS("http-cors-origins", SettingType.LIST, "", "origins of web pages that may call the API"),
     HTTP_MAX_BODY("http-max-body", SettingType.BYTES, "1MiB", "maximum size of a request body; larger ones get 413"),
     HTTP_MAX_RESTORE(

@@ -117,7 +117,12 @@ final class SettingsReader {
             case KEY -> key(found, text);
             case TAGS -> tags(found);
             case MAP -> map(found);
-            case LIST -> setting == Setting.JOIN || setting == Setting.RETRY_JOIN ? addresses(found) : found.texts();
+            case LIST ->
+                switch (setting) {
+                    case JOIN, RETRY_JOIN -> addresses(found);
+                    case HTTP_TRUSTED_PROXIES -> ranges(found);
+                    default -> found.texts();
+                };
             case PATH -> path(setting, found, text);
             case STRING ->
                 PlainText.fault(setting, text).map(fault -> wrong(found, fault)).orElse(text);
@@ -215,6 +220,15 @@ final class SettingsReader {
             filled.add(address);
         }
         return List.copyOf(filled);
+    }
+
+    private Object ranges(SettingSource.Given found) {
+        for (String text : found.texts()) {
+            if (IpRange.parse(text).isEmpty()) {
+                wrong(found, "must be an IP address or a range like 10.0.0.0/8, not \"" + text + "\"");
+            }
+        }
+        return found.texts();
     }
 
     private Object key(SettingSource.Given found, String text) {

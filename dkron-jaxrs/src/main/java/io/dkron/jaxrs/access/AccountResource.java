@@ -89,7 +89,8 @@ public class AccountResource {
                 ? new Credentials.Password(in.text("name", ""), in.text("password", ""))
                 : new Credentials.Token(token, false);
         AccessJson.malformed(problems);
-        Identification found = access.authentication().identify(credentials, String.valueOf(http.getRemoteAddr()));
+        Identification found =
+                access.authentication().identify(credentials, call.origin().address());
         logins.check(call, credentials, found);
         if (found instanceof Identification.Anybody) {
             return CompletableFuture.completedStage(
@@ -175,7 +176,8 @@ public class AccountResource {
             throw ApiProblem.of(ProblemType.ACCESS_REFUSED, "Only users that are stored have a password to change.");
         }
         Credentials shown = new Credentials.Password(name, old);
-        Identification found = access.authentication().identify(shown, String.valueOf(http.getRemoteAddr()));
+        Identification found =
+                access.authentication().identify(shown, call.origin().address());
         logins.check(call, shown, found);
         if (!(found instanceof Identification.Known)) {
             throw ApiProblem.of(ProblemType.ACCESS_REFUSED, "The old password is wrong.");

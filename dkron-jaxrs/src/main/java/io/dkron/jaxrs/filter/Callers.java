@@ -22,9 +22,9 @@ record Callers(Authentication accounts, Optional<ClientCertificates> certificate
     }
 
     /** @param from what the browser says about the page that sends the request */
-    Identification of(HttpServletRequest request, OriginPolicy.Request from) {
+    Identification of(HttpServletRequest request, OriginPolicy.Request from, String address) {
         Credentials shown = CredentialHeaders.read(request);
-        Identification found = accounts.identify(shown, String.valueOf(request.getRemoteAddr()));
+        Identification found = accounts.identify(shown, address);
         if (certificates.isEmpty() || !(found instanceof Identification.Unknown) || isExplicit(shown)) {
             return found;
         }

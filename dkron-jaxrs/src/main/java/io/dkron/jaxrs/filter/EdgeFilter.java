@@ -4,6 +4,7 @@ import io.dkron.core.access.OriginPolicy;
 import io.dkron.core.config.PathPrefix;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
+import io.dkron.core.config.TrustedProxies;
 import io.dkron.core.json.ProblemJson;
 import io.dkron.core.json.Profile;
 import io.dkron.jaxrs.access.LoginRecorder;
@@ -38,6 +39,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -87,6 +89,7 @@ public class EdgeFilter implements Filter {
             String node,
             OriginPolicy policy,
             Optional<PathPrefix> prefix,
+            TrustedProxies proxies,
             boolean v1,
             long maxBody,
             long maxRestore,
@@ -110,6 +113,7 @@ public class EdgeFilter implements Filter {
                             hosts.stream().filter(h -> !h.isEmpty()).toList(),
                             settings.list(Setting.HTTP_CORS_ORIGINS)),
                     PathPrefix.configured(settings),
+                    new TrustedProxies(settings),
                     settings.string(Setting.API_COMPAT).equals("v1"),
                     settings.bytes(Setting.HTTP_MAX_BODY),
                     settings.bytes(Setting.HTTP_MAX_RESTORE),
@@ -196,15 +200,18 @@ public class EdgeFilter implements Filter {
         boolean v1 = wanted.map("v1"::equalsIgnoreCase).orElse(edge.v1());
         HttpServletRequest passed = JsonRequest.of(request);
         OriginPolicy.Request from = origin(request);
+        String address = edge.proxies()
+                .clientAddress(Call.peer(request), Collections.list(request.getHeaders(TrustedProxies.HEADER)));
         Identification caller = isHook(request)
                 ? new Identification.Unknown("a webhook has no login")
-                : edge.callers().of(passed, from);
+                : edge.callers().of(passed, from, address);
         Call call = new Call(
                         passed,
                         v1 ? Profile.V1 : Profile.V4,
                         Optional.of(edge.server()),
                         caller,
-                        prefix.orElse(PathPrefix.NONE))
+                        prefix.orElse(PathPrefix.NONE),
+                        address)
                 .attached(passed);
 
         if (!isHook(request)) {

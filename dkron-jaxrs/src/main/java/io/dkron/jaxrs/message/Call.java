@@ -67,13 +67,15 @@ public final class Call {
      * @param server empty until the server is up
      * @param identification who sends the request
      * @param prefix below which the client sees this server
+     * @param address of the client, which may be behind a trusted proxy
      */
     public Call(
             HttpServletRequest http,
             Profile dialect,
             Optional<Server> server,
             Identification identification,
-            PathPrefix prefix) {
+            PathPrefix prefix,
+            String address) {
         this.prefix = Objects.requireNonNull(prefix, "prefix");
         method = http.getMethod();
         path = http.getRequestURI();
@@ -89,12 +91,12 @@ public final class Call {
         afterStall =
                 server.filter(s -> changes()).map(s -> s.deadlines().next()).filter(Deadlines.Stamp::afterStall);
         this.identification = Objects.requireNonNull(identification, "identification");
-        address = Optional.ofNullable(http.getRemoteAddr()).orElse("");
+        this.address = Objects.requireNonNull(address, "address");
     }
 
     /** Of a server whose access is not controlled. */
     public Call(HttpServletRequest http, Profile dialect, Optional<Server> server) {
-        this(http, dialect, server, new Identification.Anybody(), PathPrefix.NONE);
+        this(http, dialect, server, new Identification.Anybody(), PathPrefix.NONE, peer(http));
     }
 
     /** Stands for an unknown request. */
@@ -144,7 +146,12 @@ public final class Call {
     public static Call of(HttpServletRequest http) {
         return http.getAttribute(KEY) instanceof Call call
                 ? call
-                : new Call(http, Profile.V4, Optional.empty(), NOBODY, PathPrefix.NONE);
+                : new Call(http, Profile.V4, Optional.empty(), NOBODY, PathPrefix.NONE, peer(http));
+    }
+
+    /** The address of the connection's other end; empty if it is unknown. That of the client is in {@link #origin}. */
+    public static String peer(HttpServletRequest http) {
+        return Objects.requireNonNullElse(http.getRemoteAddr(), "");
     }
 
     public Profile dialect() {

@@ -26,7 +26,10 @@ public final class LoginServer {
             try {
                 Path base = Files.createTempDirectory("dkron-login");
                 server = DkronProcess.in(base)
-                        .with("--require-login", "--audit-file=" + base.resolve(AUDIT_FILE))
+                        .with(
+                                "--require-login",
+                                "--http-trusted-proxies=127.0.0.0/8,::1",
+                                "--audit-file=" + base.resolve(AUDIT_FILE))
                         .start();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
