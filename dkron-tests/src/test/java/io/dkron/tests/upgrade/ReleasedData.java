@@ -3,6 +3,8 @@ package io.dkron.tests.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dkron.core.job.JobField;
+import io.dkron.core.job.JobFields;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Command;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Data directories as released versions left them, and what those versions answered on them. A release that changes a
@@ -24,8 +27,8 @@ import java.util.function.Function;
  */
 final class ReleasedData {
     /** What a job keeps when it has run since. */
-    private static final Set<String> OF_THE_DEFINITION = Set.of(
-            "name", "schedule", "timezone", "executor", "executor_config", "tags", "metadata", "processors", "retries");
+    private static final Set<String> OF_THE_DEFINITION =
+            JobFields.all().stream().map(JobField::jsonName).collect(Collectors.toUnmodifiableSet());
 
     private ReleasedData() {}
 
@@ -76,7 +79,7 @@ final class ReleasedData {
 
     /** Objects may have gained fields; all else is as it was. */
     static void assertContains(String path, JsonNode expected, JsonNode found) {
-        if (expected.isObject()) {
+        if (expected.isObject() && found.isObject()) {
             expected.properties()
                     .forEach(field ->
                             assertContains(path + "." + field.getKey(), field.getValue(), found.path(field.getKey())));
@@ -99,9 +102,7 @@ final class ReleasedData {
     private static void assertFields(String what, JsonNode expected, JsonNode found, boolean definitionAlone) {
         expected.properties().forEach(field -> {
             if (!definitionAlone || OF_THE_DEFINITION.contains(field.getKey())) {
-                assertThat(found.get(field.getKey()))
-                        .as("%s of %s", field.getKey(), what)
-                        .isEqualTo(field.getValue());
+                assertContains(what + "." + field.getKey(), field.getValue(), found.path(field.getKey()));
             }
         });
     }

@@ -40,12 +40,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class ReleasedDataIT {
     private static final String KEEP_REVISIONS = "--audit-kept=876000h";
+    private static final String HOOK_TOKEN = "sample value 1"; // the value of the secret db-password
 
     @TempDir
     Path base;
 
     static List<String> formatsOfASingleServer() {
-        return Distribution.longRuns() ? List.of("format-1", "format-5") : List.of("format-5");
+        return Distribution.longRuns() ? List.of("format-1", "format-5", "format-6") : List.of("format-6");
     }
 
     @ParameterizedTest
@@ -63,12 +64,13 @@ class ReleasedDataIT {
             assertHolds(client, expected);
             assertThat(client.get("/v1/jobs/new").path("name").asText()).isEqualTo("new");
             assertSecretOpens(client, expected);
+            assertWorkGoesOn(client, expected);
         }
     }
 
     @WholeRun
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-5"})
+    @ValueSource(strings = {"format-1", "format-5", "format-6"})
     void ofThreeServers(String format) throws IOException {
         JsonNode expected = answers(format, "cluster");
         try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty(), flags(format))) {
@@ -80,7 +82,9 @@ class ReleasedDataIT {
             for (Node server : cluster.servers()) {
                 assertHolds(new Client(server.api(), expected), expected);
             }
-            assertSecretOpens(new Client(cluster.servers().get(0).api(), expected), expected);
+            Client client = new Client(cluster.servers().get(0).api(), expected);
+            assertSecretOpens(client, expected);
+            assertWorkGoesOn(client, expected);
         }
     }
 
@@ -133,6 +137,36 @@ class ReleasedDataIT {
                                 client.get("/v1/jobs/month-end/executions").findValuesAsText("output"))
                         .hasSizeGreaterThan(outputs.size())
                         .containsOnly(outputs.get(0)));
+    }
+
+    /** The recorded answers show little of the application, the queued run and the webhook, so these are used. */
+    private static void assertWorkGoesOn(Client client, JsonNode expected) {
+        if (!expected.path("more").has("/v1/pools")) {
+            return; // all of these came with format 6
+        }
+        JsonNode app = client.get("/v1/apps/billing");
+        assertThat(app.path("version").asText()).isEqualTo("1");
+        assertThat(app.path("jobs").toString()).contains("billing-invoices");
+
+        client.post("/v1/queue/" + client.get("/v1/queue").at("/0/id").asText() + "/start", "");
+        awaitOutputs(client, "waits", "waited\n");
+
+        // The failed step prints its parent's result: the stored one, then that of the parameter's default.
+        String failed = expected.at("/executions/load/0/chain_run").asText();
+        client.post("/v1/chain-runs/" + failed + "/resume", "");
+        Client.successful(client.api().post("/v1/hooks/extract", "{}", "X-Gitlab-Token", HOOK_TOKEN));
+        awaitOutputs(client, "load", "exit status 3\n7\n", "exit status 3\n7\n", "exit status 3\n5\n");
+    }
+
+    /** These jobs have no tags, so they run on every node. */
+    private static void awaitOutputs(Client client, String job, String... outputs) {
+        JsonNode node = client.answers().at("/executions/load/0/node_name");
+        await("the runs of " + job)
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(client.get("/v1/jobs/" + job + "/executions"))
+                        .filteredOn(execution -> execution.path("node_name").equals(node))
+                        .extracting(execution -> execution.path("output").asText())
+                        .containsExactlyInAnyOrder(outputs));
     }
 
     /** Since format 2 the store has accounts, too: earlier versions ignore them. */

@@ -1,10 +1,12 @@
 package io.dkron.tests.upgrade;
 
 import static io.dkron.tests.upgrade.ReleasedData.answers;
+import static io.dkron.tests.upgrade.ReleasedData.assertContains;
 import static io.dkron.tests.upgrade.ReleasedData.assertJobs;
 import static io.dkron.tests.upgrade.ReleasedData.unpack;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,8 +14,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
+import io.dkron.core.backfill.BackfillJson;
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.config.Setting;
 import io.dkron.core.engine.Condition;
+import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.ExecutionJson;
@@ -22,12 +27,17 @@ import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
+import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
+import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.queue.Pool;
 import io.dkron.core.testing.Claims;
+import io.dkron.core.worker.WorkerRequest;
 import io.dkron.server.Server;
 import io.dkron.server.access.Credentials;
 import io.dkron.server.access.Identification;
 import io.dkron.server.service.CatalogJob;
+import io.dkron.server.service.ChainRunService;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.ShownExecutions;
@@ -87,7 +97,7 @@ class ReleasedDataInProcessIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-5"})
+    @ValueSource(strings = {"format-1", "format-6"})
     void ofThreeServers(String format) throws IOException {
         JsonNode expected = answers(format, "cluster");
         List<String> flags = ReleasedData.flags(format);
@@ -105,6 +115,8 @@ class ReleasedDataInProcessIT {
         running.forEach(server -> assertHolds(server.ready(), expected));
         if (expected.has("login")) { // format 1 has no accounts, calendars, revisions or secrets
             running.forEach(server -> assertHoldsMore(server.ready(), expected));
+            running.forEach(server -> assertHoldsWork(server.ready(), expected.path("more")));
+            running.forEach(server -> assertHoldsChainRuns(server.ready(), expected.path("more")));
             List<String> before = expected.at("/executions/month-end").findValuesAsText("output");
             assertPrints(running.get(0).ready(), "month-end", before.get(0));
         }
@@ -128,6 +140,47 @@ class ReleasedDataInProcessIT {
                 .map(revision -> Long.toString(revision.id()))
                 .containsExactlyInAnyOrderElementsOf(
                         more.path("/v1/jobs/month-end/revisions").findValuesAsText("id"));
+    }
+
+    private static void assertHoldsWork(Server server, JsonNode more) {
+        List<?> backfills = server.backfills().of(job(server, "extract").job()).stream()
+                .map(BackfillJson::shown)
+                .toList();
+        assertContains("backfills", more.path("/v1/jobs/extract/backfills"), json(Json.write(backfills)));
+        assertThat(server.records().all(StoredKinds.POOLS).values())
+                .extracting(Pool::name, Pool::slots)
+                .containsExactly(tuple("db", 2), tuple("tight", 1));
+        assertThat(server.queue().items())
+                .map(item -> item.job().name().value())
+                .containsExactly("waits");
+
+        JsonNode suspension = more.path("/v1/suspensions").get(0);
+        assertThat(server.records().all(StoredKinds.SUSPENSIONS).values())
+                .extracting(
+                        Suspension::id,
+                        Suspension::jobs,
+                        found -> found.window().reason())
+                .containsExactly(tuple(suspension.path("id").asText(), "plain-3*", "sample"));
+
+        WorkerRequest describe = WorkerRequest.parse(WorkerRequest.Kind.DESCRIBE, "billing", "", Map.of());
+        assertThat(server.workers().ask(request(), describe))
+                .succeedsWithin(TIMEOUT)
+                .isInstanceOfSatisfying(Outcome.Reply.class, reply -> {
+                    JsonNode app = json(Json.write(reply.body())).at("/apps/0");
+                    assertThat(app.path("version").asText()).isEqualTo("1");
+                    assertThat(app.path("jobs").toString()).contains("billing-invoices");
+                });
+    }
+
+    private static void assertHoldsChainRuns(Server server, JsonNode more) {
+        ChainRunService chains = server.store().chainRuns();
+        assertThat(more.path("/v1/chain-runs")).isNotEmpty().allSatisfy(expected -> {
+            ChainRun run = chains.find(expected.path("id").asText()).orElseThrow();
+            assertThat(run.state().text()).isEqualTo(expected.path("state").asText());
+            assertThat(chains.steps(run))
+                    .map(step -> Long.toString(step.run().orElseThrow().group()))
+                    .containsExactlyInAnyOrderElementsOf(expected.findValuesAsText("group"));
+        });
     }
 
     @Test
