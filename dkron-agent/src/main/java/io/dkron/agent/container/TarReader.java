@@ -1,5 +1,6 @@
 package io.dkron.agent.container;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -20,12 +21,22 @@ final class TarReader {
     static Optional<byte[]> firstFile(InputStream archive, int limit) throws IOException {
         byte[] header = archive.readNBytes(BLOCK);
         if (header.length == BLOCK && header[TYPE_AT] == EXTENDED_HEADER) {
-            archive.skipNBytes((size(header) + BLOCK - 1) / BLOCK * BLOCK);
-            header = archive.readNBytes(BLOCK);
+            for (long left = size(header); left > 0; left -= BLOCK) {
+                read(archive, BLOCK);
+            }
+            header = read(archive, BLOCK);
         }
         return header.length == BLOCK && header[TYPE_AT] == REGULAR_FILE
-                ? Optional.of(archive.readNBytes((int) Math.min(size(header), limit)))
+                ? Optional.of(read(archive, (int) Math.min(size(header), limit)))
                 : Optional.empty();
+    }
+
+    private static byte[] read(InputStream archive, int length) throws IOException {
+        byte[] bytes = archive.readNBytes(length);
+        if (bytes.length < length) {
+            throw new EOFException("its archive ended within a file");
+        }
+        return bytes;
     }
 
     /** Sizes from 8 GiB are not written in octal; any of them is beyond the limit. */
