@@ -2,6 +2,7 @@ package io.dkron.core.job;
 
 import io.dkron.core.json.JsonNumber;
 import io.dkron.core.text.Re2;
+import io.dkron.core.text.StepBudget;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.format.DateTimeParseException;
@@ -29,8 +30,10 @@ public record JobParameter(
         List<String> values) {
     public static final String VARIABLE_PREFIX = "DKRON_PARAM_";
 
-    /** The engine's thread matches values, and the time for that grows with the size of the pattern. */
     static final int MAX_PATTERN_ITEMS = 2_000;
+
+    /** For all patterns of a job and one set of values. The engine's thread does this work for each attempt. */
+    static final long MAX_PATTERN_STEPS = 10_000_000;
 
     private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,15}");
     private static final long MAX_INTEGER = (1L << 53) - 1; // larger ones lose digits in most JSON clients
@@ -98,12 +101,12 @@ public record JobParameter(
     }
 
     /** Why this declaration, which must be valid, does not allow the value; empty if it does. */
-    Optional<String> fault(String value) {
+    Optional<String> fault(String value, StepBudget budget) {
         return type.fault(value).or(() -> switch (type) {
             case INTEGER, DATE -> rangeFault(value, "");
             case STRING ->
                 rangeFault(Integer.toString(value.codePointCount(0, value.length())), " characters long")
-                        .or(() -> unless(matches(value), "must match the pattern " + pattern));
+                        .or(() -> patternFault(value, budget));
             case CHOICE ->
                 unless(
                         values.contains(value),
@@ -124,11 +127,20 @@ public record JobParameter(
         return type == Type.DATE ? one.compareTo(other) < 0 : Long.parseLong(one) < Long.parseLong(other);
     }
 
-    private boolean matches(String value) {
-        return pattern.isEmpty()
-                || Re2.compile(pattern, MAX_PATTERN_ITEMS, why -> {}) // refused when the job was saved
-                        .filter(expression -> expression.matches(value))
-                        .isPresent();
+    private Optional<String> patternFault(String value, StepBudget budget) {
+        if (pattern.isEmpty()) {
+            return Optional.empty();
+        }
+        StringBuilder refusal = new StringBuilder("cannot be checked: its pattern ");
+        Optional<Re2> compiled = Re2.compile(pattern, MAX_PATTERN_ITEMS, budget, refusal::append);
+        if (compiled.isEmpty()) {
+            return Optional.of(refusal.toString());
+        }
+        return switch (compiled.get().match(value, budget)) {
+            case MATCH -> Optional.empty();
+            case NO_MATCH -> Optional.of("must match the pattern " + pattern);
+            case TOO_COMPLEX -> Optional.of("takes too much work to match: shorten it, or simplify the job's patterns");
+        };
     }
 
     private static boolean isDate(String text) {

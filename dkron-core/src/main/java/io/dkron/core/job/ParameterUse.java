@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,7 +54,6 @@ public final class ParameterUse {
             checkNames(job, config(job, key), complain);
             RequestTemplate.check(job, key, complain);
         }
-        ParameterValues.fits(ParameterValues.withDefaults(job, new TreeMap<>()), problems);
         for (JobParameter parameter : declared) {
             String path = "params." + parameter.name();
             problems.unless(

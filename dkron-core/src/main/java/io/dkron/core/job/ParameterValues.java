@@ -4,6 +4,7 @@ import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonNumber;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
+import io.dkron.core.text.StepBudget;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +48,10 @@ public final class ParameterValues {
             value.ifPresent(text -> values.put(parameter.name(), text));
         }
         if (fits(values, problems)) { // first, since it bounds the time for patterns
+            StepBudget budget = new StepBudget(JobParameter.MAX_PATTERN_STEPS);
             declared.stream()
                     .filter(parameter -> values.containsKey(parameter.name()))
-                    .forEach(parameter -> fault(job, parameter, values.get(parameter.name()))
+                    .forEach(parameter -> fault(job, parameter, values.get(parameter.name()), budget)
                             .ifPresent(why -> problems.add(FIELD + "." + parameter.name(), why)));
         }
         reportUnknown(given, names(job), problems);
@@ -93,8 +95,11 @@ public final class ParameterValues {
         return job.get(JobFields.PARAMS).stream().map(JobParameter::name).toList();
     }
 
-    private static Optional<String> fault(JobDefinition job, JobParameter parameter, String value) {
-        return parameter.fault(value).or(() -> ParameterUse.fault(job, parameter, value));
+    private static Optional<String> fault(JobDefinition job, JobParameter parameter, String value, StepBudget budget) {
+        // A default was checked when the job was saved, so scheduled runs need no pattern on the engine's thread.
+        boolean isDefault = parameter.defaultValue().equals(Optional.of(value));
+        Optional<String> fault = isDefault ? Optional.empty() : parameter.fault(value, budget);
+        return fault.or(() -> ParameterUse.fault(job, parameter, value));
     }
 
     private static void reportUnknown(Map<String, ?> given, List<String> names, Problems problems) {

@@ -9,11 +9,14 @@ import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.text.Re2;
+import io.dkron.core.text.StepBudget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -106,6 +109,9 @@ final class ParametersType extends FieldType<List<JobParameter>> {
     void check(String field, List<JobParameter> parameters, Problems problems) {
         problems.unless(
                 parameters.size() <= MAX_PARAMETERS, field, "must have at most " + MAX_PARAMETERS + " parameters");
+        boolean defaultsFit = ParameterValues.fits(defaults(parameters), problems);
+        StepBudget forPatterns = new StepBudget(JobParameter.MAX_PATTERN_STEPS);
+        StepBudget forDefaults = new StepBudget(JobParameter.MAX_PATTERN_STEPS);
         Map<String, String> byVariable = new HashMap<>();
         for (JobParameter parameter : parameters) {
             String path = field + "." + parameter.name();
@@ -118,27 +124,33 @@ final class ParametersType extends FieldType<List<JobParameter>> {
                     .unless(other == null, path, "and " + other + " would both be " + variable + "; rename one");
             ScalarTypes.checkLength(path + ".description", parameter.description(), MAX_TEXT, problems);
             Problems rules = new Problems();
-            checkPattern(path + ".pattern", parameter, rules);
+            checkPattern(path + ".pattern", parameter, forPatterns, rules);
             checkBounds(path, parameter, rules);
             checkChoices(path + ".values", parameter, rules);
             problems.addAll(rules.list());
-            if (rules.isEmpty()) {
+            if (rules.isEmpty() && defaultsFit) {
                 parameter
                         .defaultValue()
-                        .flatMap(parameter::fault)
+                        .flatMap(value -> parameter.fault(value, forDefaults))
                         .ifPresent(why -> problems.add(path + ".default", why));
             }
         }
     }
 
-    private static void checkPattern(String path, JobParameter parameter, Problems problems) {
+    private static SortedMap<String, String> defaults(List<JobParameter> parameters) {
+        SortedMap<String, String> defaults = new TreeMap<>();
+        parameters.forEach(each -> each.defaultValue().ifPresent(value -> defaults.put(each.name(), value)));
+        return defaults;
+    }
+
+    private static void checkPattern(String path, JobParameter parameter, StepBudget budget, Problems problems) {
         if (parameter.pattern().isEmpty()) {
             return;
         }
         problems.unless(parameter.type() == Type.STRING, path, "is only for the type string");
         ScalarTypes.checkLength(path, parameter.pattern(), MAX_TEXT, problems);
         if (problems.isEmpty()) {
-            Re2.compile(parameter.pattern(), JobParameter.MAX_PATTERN_ITEMS, why -> problems.add(path, why));
+            Re2.compile(parameter.pattern(), JobParameter.MAX_PATTERN_ITEMS, budget, why -> problems.add(path, why));
         }
     }
 

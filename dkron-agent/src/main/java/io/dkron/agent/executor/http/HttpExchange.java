@@ -3,6 +3,7 @@ package io.dkron.agent.executor.http;
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallRun;
 import io.dkron.core.executor.Run.StopReason;
+import io.dkron.core.text.Re2;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -56,8 +57,12 @@ final class HttpExchange {
 
     private void match(ResponseCopy copy, Optional<String> unsupportedEncoding) {
         try {
-            if (copy.holds(job.expression().orElseThrow())) {
+            Re2.Result result = copy.search(job.expression().orElseThrow());
+            if (result == Re2.Result.MATCH) {
                 run.succeed();
+            } else if (result == Re2.Result.TOO_COMPLEX) {
+                run.fail(
+                        "the response cannot be compared with expectBody: it takes too much work; simplify the expression");
             } else {
                 run.fail("received response body did not match the expected body"
                         + (copy.isWhole() ? "" : " in its first " + ResponseCopy.MOST + " bytes")
@@ -68,8 +73,6 @@ final class HttpExchange {
             }
         } catch (IOException | RuntimeException e) {
             run.fail("the response cannot be compared with expectBody: " + e.getMessage());
-        } catch (StackOverflowError e) {
-            run.fail("the response cannot be compared with expectBody: the expression is nested too deeply");
         }
     }
 

@@ -1,6 +1,5 @@
 package io.dkron.agent.executor.http;
 
-import com.google.re2j.Pattern;
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallTls;
 import io.dkron.agent.executor.call.Secrets;
@@ -10,6 +9,7 @@ import io.dkron.core.job.HeaderLines;
 import io.dkron.core.job.HeaderLines.Header;
 import io.dkron.core.json.Json;
 import io.dkron.core.text.Re2;
+import io.dkron.core.text.StepBudget;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -37,10 +37,11 @@ record HttpJob(
         List<Header> headers,
         Duration timeout,
         ExpectedCodes codes,
-        Optional<Pattern> expression,
+        Optional<Re2> expression,
         CallTls tls,
         String remarks) {
     private static final int MAX_EXPRESSION_ITEMS = 100_000;
+    private static final long MAX_COMPILE_STEPS = 10_000_000;
 
     static HttpJob of(SortedMap<String, String> config) throws BadConfigException {
         String url = required(config, "url");
@@ -144,12 +145,12 @@ record HttpJob(
         return codes.get();
     }
 
-    private static Optional<Pattern> expression(String text) throws BadConfigException {
+    private static Optional<Re2> expression(String text) throws BadConfigException {
         if (text.isEmpty()) {
             return Optional.empty();
         }
         StringBuilder fault = new StringBuilder();
-        return Optional.of(Re2.compile(text, MAX_EXPRESSION_ITEMS, fault::append)
+        return Optional.of(Re2.compile(text, MAX_EXPRESSION_ITEMS, new StepBudget(MAX_COMPILE_STEPS), fault::append)
                 .orElseThrow(() -> new BadConfigException("expectBody " + fault)));
     }
 

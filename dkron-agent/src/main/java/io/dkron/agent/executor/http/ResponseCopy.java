@@ -1,12 +1,14 @@
 package io.dkron.agent.executor.http;
 
-import com.google.re2j.Pattern;
 import io.dkron.agent.disk.PrivateFiles;
 import io.dkron.agent.executor.call.CallRun;
+import io.dkron.core.text.Re2;
+import io.dkron.core.text.StepBudget;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -17,6 +19,9 @@ import java.nio.file.Path;
 final class ResponseCopy {
     /** How many bytes are searched for an expression. */
     static final int MOST = 4 << 20;
+
+    /** One thread searches for all runs of the node, so a search must end well within their usual timeout. */
+    private static final long MAX_SEARCH_STEPS = 2_000_000_000;
 
     private static final Logger LOG = System.getLogger(ResponseCopy.class.getName());
 
@@ -47,8 +52,8 @@ final class ResponseCopy {
         return size <= MOST;
     }
 
-    boolean holds(Pattern expression) throws IOException {
-        return expression.matcher(bytes()).find();
+    Re2.Result search(Re2 expression) throws IOException {
+        return expression.find(new String(bytes(), StandardCharsets.UTF_8), new StepBudget(MAX_SEARCH_STEPS));
     }
 
     private synchronized byte[] bytes() throws IOException {

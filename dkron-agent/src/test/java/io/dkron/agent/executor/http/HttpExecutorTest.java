@@ -302,6 +302,14 @@ class HttpExecutorTest {
     }
 
     @Test
+    void anExpressionFindsLettersOfAnyScript() {
+        site.page("/greeting", 200, "1 Grüße 2");
+        assertThat(run("/greeting", "expectBody", "(?i)1 GRÜ[a-z\\x{00C0}-\\x{FFFF}]{2} 2")
+                        .error())
+                .isEmpty();
+    }
+
+    @Test
     void aResponseMayEndWithItsConnection() throws Exception {
         try (Deaf server = new Deaf("HTTP/1.0 200 OK\r\n\r\nall", true)) {
             RunReport report = node.run(get(server.url().concat("/twice"), "expectBody", "^all$"));
