@@ -46,7 +46,9 @@ class ReleasedDataIT {
     Path base;
 
     static List<String> formatsOfASingleServer() {
-        return Distribution.longRuns() ? List.of("format-1", "format-5", "format-6") : List.of("format-6");
+        return Distribution.longRuns()
+                ? List.of("format-1", "format-5", "format-5-features")
+                : List.of("format-5-features");
     }
 
     @ParameterizedTest
@@ -70,7 +72,7 @@ class ReleasedDataIT {
 
     @WholeRun
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-5", "format-6"})
+    @ValueSource(strings = {"format-1", "format-5", "format-5-features"})
     void ofThreeServers(String format) throws IOException {
         JsonNode expected = answers(format, "cluster");
         try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty(), flags(format))) {

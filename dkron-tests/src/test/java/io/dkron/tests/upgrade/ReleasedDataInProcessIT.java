@@ -97,7 +97,7 @@ class ReleasedDataInProcessIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-6"})
+    @ValueSource(strings = {"format-1", "format-5-features"})
     void ofThreeServers(String format) throws IOException {
         JsonNode expected = answers(format, "cluster");
         List<String> flags = ReleasedData.flags(format);
