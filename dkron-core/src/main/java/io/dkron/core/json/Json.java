@@ -12,6 +12,7 @@ import io.dkron.core.problem.Validated;
 import io.dkron.core.text.SavedText;
 import io.dkron.core.text.SavedTextReader;
 import java.io.ByteArrayOutputStream;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -68,6 +69,8 @@ public final class Json {
     public static Object read(byte[] text) {
         try {
             return only(FACTORY.createParser(text));
+        } catch (CharConversionException e) { // zero bytes at the beginning make Jackson assume UTF-32
+            throw MalformedInputException.whole("unexpected character NUL at line 1, or invalid UTF-32");
         } catch (IOException e) {
             throw new UncheckedIOException(e); // from memory: cannot happen
         }
@@ -113,7 +116,7 @@ public final class Json {
         return names == Names.ONCE ? parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION) : parser;
     }
 
-    private static Object only(JsonParser open) {
+    private static Object only(JsonParser open) throws IOException {
         try (JsonParser parser = open) {
             if (parser.nextToken() == null) {
                 throw MalformedInputException.whole("EOF: the body is empty");
@@ -126,8 +129,6 @@ public final class Json {
             return value;
         } catch (JsonProcessingException e) {
             throw JsonFaults.malformed(e);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // from memory: cannot happen
         }
     }
 

@@ -42,6 +42,12 @@ class JsonTest {
                 .hasMessageNotContaining("s3cret");
     }
 
+    @ParameterizedTest(name = "{index}")
+    @ValueSource(strings = {"[\0\0\0\"a: b\"]", "\0\0\0[\0", "\0[\0\0", "\0\0[\0"})
+    void bytesThatOnlyBeginLikeUtf32AreMalformed(String text) {
+        assertThatThrownBy(() -> Json.read(utf8(text))).isInstanceOf(MalformedInputException.class);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void whatIsSentMayBeInAnyUnicodeEncoding(String charset) {
