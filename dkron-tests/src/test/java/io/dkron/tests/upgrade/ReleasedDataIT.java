@@ -144,7 +144,7 @@ class ReleasedDataIT {
     /** The recorded answers show little of the application, the queued run and the webhook, so these are used. */
     private static void assertWorkGoesOn(Client client, JsonNode expected) {
         if (!expected.path("more").has("/v1/pools")) {
-            return; // all of these came with format 6
+            return; // all of these are features that older data lack
         }
         JsonNode app = client.get("/v1/apps/billing");
         assertThat(app.path("version").asText()).isEqualTo("1");
