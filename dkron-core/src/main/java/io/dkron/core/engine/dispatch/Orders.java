@@ -8,7 +8,6 @@ import io.dkron.core.execution.RunVariables;
 import io.dkron.core.job.ByteSize;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.KeepLogs;
-import io.dkron.core.job.ParameterValues;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
@@ -24,7 +23,7 @@ final class Orders {
     static OpenOrder of(Execution execution, JobEntry entry, Instant now, Instant deadline) {
         JobDefinition job = entry.definition();
         RunOrder order = withoutVariables(execution, job, deadline);
-        return ParameterValues.forAttempt(job, execution.input().params())
+        return entry.valuesFor(execution)
                 .match(
                         params -> new OpenOrder(
                                 order.with(RunVariables.of(

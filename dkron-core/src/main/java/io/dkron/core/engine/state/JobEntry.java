@@ -12,14 +12,18 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.ParameterValues;
 import io.dkron.core.job.Tally;
+import io.dkron.core.problem.Validated;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
@@ -34,6 +38,14 @@ public final class JobEntry {
     private Optional<Timetable> timetable = Optional.empty();
     private Optional<Instant> queuedDue = Optional.empty();
     private long footprint;
+    private Optional<CheckedValues> checked = Optional.empty();
+
+    private record CheckedValues(Map<String, String> given, Validated<SortedMap<String, String>> result) {
+        @Override
+        public String toString() {
+            return "CheckedValues";
+        }
+    }
 
     JobEntry(Job job, KeptIds kept, BiFunction<JobDefinition, Instant, Timetable> timetables) {
         this.job = job;
@@ -93,6 +105,7 @@ public final class JobEntry {
     public void close(long number) {
         if (groups.containsKey(number) && groups.size() == 1) {
             groups = Collections.emptyNavigableMap();
+            checked = Optional.empty();
         } else if (!groups.isEmpty()) {
             groups.remove(number);
         }
@@ -115,6 +128,7 @@ public final class JobEntry {
         if (!same) {
             timetable = Optional.empty();
             footprint = Footprint.of(changed.definition());
+            checked = Optional.empty();
         }
         job = changed;
     }
@@ -129,6 +143,15 @@ public final class JobEntry {
                     Optional.of(timetables.apply(job.definition(), job.state().anchor()));
         }
         return timetable.get();
+    }
+
+    /** See {@link ParameterValues#forAttempt}. The many executions of a group or a backfill match their patterns only once. */
+    public Validated<SortedMap<String, String>> valuesFor(Execution attempt) {
+        Map<String, String> given = attempt.input().params();
+        if (checked.filter(last -> last.given().equals(given)).isEmpty()) {
+            checked = Optional.of(new CheckedValues(given, ParameterValues.forAttempt(definition(), given)));
+        }
+        return checked.orElseThrow().result();
     }
 
     /** One of its calendars has changed. */

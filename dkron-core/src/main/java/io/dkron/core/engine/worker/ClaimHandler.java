@@ -11,7 +11,6 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.ParameterValues;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.time.GoDuration;
 import io.dkron.core.time.Rfc3339;
@@ -62,8 +61,7 @@ final class ClaimHandler {
             return Optional.empty();
         }
         // A deployment may have changed the parameters since the run was requested.
-        Validated<SortedMap<String, String>> params =
-                ParameterValues.forAttempt(entry.definition(), execution.input().params());
+        Validated<SortedMap<String, String>> params = entry.valuesFor(execution);
         if (earlier.isEmpty() && !params.problems().isEmpty()) {
             String reason = "never started: its values do not fit the job's parameters: "
                     + JobDeclarer.text(params.problems().get(0));

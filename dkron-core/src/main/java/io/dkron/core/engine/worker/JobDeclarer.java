@@ -135,7 +135,9 @@ public final class JobDeclarer {
         }
         JobDefinition merged;
         try {
-            merged = stored.map(job -> checked(merged(job, before, declared))).orElse(declared);
+            merged = stored.map(job -> merged(job, before, declared))
+                    .map(job -> job.equals(declared) ? job : checked(job)) // the declaration was checked on arrival
+                    .orElse(declared);
         } catch (InvalidInputException e) {
             return Optional.of(text(e.problems().get(0)));
         }
