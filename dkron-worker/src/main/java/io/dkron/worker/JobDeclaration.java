@@ -129,6 +129,7 @@ public final class JobDeclaration {
 
     @Override
     public String toString() {
-        return name + " " + fields.asMap().keySet() + (parents.isEmpty() ? "" : " after " + parents);
+        JsonMap shown = fields.asMap().containsKey("params") ? fields.with("params", "hidden") : fields;
+        return name + " " + shown + (parents.isEmpty() ? "" : " after " + parents);
     }
 }

@@ -48,7 +48,7 @@ class DeclarationsTest {
     @Test
     void aDeclarationPrintsNoValues() {
         assertThat(JobDeclaration.named("mail").with("params", Map.of("to", Map.of("default", "anna"))))
-                .hasToString("mail [params]");
+                .hasToString("mail {\"params\":\"hidden\"}");
     }
 
     @Test
