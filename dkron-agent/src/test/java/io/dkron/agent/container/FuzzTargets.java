@@ -12,6 +12,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobHook;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.ParameterValues;
+import io.dkron.core.job.SecretValues;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
@@ -126,6 +127,9 @@ public final class FuzzTargets {
         Map<String, String> values = ResultValues.parse(input).values();
         check(ResultValues.of(values).values().equals(values), "parsed values are valid");
         check(Json.read(Json.write(values)).equals(values), "values can be stored");
+        ResultValues masked = ResultValues.parse(input, new SecretValues(Map.of("db", "a=bc\n\u00e9/\"x"), ""));
+        masked.values()
+                .forEach((key, value) -> check(!key.contains("a=bc") && !value.contains("a=bc"), "secrets are masked"));
     }
 
     /** Declarations, values, and a text that refers to them. */

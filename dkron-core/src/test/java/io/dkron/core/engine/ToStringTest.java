@@ -2,6 +2,7 @@ package io.dkron.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.backfill.BackfillDraft;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
@@ -13,6 +14,7 @@ import io.dkron.core.job.Tally;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.problem.Problems;
 import io.dkron.core.secret.Secret;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Limits;
@@ -54,7 +56,7 @@ class ToStringTest {
             Handover.detail JobName.value LeaderRecord.nonce Log.message Member.executors Member.journalId Member.tags
             NodeLimit.tags Note.action Notification.error Notified.error Notified.remark Origin.caller Origin.client
             Origin.login Poll.cancelling Poll.running Processed.errors ReadOutput.run StepReason.code Subject.headline
-            Used.token WorkerRequest.app WorkerRequest.worker Follow.after
+            Used.token WorkerRequest.app WorkerRequest.worker Follow.after KeyQuota.holder
             """.split("\\s+"));
 
     private static final JobDefinition JOB = Bench.manual("a")
@@ -77,6 +79,10 @@ class ToStringTest {
             Limits.NONE,
             ExecutionState.FAILED,
             BackfillPlan.of(List.of()),
+            new BackfillDraft(
+                    "a",
+                    new Problems().orValue(() -> BackfillPlan.of(List.of())),
+                    new Problems().orValue(() -> new TreeMap<>(Map.of("a", MARKER)))),
             RecordSet.empty(List.of()),
             new Batch().put("k", MARKER.getBytes(StandardCharsets.UTF_8)),
             OutputTail.whole(MARKER.getBytes(StandardCharsets.UTF_8)),
