@@ -143,7 +143,7 @@ final class LeaderComponents {
                 .on(Effect.Commit.class, writer::commit)
                 .on(Effect.Reload.class, r -> {
                     takeovers.reload(r);
-                    writer.take(r.reason());
+                    writer.take(r.reason(), r.atOnce());
                 })
                 .on(Effect.Dispatch.class, dispatcher::dispatch)
                 .on(Effect.AskAgent.class, dispatcher::ask)

@@ -42,11 +42,16 @@ public sealed interface Effect {
      * @param seen the newest commit that the engine knows; belongs into all further {@link Claim}s
      * @param accepted an operator accepted that the store went back in time; belongs into all {@link Claim}s until one
      *     succeeds
+     * @param atOnce the store works and the next leadership gets further, so there is no reason to back off
      */
-    record Reload(String reason, Progress seen, boolean accepted) implements Effect {
+    record Reload(String reason, Progress seen, boolean accepted, boolean atOnce) implements Effect {
         public Reload {
             Objects.requireNonNull(reason, "reason");
             Objects.requireNonNull(seen, "seen");
+        }
+
+        public Reload(String reason, Progress seen, boolean accepted) {
+            this(reason, seen, accepted, false);
         }
 
         /** A reload without knowledge of the store. */

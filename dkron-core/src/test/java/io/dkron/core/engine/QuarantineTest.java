@@ -13,7 +13,9 @@ import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.store.Batch;
@@ -75,7 +77,7 @@ class QuarantineTest {
     }
 
     private static void failIf(JobName job, boolean planted) {
-        if (planted && job.equals(BAD)) {
+        if (planted && job.value().startsWith("bad")) {
             throw new ArithmeticException("planted");
         }
     }
@@ -395,5 +397,16 @@ class QuarantineTest {
 
         assertThat(bench.failures).hasSize(5).containsOnly("a request");
         assertThat(quarantined()).isEmpty();
+    }
+
+    @Test
+    void aFaultOfManyJobsCostsAJobThatSkipsLateRunsNothing() {
+        IntStream.range(0, 12).forEach(i -> bench.save(Bench.every("bad" + i, 5)));
+        bench.save(Bench.every("good", 1).set(JobFields.MISFIRE, Misfire.SKIP));
+        executionFails = any -> true;
+        bench.passInSeconds(10);
+
+        assertThat(quarantined()).hasSize(12);
+        assertThat(queue.running()).hasSize(10).containsOnly("good");
     }
 }

@@ -1,5 +1,6 @@
 package io.dkron.server.leader;
 
+import io.dkron.core.cluster.Progress;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
@@ -235,7 +236,7 @@ public final class EngineLoop implements Runnable {
                 suspects.failedOn(asked, e.owner().isEmpty());
             }
             LOG.log(Level.ERROR, "engine failed on " + e.getMessage() + "; it reads the store again", e.getCause());
-            reload(e.getCause());
+            reload(e.getCause(), true);
         } catch (RuntimeException | Error e) {
             suspects.failedOn(event);
             if (event instanceof Event.Reported reported) {
@@ -264,7 +265,7 @@ public final class EngineLoop implements Runnable {
         }
         LOG.log(Level.ERROR, "engine failed on " + on + "; it restarts and reads the store again", failure);
         brain = brains.get();
-        reload(failure);
+        reload(failure, false);
         if (members != null) {
             Event.Members known = members;
             tell(now -> new Event.Members(now, known.members()));
@@ -272,10 +273,10 @@ public final class EngineLoop implements Runnable {
     }
 
     /** All open requests get the reason, so it omits the message, which may be about another caller's job. */
-    private void reload(Throwable failure) {
+    private void reload(Throwable failure, boolean atOnce) {
         requests.answerAll("internal error: " + failure.getClass().getName());
         wakeAt = Instant.MAX;
-        performers.perform(new Effect.Reload(failure.toString()));
+        performers.perform(new Effect.Reload(failure.toString(), Progress.NONE, false, atOnce));
     }
 
     private long deadline() {

@@ -67,7 +67,7 @@ public final class StoreWriter implements Runnable {
     private sealed interface Work {
         record Commit(Effect.Commit effect) implements Work {}
 
-        record Take(String reason, boolean elected) implements Work {}
+        record Take(String reason, boolean elected, boolean atOnce) implements Work {}
 
         record Depose(String reason) implements Work {}
 
@@ -126,7 +126,7 @@ public final class StoreWriter implements Runnable {
         trust.begun(nanoTime.getAsLong());
         eligible = true;
         trouble = Optional.of(reason);
-        queue.add(new Work.Take(reason, true));
+        queue.add(new Work.Take(reason, true, true));
     }
 
     /** This node may no longer lead: ends a takeover in progress. Returns at once; the engine gets an event. */
@@ -140,10 +140,12 @@ public final class StoreWriter implements Runnable {
     /**
      * Starts another takeover, repeated until it succeeds or this node may no longer lead. Returns at once; the engine
      * gets the outcome as an event.
+     *
+     * @param atOnce without the pause that follows a recent takeover
      */
-    public void take(String reason) {
+    public void take(String reason, boolean atOnce) {
         trouble = Optional.of(reason);
-        queue.add(new Work.Take(reason, false));
+        queue.add(new Work.Take(reason, false, atOnce));
     }
 
     /**
@@ -259,12 +261,12 @@ public final class StoreWriter implements Runnable {
             passOn(e);
         }
         if (eligible) {
-            queue.add(new Work.Take(work.reason(), false));
+            queue.add(new Work.Take(work.reason(), false, false));
         }
     }
 
     private void lead(Work.Take work) throws InterruptedException {
-        if (!work.elected() && taken && nanoTime.getAsLong() - lastTaken < SOON) {
+        if (!work.atOnce() && taken && nanoTime.getAsLong() - lastTaken < SOON) {
             pause();
         } else {
             pause = FIRST_PAUSE;

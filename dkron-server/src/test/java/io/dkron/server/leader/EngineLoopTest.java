@@ -189,7 +189,7 @@ class EngineLoopTest {
         }
 
         assertThat(ask("a")).isEqualTo(new Outcome.PauseSet(true));
-        assertThat(performed).hasSize(2 * Failures.MOST).hasOnlyElementsOfType(Effect.Reload.class);
+        assertThat(performed).hasSize(2 * Failures.MOST).allMatch(effect -> ((Effect.Reload) effect).atOnce());
         assertThat(brains).hasValue(1);
     }
 

@@ -80,7 +80,7 @@ class StoreWriterTest {
         writer.elected("start");
         await().atMost(30, TimeUnit.SECONDS).until(() -> told.size() == 1);
         failures = 2; // the next one fails, but follows no election
-        writer.take("commit lost");
+        writer.take("commit lost", false);
         await().atMost(30, TimeUnit.SECONDS).until(() -> told.size() == 2);
         assertThat(takings).hasValue(3);
         assertThat(failedElections).hasValue(0);
@@ -98,7 +98,7 @@ class StoreWriterTest {
         assertThat(writer.trouble()).contains("another has the majority");
         int tried = takings.get();
 
-        writer.take("commit lost");
+        writer.take("commit lost", false);
         await().atMost(30, TimeUnit.SECONDS).until(() -> told.size() >= 3);
         assertThat(told).allSatisfy(e -> assertThat(e).isInstanceOf(Event.Deposed.class));
         assertThat(takings).hasValue(tried);

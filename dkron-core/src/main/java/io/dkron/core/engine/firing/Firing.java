@@ -256,7 +256,7 @@ public final class Firing {
         Instant elected = context.afterRollback()
                 ? context.electedAt()
                 : context.electedAt().minus(Duration.between(through, now));
-        return stalled.isAfter(elected) ? stalled : elected;
+        return stalled.isAfter(elected) || context.isContinuation() ? stalled : elected;
     }
 
     private void scheduled(JobEntry entry, Instant due, Instant now) {

@@ -46,7 +46,7 @@ public final class LeaderEngine implements Engine {
     private Optional<Leadership> leadership = Optional.empty();
     private Optional<Instant> wake = Optional.empty();
     private Instant latest = Instant.MIN; // the newest time of a leadership that this node has not lost since
-    private Optional<MissedFirings.Reason> openGap = Optional.empty(); // of a takeover that failed
+    private Optional<MissedFirings.Reason> openGap = Optional.empty(); // for the next takeover
     private long sequence;
     private long tickets;
     private int outbox;
@@ -84,9 +84,9 @@ public final class LeaderEngine implements Engine {
                     .map(owner ->
                             faults.failed(owner, versionOf(owner.job(), event), e.getCause(), quarantine, event.now()))
                     .orElse(true);
-            if (event instanceof Event.Elected elected) { // or the next takeover would not know of a rollback (P14)
-                openGap = Optional.of(gapOf(elected.takeover()));
-            }
+            // A takeover that failed hands on its gap, or the next one would not know of a rollback (protocol P14).
+            openGap = Optional.of(
+                    event instanceof Event.Elected elected ? gapOf(elected.takeover()) : MissedFirings.Reason.MISFIRE);
             leadership = Optional.empty(); // the step may have changed half of its state
             wake = Optional.empty();
             open.clear();
@@ -96,7 +96,7 @@ public final class LeaderEngine implements Engine {
     }
 
     private MissedFirings.Reason gapOf(Takeover takeover) {
-        return openGap.filter(any -> takeover.gap() != MissedFirings.Reason.ROLLBACK)
+        return openGap.filter(any -> takeover.gap() == MissedFirings.Reason.STORE)
                 .orElse(takeover.gap());
     }
 
@@ -162,6 +162,7 @@ public final class LeaderEngine implements Engine {
             if (unproven.isPresent()) { // the store lost a term, or frozen runs need a takeover: do nothing more
                 answered(effects);
                 lose(unproven.get().reason(), effects);
+                openGap = unproven.filter(Effect.Reload::atOnce).map(any -> MissedFirings.Reason.MISFIRE);
                 return;
             }
         } else if (event instanceof Event.Started started) {

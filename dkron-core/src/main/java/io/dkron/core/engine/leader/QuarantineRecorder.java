@@ -43,7 +43,7 @@ record QuarantineRecorder(Jobs jobs, CommitQueue commits) {
         for (Optional<WorkFault> fault = quarantine.pollLifted(); fault.isPresent(); fault = quarantine.pollLifted()) {
             delete(fault.get());
             if (quarantine.isFrozen(fault.get().owner())) {
-                commits.afterCommit(new Effect.Reload("a quarantine was lifted", commits.progress(), false));
+                commits.afterCommit(new Effect.Reload("a quarantine was lifted", commits.progress(), false, true));
                 commits.endStep();
             }
         }

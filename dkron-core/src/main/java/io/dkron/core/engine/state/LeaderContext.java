@@ -46,6 +46,11 @@ public record LeaderContext(
         return gap == MissedFirings.Reason.ROLLBACK;
     }
 
+    /** Whether this node has led all along, and only read the store again for a quarantine (protocol P36). */
+    public boolean isContinuation() {
+        return gap == MissedFirings.Reason.MISFIRE;
+    }
+
     /** How late a firing of this job may still run. */
     public Duration grace(JobDefinition job) {
         String own = job.misfire().grace();
