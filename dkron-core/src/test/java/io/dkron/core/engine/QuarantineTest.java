@@ -308,10 +308,30 @@ class QuarantineTest {
         assertThat(queue.missed("good")).containsExactly("rollback 1");
     }
 
-    /** Requested during a suspension, so that it is stored before it fails. */
-    private String failingBackfill() {
+    private void failInBackfills() {
         scheduleFails = () -> StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith("BackfillRunner")));
+    }
+
+    @Test
+    void aBackfillThatFailsInTheStepOfItsRequestIsStoredAsStopped() {
+        bench.save(Bench.manual("bad").schedule("@hourly"));
+        failInBackfills();
+        Request request = bench.request();
+        BackfillRequest wanted = new BackfillRequest("2026-02-01", "2026-02-01", 1, false, false, Map.of());
+        IntStream.range(0, 3).forEach(i -> bench.step(new Event.StartBackfill(bench.now, request, BAD, wanted, false)));
+
+        String id = ((Outcome.BackfillStored) bench.answer(request)).backfill().id();
+        assertThat(StoredKinds.BACKFILLS
+                        .find(bench.store, bench.layout.keys(), id)
+                        .orElseThrow()
+                        .state())
+                .isEqualTo(Backfill.State.STOPPED);
+    }
+
+    /** Requested during a suspension, so that it is stored before it fails. */
+    private String failingBackfill() {
+        failInBackfills();
         bench.step(MaintenanceSamples.suspend(bench.now, bench.request(), "*", Optional.of(bench.now.plusSeconds(1))));
         BackfillRequest wanted = new BackfillRequest("2026-02-01", "2026-02-01", 1, false, false, Map.of());
         Outcome stored = queue.ask(request -> new Event.StartBackfill(bench.now, request, BAD, wanted, false));

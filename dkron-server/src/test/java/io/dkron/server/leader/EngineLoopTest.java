@@ -8,6 +8,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.WorkFailedException;
+import io.dkron.core.engine.WorkFault;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
@@ -191,6 +192,14 @@ class EngineLoopTest {
         assertThat(ask("a")).isEqualTo(new Outcome.PauseSet(true));
         assertThat(performed).hasSize(2 * Failures.MOST).allMatch(effect -> ((Effect.Reload) effect).atOnce());
         assertThat(brains).hasValue(1);
+    }
+
+    @Test
+    void aRequestIsTriedAgainOnceWhatFailedInItsStepIsQuarantined() {
+        Suspects suspects = new Suspects();
+        Event.Command resume = new Event.Resume(Instant.EPOCH, Request.system("r", false), "s");
+        IntStream.range(0, WorkFault.IGNORED).forEach(i -> suspects.failedOn(resume, false));
+        assertThat(suspects.toTry(resume)).containsExactly(resume);
     }
 
     @Test

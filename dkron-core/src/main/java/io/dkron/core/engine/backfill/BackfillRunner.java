@@ -28,6 +28,8 @@ import java.util.function.UnaryOperator;
  * counted in the step that stores that outcome. So each instant runs once, whoever leads (protocol P32).
  */
 public final class BackfillRunner implements QueueListener {
+    private static final String QUARANTINED = "quarantined after an internal error";
+
     private final BackfillRegistry registry;
     private final Jobs jobs;
     private final Writes writes;
@@ -63,7 +65,7 @@ public final class BackfillRunner implements QueueListener {
         }
         if (jobs.quarantine()
                 .contains(backfill)) { // for good: by the time of a save, another one may have done its work
-            return Optional.of("quarantined after an internal error");
+            return Optional.of(QUARANTINED);
         }
         return InputLimits.isRunnable(registry.plan(backfill.id()).get(0))
                 ? Optional.empty()
@@ -93,6 +95,10 @@ public final class BackfillRunner implements QueueListener {
 
     private boolean submitNext(Backfill backfill, Instant now) {
         WorkOwner owner = WorkOwner.of(backfill);
+        if (jobs.quarantine().contains(owner) && backfill.wantsMore()) { // its repeated request has stored it just now
+            jobs.quarantine().guard(owner, () -> stop(backfill.id(), QUARANTINED, now));
+            writes.endStep();
+        }
         return backfill.wantsMore()
                 && (backfill.cursor().open().isEmpty() || !admission.isFullOfBackfills())
                 && !jobs.quarantine().contains(owner)
