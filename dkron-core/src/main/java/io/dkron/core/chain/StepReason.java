@@ -24,8 +24,8 @@ public record StepReason(String code, List<JobName> parents) {
     /** The parents have a root in common with this chain run, but take no part in it. */
     public static final String NOT_IN_CHAIN_RUN = "not-in-chain-run";
 
-    /** The chain run was quarantined before the job was judged. */
-    public static final String CHAIN_RUN_QUARANTINED = "chain-run-quarantined";
+    /** A quarantine of the job or the chain run kept its condition from being judged. */
+    public static final String NOT_JUDGED = "not-judged";
 
     public static final String INACTIVE = "inactive";
     public static final String LOST = "lost";

@@ -1,10 +1,17 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * How often the work of one owner has thrown. With each failure the engine does less for it (protocol P36).
@@ -12,8 +19,9 @@ import java.util.TreeMap;
  * @param jobVersion it applies to this {@link io.dkron.core.job.Job#version} only; empty if there is no such job
  * @param error the class of the last exception; its message may hold what readers must not see
  * @param at the time of the last failure
+ * @param ended ids of a frozen job's executions that no longer run, although their records say so
  */
-public record WorkFault(WorkOwner owner, String jobVersion, int failures, String error, Instant at) {
+public record WorkFault(WorkOwner owner, String jobVersion, int failures, String error, Instant at, Set<String> ended) {
     /** From so many failures on, the owner starts no new run. */
     public static final int QUARANTINED = 2;
 
@@ -22,6 +30,32 @@ public record WorkFault(WorkOwner owner, String jobVersion, int failures, String
 
     /** Not even its missed runs and alerts are recorded. */
     public static final int IGNORED = 4;
+
+    private static final int MAX_STORED_ENDS = 500; // agents repeat the others to each leader
+
+    public WorkFault {
+        ended = Set.copyOf(ended);
+    }
+
+    public WorkFault(WorkOwner owner, String jobVersion, int failures, String error, Instant at) {
+        this(owner, jobVersion, failures, error, at, Set.of());
+    }
+
+    public WorkFault withEnded(Execution run) {
+        Set<String> more = new HashSet<>(ended);
+        more.add(run.id().toString());
+        return new WorkFault(owner, jobVersion, failures, error, at, more);
+    }
+
+    /** A frozen job keeps slots only for what may still run, since other jobs wait for them. */
+    public boolean holdsSlots(Execution run) {
+        boolean started = run.state() != ExecutionState.WAITING
+                && (!WorkerClaim.isForWorker(run) || WorkerClaim.of(run).isPresent());
+        return failures < FROZEN
+                || (started
+                        && !run.state().settled()
+                        && !ended.contains(run.id().toString()));
+    }
 
     public byte[] write() {
         Map<String, Object> json = new TreeMap<>();
@@ -32,6 +66,7 @@ public record WorkFault(WorkOwner owner, String jobVersion, int failures, String
         json.put("failures", failures);
         json.put("error", error);
         json.put("at", at.toString());
+        json.put("ended", ended.stream().sorted().limit(MAX_STORED_ENDS).toList());
         return Json.write(json);
     }
 
@@ -46,6 +81,9 @@ public record WorkFault(WorkOwner owner, String jobVersion, int failures, String
                 Json.text(in, "job_version"),
                 Integer.parseInt(String.valueOf(in.get("failures"))),
                 Json.text(in, "error"),
-                Instant.parse(Json.text(in, "at")));
+                Instant.parse(Json.text(in, "at")),
+                in.get("ended") instanceof List<?> ids
+                        ? ids.stream().map(Object::toString).collect(Collectors.toSet())
+                        : Set.of());
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.Notification;
@@ -261,12 +262,18 @@ class QuarantineTest {
         assertThat(queue.running()).containsExactly("good");
         assertThat(bench.failures).hasSize(3);
         assertThat(bench.acknowledged).isEmpty();
+        for (Runnable takeover :
+                List.<Runnable>of(() -> bench.elect(Reason.STORE), () -> bench.restart(Reason.NO_LEADER))) {
+            queue.finish("good");
+            takeover.run();
+            assertThat(bench.run("good")).as("without a further report").isInstanceOf(Outcome.RunStarted.class);
+        }
 
         executionFails = any -> false;
         assertThat(bench.save(QueueBench.using("bad", "db", 1)).done()).isTrue();
         bench.finish(order, SUCCESS);
         assertThat(bench.executions("bad")).extracting(Execution::state).containsExactly(SUCCESS);
-        assertThat(bench.acknowledged).containsExactly(order.key());
+        assertThat(bench.acknowledged).containsOnlyOnce(order.key());
     }
 
     @Test
@@ -371,19 +378,7 @@ class QuarantineTest {
         chains.diamond();
         chains.save("handler", "root failure");
         bench.run("root");
-        WorkFault fault = new WorkFault(
-                WorkOwner.of(chains.newest()),
-                bench.job("root").version(),
-                WorkFault.QUARANTINED,
-                "Planted",
-                bench.now);
-        assertThat(bench.store.commit(new Batch()
-                        .put(
-                                StoredKinds.QUARANTINE.key(
-                                        bench.layout.keys(), fault.owner().key()),
-                                fault.write())))
-                .isInstanceOf(CommitResult.Committed.class);
-        bench.restart(Reason.NO_LEADER);
+        store(WorkOwner.of(chains.newest()), WorkFault.QUARANTINED);
         chains.succeed("root");
         bench.passInSeconds(5);
 
@@ -428,5 +423,40 @@ class QuarantineTest {
 
         assertThat(quarantined()).hasSize(12);
         assertThat(queue.running()).hasSize(10).containsOnly("good");
+    }
+
+    private void store(WorkOwner owner, int failures) {
+        WorkFault fault =
+                new WorkFault(owner, bench.job(owner.job().value()).version(), failures, "Planted", bench.now);
+        assertThat(bench.store.commit(
+                        new Batch().put(StoredKinds.QUARANTINE.key(bench.layout.keys(), owner.key()), fault.write())))
+                .isInstanceOf(CommitResult.Committed.class);
+        bench.restart(Reason.NO_LEADER);
+    }
+
+    @Test
+    void aFrozenFollowerIsNotJudgedAndItsSiblingRuns() {
+        bench.save(Bench.manual("root"));
+        chains.save("bad", "root");
+        chains.save("good", "root");
+        store(WorkOwner.of(BAD), WorkFault.FROZEN);
+        chains.runToSuccess("root", Map.of());
+
+        assertThat(chains.step("bad").reason().code()).isEqualTo(StepReason.NOT_JUDGED);
+        assertThat(queue.running()).containsExactly("good");
+    }
+
+    @Test
+    void removingTheNodeOfAFrozenRunFreesItsPool() {
+        queue.pool("db", 1);
+        bench.save(QueueBench.using("bad", "db", 1));
+        bench.save(QueueBench.using("good", "db", 1));
+        bench.run("bad");
+        store(WorkOwner.of(BAD), WorkFault.FROZEN);
+        bench.members(bench.member("node2"));
+        queue.enqueue("good");
+        bench.step(new Event.MemberRemoved(bench.now, "node1"));
+
+        assertThat(queue.running()).containsExactly("bad", "good");
     }
 }

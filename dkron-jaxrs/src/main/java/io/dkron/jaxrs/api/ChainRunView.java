@@ -156,7 +156,7 @@ final class ChainRunView {
                             case StepReason.LOST -> "its node was out of reach";
                             case StepReason.DELETED -> "the job was deleted";
                             case StepReason.RESULTS_TOO_LARGE -> "the results of its parents are too large together";
-                            case StepReason.CHAIN_RUN_QUARANTINED -> "the chain run was quarantined";
+                            case StepReason.NOT_JUDGED -> "it or the chain run was quarantined";
                             case "overlap" -> "an earlier run of it had not ended";
                             default -> code.replace('-', ' ');
                         })

@@ -5,6 +5,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.WorkFault;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.Job;
@@ -68,7 +69,11 @@ public final class QueueService {
     public QueueSnapshot snapshot() {
         return new QueueSnapshot(
                 cache.all(),
-                model.unsettled(),
+                model.unsettled().stream()
+                        .filter(run -> quarantineOf(run.job())
+                                .map(fault -> fault.holdsSlots(run))
+                                .orElse(true))
+                        .toList(),
                 records.all(StoredKinds.POOLS),
                 name -> model.jobs().find(name).map(CatalogJob::job));
     }
@@ -83,10 +88,7 @@ public final class QueueService {
         return snapshot()
                 .items(
                         job -> Suspension.isSuspended(job, suspensions),
-                        job -> records.find(
-                                        StoredKinds.QUARANTINE,
-                                        WorkOwner.of(job.name()).key())
-                                .isPresent());
+                        job -> quarantineOf(job.name()).isPresent());
     }
 
     /** The job whose run waits under this id. */
@@ -192,5 +194,9 @@ public final class QueueService {
     private static void byPool(MetricSet out, String name, String help, Set<String> pools, Map<String, Long> values) {
         out.metric(MetricSet.Kind.GAUGE, name, help);
         pools.forEach(pool -> out.sample(name, "pool", pool, values.getOrDefault(pool, 0L)));
+    }
+
+    private Optional<WorkFault> quarantineOf(JobName job) {
+        return records.find(StoredKinds.QUARANTINE, WorkOwner.of(job).key());
     }
 }

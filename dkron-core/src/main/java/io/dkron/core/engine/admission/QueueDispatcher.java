@@ -196,7 +196,7 @@ public final class QueueDispatcher {
 
     private void recount(JobName job) {
         Collection<RunGroup> groups = jobs.find(job).map(entry -> entry.groups().values()).orElse(List.of()).stream()
-                .filter(group -> jobs.quarantine().holdsSlots(job, group))
+                .filter(group -> group.executions().stream().anyMatch(jobs.quarantine()::holdsSlots))
                 .toList();
         usage.recount(job, groups).forEach(scheduler::freed);
     }

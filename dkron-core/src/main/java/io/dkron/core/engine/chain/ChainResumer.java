@@ -80,7 +80,7 @@ public final class ChainResumer {
 
     /** Its condition may not be met, so it must not start whatever its parents did. */
     private static boolean isUnjudged(OpenChainRun chain, ChainStep step) {
-        return step.reason().code().equals(StepReason.CHAIN_RUN_QUARANTINED)
+        return step.reason().code().equals(StepReason.NOT_JUDGED)
                 && !step.job().equals(chain.run().root());
     }
 

@@ -9,6 +9,7 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.QueueListener;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
@@ -255,10 +256,10 @@ public final class ChainRunner implements GroupListener, QueueListener {
         jobs.quarantine().guard(chain.owner(), () -> {
             ChainStep step = chain.step(entry.name())
                     .orElseGet(() -> ChainStep.of(entry.job(), StepState.WAITING, StepReason.NONE));
-            if (!jobs.quarantine().contains(chain.owner())) {
-                decision.run();
+            if (!jobs.quarantine().contains(chain.owner()) && !jobs.quarantine().isFrozen(entry.name())) {
+                WorkOwner.of(entry.name()).run(decision); // or one team's follower could stop another team's chain
             } else if (step.state() == StepState.WAITING || step.state() == StepState.READY) {
-                chains.record(chain, step.become(StepState.SKIPPED, StepReason.of(StepReason.CHAIN_RUN_QUARANTINED)));
+                chains.record(chain, step.become(StepState.SKIPPED, StepReason.of(StepReason.NOT_JUDGED)));
             }
         });
     }

@@ -57,7 +57,11 @@ final class FaultTracker {
     Quarantine quarantine(Takeover takeover, Instant now) {
         forgetOld(now);
         Collection<WorkFault> stored = takeover.records(StoredKinds.QUARANTINE).values();
-        stored.forEach(fault -> unstored.remove(fault.owner(), fault));
+        stored.forEach(fault -> unstored.computeIfPresent(
+                fault.owner(),
+                (owner, known) -> known.jobVersion().equals(fault.jobVersion()) && known.failures() <= fault.failures()
+                        ? null
+                        : known));
         Map<JobName, String> versions = stored.isEmpty() && unstored.isEmpty() ? Map.of() : versions(takeover);
         return new Quarantine(
                 Stream.concat(stored.stream(), unstored.values().stream())

@@ -152,7 +152,10 @@ final class LeaderParts {
         queue = new QueueDispatcher(
                 context, jobs, commits, runs, records.all(StoredKinds.POOLS), misses, () -> commits.found(QUEUES));
         commits.onJobWrite(queue::jobChanged);
-        quarantine.onSlotsFreed(queue::jobChanged);
+        quarantine.onSlotsFreed(fault -> {
+            quarantines.store(fault);
+            queue.jobChanged(fault.owner().job());
+        });
         admission = new RunAdmission(context, jobs, commits, runs.placement(), pending, queue);
         chains = new ChainRunner(takeover, jobs, commits, sizes, admission);
         admission.listen(chains);

@@ -23,10 +23,7 @@ record QuarantineRecorder(Jobs jobs, CommitQueue commits) {
                             entry -> { // without a job, nobody could lift it
                                 jobs.lookAt(entry, Optional.of(Instant.EPOCH));
                                 if (!stored.contains(fault)) {
-                                    commits.put(
-                                            StoredKinds.QUARANTINE,
-                                            fault.owner().key(),
-                                            fault);
+                                    store(fault);
                                 }
                             });
             commits.afterCommit(new Effect.Log(
@@ -47,6 +44,10 @@ record QuarantineRecorder(Jobs jobs, CommitQueue commits) {
                 commits.endStep();
             }
         }
+    }
+
+    void store(WorkFault fault) {
+        commits.put(StoredKinds.QUARANTINE, fault.owner().key(), fault);
     }
 
     private void delete(WorkFault fault) {

@@ -65,6 +65,7 @@ final class Recovery {
         Instant now = clock.now();
         takeover.executions().stream()
                 .filter(e -> e.state() == ExecutionState.RUNNING || e.state() == ExecutionState.LOST)
+                .filter(jobs.quarantine()::holdsSlots)
                 .forEach(runs::occupy);
         if (takeover.inParts()) {
             commits.prove(); // commits even if nothing is left to do, which deletes the record of the remaining work

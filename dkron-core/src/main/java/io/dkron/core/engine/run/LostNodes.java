@@ -160,6 +160,11 @@ public final class LostNodes {
     }
 
     private void release(Execution execution, String reason, Instant now) {
+        if (jobs.quarantine().isFrozen(execution.job())) {
+            runs.remove(execution);
+            jobs.quarantine().ended(execution);
+            return;
+        }
         finisher.end(execution, ExecutionState.FAILED, Reason.OUTCOME_UNKNOWN, reason, false, now);
     }
 }

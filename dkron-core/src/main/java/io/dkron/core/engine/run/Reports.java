@@ -98,7 +98,7 @@ public final class Reports {
         }
         delivery.forget(execution.get());
         if (jobs.quarantine().isFrozen(report.job())) {
-            jobs.quarantine().reported(execution.get()); // not acknowledged, so the agent keeps the result
+            jobs.quarantine().ended(execution.get()); // not acknowledged, so the agent keeps the result
         } else {
             WorkOwner.of(report.job()).run(() -> take(entry.get(), execution.get(), node, report, now));
         }

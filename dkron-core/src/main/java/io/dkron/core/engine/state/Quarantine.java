@@ -3,18 +3,13 @@ package io.dkron.core.engine.state;
 import io.dkron.core.engine.WorkFault;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.execution.Execution;
-import io.dkron.core.execution.ExecutionState;
-import io.dkron.core.execution.RunKey;
-import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.JobName;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -24,9 +19,9 @@ import java.util.function.Consumer;
 public final class Quarantine {
     private final Map<JobName, Map<WorkOwner, WorkFault>> byJob = new LinkedHashMap<>();
     private final Deque<WorkFault> lifted = new ArrayDeque<>();
-    private final Set<RunKey> reported = new HashSet<>();
+
     private final Consumer<WorkOwner> onLifted;
-    private Consumer<JobName> onSlotsFreed = job -> {};
+    private Consumer<WorkFault> onSlotsFreed = fault -> {};
 
     /** @param faults of two for one owner, the later one counts */
     public Quarantine(List<WorkFault> faults, Consumer<WorkOwner> onLifted) {
@@ -115,24 +110,21 @@ public final class Quarantine {
         return Optional.ofNullable(lifted.poll());
     }
 
-    public void onSlotsFreed(Consumer<JobName> listener) {
+    public void onSlotsFreed(Consumer<WorkFault> listener) {
         onSlotsFreed = listener;
     }
 
     /** An execution of a frozen job has ended, although its result is not stored. */
-    public void reported(Execution execution) {
-        if (reported.add(execution.key())) {
-            onSlotsFreed.accept(execution.job());
+    public void ended(Execution run) {
+        if (holdsSlots(run)) {
+            onSlotsFreed.accept(
+                    byJob.get(run.job()).compute(WorkOwner.of(run.job()), (owner, fault) -> fault.withEnded(run)));
         }
     }
 
-    /** A frozen job keeps slots only for what may still run, since other jobs wait for them. */
-    public boolean holdsSlots(JobName job, RunGroup group) {
-        return !isFrozen(job)
-                || group.executions().stream()
-                        .filter(run -> !run.state().settled() && run.state() != ExecutionState.WAITING)
-                        .filter(run -> !WorkerClaim.isForWorker(run)
-                                || WorkerClaim.of(run).isPresent())
-                        .anyMatch(run -> !reported.contains(run.key()));
+    /** See {@link WorkFault#holdsSlots}. */
+    public boolean holdsSlots(Execution run) {
+        return !isFrozen(run.job())
+                || byJob.get(run.job()).get(WorkOwner.of(run.job())).holdsSlots(run);
     }
 }
