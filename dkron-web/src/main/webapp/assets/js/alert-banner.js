@@ -1,6 +1,6 @@
 // A line above the pages with the newest alert that nobody has acknowledged, and the dialog that acknowledges alerts.
 
-import { jobPage } from './address.js';
+import { jobPage, readPath } from './address.js';
 import { request } from './api.js';
 import { bdi, el, setChildren } from './dom.js';
 import { formDialog } from './form-dialog.js';
@@ -42,16 +42,24 @@ export function isSeen({ acknowledged }) {
     return acknowledged !== null && (instant(acknowledged.until) ?? Infinity) > Date.now();
 }
 
+/**
+ * The job's open alert of a quarantine, if it has one.
+ * @param {string|undefined} name
+ */
+export function quarantineOf(name) {
+    return alerts.find(({ job, kind }) => job === name && kind === 'quarantine');
+}
+
 function draw() {
     const node = document.getElementById('alerts');
-    const first = alerts.find((alert) => !isSeen(alert));
+    const first = quarantineOf(readPath(location.pathname).job) ?? alerts.find((alert) => !isSeen(alert));
     const all = (words) => el('a', { href: '/ui/alerts' }, words);
     node.hidden = total === 0;
     node.classList.toggle('is-seen', !first);
     setChildren(node, JSON.stringify([first, total]), () => el('p', { class: 'alert-line' }, !first ? all(sayCount('alerts.seen', total)) : [
         el('span', {}, el('a', { href: jobPage(first.job) }, bdi(first.job)), ' ', bdi(first.text)),
         total > 1 ? all(sayCount('alerts.more', total - 1)) : null,
-        first.may_acknowledge ? el('button', { type: 'button', class: 'button small', on: { click: () => acknowledge(first) } }, say('alerts.acknowledge')) : null,
+        first.may_acknowledge && !isSeen(first) ? el('button', { type: 'button', class: 'button small', on: { click: () => acknowledge(first) } }, say('alerts.acknowledge')) : null,
     ]));
 }
 

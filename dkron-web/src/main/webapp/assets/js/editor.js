@@ -3,6 +3,7 @@
 import { account } from './account.js';
 import { editPage, jobApi, jobPage, readPath } from './address.js';
 import { about } from './actions.js';
+import { quarantineOf } from './alert-banner.js';
 import { ApiError, request } from './api.js';
 import { definitionOf, isMap, mapOf, merged, readText, sameJob, textOf, warningsIn, withoutSecrets } from './definition.js';
 import { needsLeader } from './cluster.js';
@@ -338,7 +339,7 @@ class Editor extends Page {
         let refusal = null;
         this.#busy(true);
         try {
-            if (this.etag !== null && !this.#dirty()) {
+            if (this.etag !== null && !this.#dirty() && !quarantineOf(this.name)) { // only a real save lifts that
                 await this.#stored(run);
             } else {
                 await this.#saved(await this.#send(), run);

@@ -37,7 +37,7 @@ public final class ProcessorPolicy {
                         name -> restricted(wanted, name).keySet().stream().map(key -> "processors." + name + "." + key))
                 .map(field -> new Problem(
                         field,
-                        "needs the role edit without limits, since processors run on a server;"
+                        "this setting needs the role edit without limits, since processors run on a server;"
                                 + " leave it out, or ask an admin to set it"))
                 .toList();
     }

@@ -127,6 +127,9 @@ public class ChainRunsResource {
         Call call = Call.of(http);
         ChainRun run = visible(call, id).run();
         return Failures.answered(call, chains.resume(Headers.request(call), run).thenApply(outcome -> {
+            if (outcome instanceof Outcome.Forbidden refusal && refusal.job().isEmpty()) {
+                throw ApiProblem.of(ProblemType.FORBIDDEN, "This needs the role run for a job that is left to resume.");
+            }
             if (!outcome.done()) {
                 return OutcomeMapper.of(call, outcome);
             }

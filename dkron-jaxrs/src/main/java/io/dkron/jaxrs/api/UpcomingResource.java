@@ -1,6 +1,8 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.job.Job;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -10,6 +12,7 @@ import io.dkron.jaxrs.message.Rendered;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
+import io.dkron.server.service.RecordService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -29,6 +32,9 @@ public class UpcomingResource {
     @Inject
     private JobService jobs;
 
+    @Inject
+    private RecordService records;
+
     @GET
     @Needs(Role.READ)
     public Response upcoming(@Context HttpServletRequest http) {
@@ -43,6 +49,9 @@ public class UpcomingResource {
                 .filter(job -> until.isEmpty() || !job.state().next().get().isAfter(until.get()))
                 .sorted(Comparator.comparing((Job job) -> job.state().next().orElseThrow())
                         .thenComparing(Job::name))
+                .filter(job -> records.find(
+                                StoredKinds.QUARANTINE, WorkOwner.of(job.name()).key())
+                        .isEmpty())
                 .limit(limit)
                 .toList();
         return call.ok(Rendered.json(json -> {
