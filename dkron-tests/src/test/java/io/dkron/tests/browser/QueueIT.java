@@ -225,6 +225,7 @@ class QueueIT {
                     .click();
             await().atMost(TIMEOUT)
                     .until(() -> read("/v1/jobs/line-mine").at("/pools/line").asInt() == 2);
+            visitor.page.waitForURL(url -> !url.contains("/edit")); // do not close the window while it navigates
             assertThat(visitor.complaintsButRequests()).isEmpty();
         }
     }
