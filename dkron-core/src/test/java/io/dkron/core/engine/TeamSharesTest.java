@@ -192,4 +192,17 @@ class TeamSharesTest {
         assertThat(bench.find("shop-europe")).isPresent();
         assertThat(bench.find("shop-eu-new")).isEmpty();
     }
+
+    @Test
+    void manyJobsThatMeetAFullQueueAtOnceAreExplainedOnce() {
+        IntStream.range(0, 20)
+                .forEach(i ->
+                        billing.save(daily("billing-" + i).schedule("@every 1s").set(JobFields.QUEUE_LIMIT, 0)));
+        bench.passInSeconds(2);
+
+        assertThat(queue.missed("billing-19")).containsExactly("queue-full 1");
+        assertThat(bench.all(Effect.Log.class))
+                .filteredOn(line -> line.message().startsWith("queue full"))
+                .hasSize(1);
+    }
 }

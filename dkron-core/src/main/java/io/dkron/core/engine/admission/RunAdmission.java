@@ -18,6 +18,7 @@ import io.dkron.core.queue.ForcedStartRule;
 import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,9 @@ public final class RunAdmission {
     private static final AdmissionDecision START = new AdmissionDecision.Start();
     private static final AdmissionDecision ENQUEUE = new AdmissionDecision.Enqueue();
 
+    /** Naming the largest holders sorts them all, and thousands of jobs can meet a full queue at once. */
+    private static final Duration FULL_WARNING_INTERVAL = Duration.ofMinutes(1);
+
     private final Jobs jobs;
     private final Writes writes;
     private final Placement placement;
@@ -39,6 +43,7 @@ public final class RunAdmission {
     private final PendingRuns pending;
     private final QueueDispatcher dispatcher;
     private final RunQueue queue;
+    private Instant lastFullWarning = Instant.EPOCH;
 
     public RunAdmission(
             LeaderContext context,
@@ -242,7 +247,6 @@ public final class RunAdmission {
             dispatcher.miss(entry, run, Reason.FORBID, now);
         } else if (reason == AdmissionDecision.Skip.SUSPENDED) {
             dispatcher.miss(entry, run, Reason.SUSPENDED, now);
-
         } else if (reason == AdmissionDecision.Skip.CORDONED) {
             dispatcher.miss(entry, run, Reason.CORDONED, now);
         } else if (reason == AdmissionDecision.Skip.QUARANTINED) {
@@ -250,7 +254,9 @@ public final class RunAdmission {
         } else if (reason == AdmissionDecision.Skip.QUEUE_FULL) {
             Optional<Instant> reported = entry.state().watch().missReported();
             dispatcher.miss(entry, run, Reason.QUEUE_FULL, now);
-            if (!entry.state().watch().missReported().equals(reported)) { // as rarely as the miss itself is logged
+            if (!entry.state().watch().missReported().equals(reported)
+                    && Duration.between(lastFullWarning, now).abs().compareTo(FULL_WARNING_INTERVAL) >= 0) {
+                lastFullWarning = now;
                 writes.warn("queue full job=" + entry.name() + " reason=\"" + whyFull(entry, run, Caller.SYSTEM, now)
                         + '"');
             }
