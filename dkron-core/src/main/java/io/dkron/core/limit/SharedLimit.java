@@ -35,7 +35,7 @@ public record SharedLimit(String subject, long limit, Unit unit) {
         return own + more <= left / SHARE_DIVISOR || (own == 0 && more <= (left + 1) / 2);
     }
 
-    public boolean admits(Usage usage, String holder, long more) {
+    public boolean admits(LimitUsage usage, String holder, long more) {
         return admits(usage.total(), () -> usage.of(holder), more);
     }
 
@@ -44,7 +44,7 @@ public record SharedLimit(String subject, long limit, Unit unit) {
      *
      * @param reader learns the names of other holders only if it may see all jobs
      */
-    public Optional<String> refusal(Usage usage, String holder, long more, Caller reader) {
+    public Optional<String> refusal(LimitUsage usage, String holder, long more, Caller reader) {
         if (admits(usage, holder, more)) {
             return Optional.empty();
         }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class SharedLimitTest {
     private final SharedLimit limit = new SharedLimit("things", 1_000, SharedLimit.Unit.COUNT);
-    private final Usage usage = new Usage();
+    private final LimitUsage usage = new LimitUsage();
 
     private long fill(String holder) {
         while (limit.admits(usage, holder, 1)) {

@@ -9,8 +9,8 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.limit.LimitUsage;
 import io.dkron.core.limit.SharedLimit;
-import io.dkron.core.limit.Usage;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
 import io.dkron.core.time.Nanos;
@@ -34,8 +34,8 @@ final class RunQueue {
     private final SharedLimit maxBytes;
     private final Map<String, QueuedRun> byId = new HashMap<>();
     private final Map<JobName, JobQueue> byJob = new HashMap<>();
-    private final Usage runs = new Usage();
-    private final Usage bytes = new Usage();
+    private final LimitUsage runs = new LimitUsage();
+    private final LimitUsage bytes = new LimitUsage();
     private long backfillBytes;
     private long lastPosition;
     private long positionOffset; // how far the clock is behind the positions of earlier leaders

@@ -5,8 +5,8 @@ import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.limit.LimitUsage;
 import io.dkron.core.limit.SharedLimit;
-import io.dkron.core.limit.Usage;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -71,9 +71,9 @@ public final class BackfillRegistry {
     public Optional<String> makeRoom(Backfill wanted, Caller caller) {
         List<Backfill> running = active.stream().map(all::get).toList();
         Optional<String> refusal = MAX_ACTIVE
-                .refusal(Usage.count(running, Backfill::createdBy, any -> 1), wanted.createdBy(), 1, caller)
+                .refusal(LimitUsage.count(running, Backfill::createdBy, any -> 1), wanted.createdBy(), 1, caller)
                 .or(() -> MAX_INSTANTS.refusal(
-                        Usage.count(running, Backfill::createdBy, Backfill::total),
+                        LimitUsage.count(running, Backfill::createdBy, Backfill::total),
                         wanted.createdBy(),
                         wanted.total(),
                         caller));
@@ -90,7 +90,7 @@ public final class BackfillRegistry {
                 .filter(Backfill::isOver)
                 .sorted(Comparator.comparing(Backfill::createdAt))
                 .toList();
-        Usage usage = Usage.count(ended, Backfill::createdBy, size);
+        LimitUsage usage = LimitUsage.count(ended, Backfill::createdBy, size);
         Map<String, Deque<Backfill>> byCaller = ended.stream()
                 .collect(Collectors.groupingBy(Backfill::createdBy, Collectors.toCollection(ArrayDeque::new)));
         while (usage.total() > kept) {

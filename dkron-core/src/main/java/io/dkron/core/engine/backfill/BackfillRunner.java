@@ -63,8 +63,8 @@ public final class BackfillRunner implements QueueListener {
         if (afterRollback) { // the cursor went back too, so its next instants may have run (protocol P14)
             return Optional.of("the store went back in time");
         }
-        if (jobs.quarantine()
-                .contains(backfill)) { // for good: by the time of a save, another one may have done its work
+        // Stopped for good: by the time of a save, another backfill may have done its work.
+        if (jobs.quarantine().contains(backfill)) {
             return Optional.of(QUARANTINED);
         }
         return InputLimits.isRunnable(registry.plan(backfill.id()).get(0))

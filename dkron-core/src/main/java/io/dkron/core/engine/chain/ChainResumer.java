@@ -54,9 +54,8 @@ public final class ChainResumer {
         if (own.equals(ResumePlan.of(read.steps(), jobs, Caller.SYSTEM))) {
             chains.put(chain, again);
         } else {
-            // A next leader would not know the caller, and restart foreign jobs too. So the steps go first: after a
-            // crash
-            // in between the chain run has still ended, and the repeated request finds the same plan.
+            // A next leader would not know the caller, and restart foreign jobs too. So the steps go first:
+            // after a crash the chain run has still ended, and the repeated request finds the same plan.
             apply(own, chain);
             chains.put(chain, again.afterReset());
         }

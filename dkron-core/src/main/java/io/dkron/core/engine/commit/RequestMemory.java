@@ -4,7 +4,7 @@ import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.engine.ChangeTarget;
 import io.dkron.core.engine.KeyQuota;
 import io.dkron.core.engine.RequestRecord;
-import io.dkron.core.limit.Usage;
+import io.dkron.core.limit.LimitUsage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ public final class RequestMemory {
     private final TreeMap<String, Bucket> buckets = new TreeMap<>();
     private final Map<String, String> deleted = new LinkedHashMap<>(); // by id, the stored form of the job
     private final TreeSet<String> serverBuckets = new TreeSet<>();
-    private final Map<KeyQuota.Room, Usage> usage = new EnumMap<>(KeyQuota.Room.class);
+    private final Map<KeyQuota.Room, LimitUsage> usage = new EnumMap<>(KeyQuota.Room.class);
     private final ChangeIndex changes = new ChangeIndex();
     private Optional<String> mark = Optional.empty();
     private int deletedSize;
@@ -156,8 +156,8 @@ public final class RequestMemory {
     }
 
     /** The bytes that clients' keys take, which cannot be forgotten before their time. */
-    public Usage usage(KeyQuota.Room room) {
-        return usage.computeIfAbsent(room, any -> new Usage());
+    public LimitUsage usage(KeyQuota.Room room) {
+        return usage.computeIfAbsent(room, any -> new LimitUsage());
     }
 
     /** Records share a bucket if this is equal, since a bucket is kept until its last record expires. */

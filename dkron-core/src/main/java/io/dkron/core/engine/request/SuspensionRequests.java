@@ -12,8 +12,8 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.ManagedRecords;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.Change.Subject;
+import io.dkron.core.limit.LimitUsage;
 import io.dkron.core.limit.SharedLimit;
-import io.dkron.core.limit.Usage;
 import io.dkron.core.maintenance.Suspension;
 import java.time.Instant;
 import java.util.Map;
@@ -49,7 +49,7 @@ public final class SuspensionRequests {
             return new Outcome.Forbidden(Role.RUN, Optional.empty());
         }
         Optional<String> full = MAX_SUSPENSIONS.refusal(
-                Usage.count(stored.values(), each -> each.window().by(), any -> 1),
+                LimitUsage.count(stored.values(), each -> each.window().by(), any -> 1),
                 suspension.window().by(),
                 1,
                 caller);

@@ -11,8 +11,8 @@ import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.limit.LimitUsage;
 import io.dkron.core.limit.SharedLimit;
-import io.dkron.core.limit.Usage;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.worker.Deployment;
 import io.dkron.core.worker.DeploymentHistory;
@@ -79,7 +79,7 @@ final class DeploymentHandler {
             return Optional.empty();
         }
         Optional<String> full = MAX_APPLICATIONS.refusal(
-                Usage.count(
+                LimitUsage.count(
                         histories.keySet(),
                         known -> caller.mayWork(known) ? caller.name() : holder(known, caller),
                         any -> 1),

@@ -16,8 +16,8 @@ import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.limit.LimitUsage;
 import io.dkron.core.limit.SharedLimit;
-import io.dkron.core.limit.Usage;
 import io.dkron.core.worker.Deployment;
 import io.dkron.core.worker.WorkerCall;
 import io.dkron.core.worker.WorkerRequest;
@@ -137,9 +137,9 @@ public final class WorkerCoordinator {
 
     private Optional<Outcome> noRoom(Caller caller, String name, boolean newWorker, long newBytes) {
         Function<Application, String> holderOf = app -> DeploymentHandler.holder(app.name, caller);
-        Usage workers =
-                Usage.count(applications.all(), holderOf, app -> app.workers().size());
-        Usage bytes = Usage.count(
+        LimitUsage workers = LimitUsage.count(
+                applications.all(), holderOf, app -> app.workers().size());
+        LimitUsage bytes = LimitUsage.count(
                 applications.all(),
                 holderOf,
                 app -> app.representatives().stream()

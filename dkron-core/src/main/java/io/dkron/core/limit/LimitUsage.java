@@ -9,13 +9,13 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /** How much of a {@link SharedLimit} each holder has. Not thread-safe. */
-public final class Usage {
+public final class LimitUsage {
     private final Map<String, Long> byHolder = new HashMap<>();
     private long total;
 
     /** Counts these things. */
-    public static <T> Usage count(Collection<T> things, Function<T, String> holder, ToLongFunction<T> amount) {
-        Usage usage = new Usage();
+    public static <T> LimitUsage count(Collection<T> things, Function<T, String> holder, ToLongFunction<T> amount) {
+        LimitUsage usage = new LimitUsage();
         things.forEach(thing -> usage.add(holder.apply(thing), amount.applyAsLong(thing)));
         return usage;
     }
