@@ -31,6 +31,7 @@ import io.dkron.server.service.RecordService;
 import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.StoreService;
 import io.dkron.server.service.WorkerService;
+import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -193,6 +194,11 @@ public class Producers {
     @Produces
     QueueService queue() {
         return node.server().queue();
+    }
+
+    @Produces
+    SituationService situations() {
+        return node.server().situations();
     }
 
     @Produces

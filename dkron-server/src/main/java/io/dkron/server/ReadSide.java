@@ -2,6 +2,7 @@ package io.dkron.server;
 
 import io.dkron.agent.gossip.Peers;
 import io.dkron.core.cluster.LeaderRecord;
+import io.dkron.core.engine.ChainRunRepository;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.kind.RecordCache;
 import io.dkron.core.store.BatchListener;
@@ -29,6 +30,7 @@ import io.dkron.server.service.PlanningGate;
 import io.dkron.server.service.QueueCache;
 import io.dkron.server.service.ReadModel;
 import io.dkron.server.service.ReadRoom;
+import io.dkron.server.situation.ChainRunCache;
 import io.dkron.server.store.StoreGuard;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -57,6 +59,7 @@ import java.util.stream.Collectors;
  * @param secrets of jobs
  * @param records of the kinds that are cached
  * @param queue the queued runs
+ * @param chainRuns the current one of each pipeline
  * @param commits for backups
  * @param audits get the records of what people changed
  */
@@ -72,6 +75,7 @@ record ReadSide(
         SecretDirectory secrets,
         RecordCache records,
         QueueCache queue,
+        ChainRunCache chainRuns,
         CommitFeed commits,
         List<AuditFeed> audits) {
     private static final int LISTS_SHARE = 32; // of the heap
@@ -116,8 +120,12 @@ record ReadSide(
         List<AuditFeed> audits = AuditFeed.of(parts.settings(), layout.keys(), guard, parts.threads());
         CommitFeed commits = new CommitFeed(layout.keys(), guard);
         QueueCache queue = new QueueCache(layout.keys(), guard); // after the lists, where those whom it wakes look
-        BatchListener listener =
-                lists.andThen(accounts).andThen(records).andThen(queue).andThen(commits);
+        ChainRunCache chainRuns = new ChainRunCache(new ChainRunRepository(guard, layout.keys()));
+        BatchListener listener = lists.andThen(accounts)
+                .andThen(records)
+                .andThen(queue)
+                .andThen(chainRuns)
+                .andThen(commits);
         for (AuditFeed audit : audits) {
             listener = listener.andThen(audit.listener());
         }
@@ -127,8 +135,8 @@ record ReadSide(
                         .andThen(new MaintenanceEvents(layout.keys(), live))
                         .andThen(BatchListener.of(changed)));
         return new ReadSide(
-                live, outputs, waits, applied, model, reading, lists, accounts, secrets, records, queue, commits,
-                audits);
+                live, outputs, waits, applied, model, reading, lists, accounts, secrets, records, queue, chainRuns,
+                commits, audits);
     }
 
     /** Accounts and secrets, to be changed on their way to the leader. */

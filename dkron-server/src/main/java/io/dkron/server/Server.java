@@ -64,6 +64,7 @@ import io.dkron.server.service.StallWatch;
 import io.dkron.server.service.StoreService;
 import io.dkron.server.service.WorkerOutputs;
 import io.dkron.server.service.WorkerService;
+import io.dkron.server.situation.SituationService;
 import io.dkron.server.store.StoreGuard;
 import io.grpc.BindableService;
 import io.grpc.Channel;
@@ -110,6 +111,7 @@ public final class Server {
     private final DirectRoute direct;
     private final WorkerService workers;
     private final QueueService queue;
+    private final SituationService situations;
     private final HookReceiver hooks;
     private final BackfillService backfills;
     private final ReportingService reports;
@@ -255,6 +257,8 @@ public final class Server {
                 parts.answers(),
                 parts.limits());
         metrics.add(queue::writeMetrics);
+        situations = new SituationService(
+                jobs, records, queue, placement, executions, store.history(), copy.chainRuns(), clocks.engine());
     }
 
     /**
@@ -355,6 +359,10 @@ public final class Server {
 
     public QueueService queue() {
         return queue;
+    }
+
+    public SituationService situations() {
+        return situations;
     }
 
     public WorkerService workers() {

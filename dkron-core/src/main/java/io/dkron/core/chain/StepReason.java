@@ -57,4 +57,31 @@ public record StepReason(String code, List<JobName> parents) {
     public static StepReason of(String code) {
         return new StepReason(code, List.of());
     }
+
+    /** For people. @param names of its parents, as far as the reader may know them */
+    public String describe(String names) {
+        return switch (code) {
+            case PARENTS -> "waits for " + names;
+            case CONDITION -> "its condition on " + names + " was not met";
+            case CANCELLED -> "the chain was cancelled at or before " + names;
+            case NOT_IN_CHAIN_RUN ->
+                "this chain run does not include " + names
+                        + "; a resume starts the missing jobs above it, and repeats all that follow them";
+            case INDEPENDENT_PARENT ->
+                "a backfill cannot tell which run of " + names + " belongs to this instant; set join_period";
+            case PARAMS_DIFFER ->
+                parents + " ran with another value of an inherited parameter; run all parents with the same";
+            case LATER_INSTANT -> "waits for the first job's last instant in this period";
+            case PERIOD_JOINED -> "it has started for this period already; to repeat it, run a parent with at";
+            case NO_TIMEZONE -> "it has join_period, but its parents share no time zone; set its timezone";
+            case ADDED -> "it was added after its parents had ended; a resume runs it";
+            case INACTIVE -> "it was disabled, or outside starts_at and expires_at";
+            case LOST -> "its node was out of reach";
+            case DELETED -> "the job was deleted";
+            case RESULTS_TOO_LARGE -> "the results of its parents are too large together";
+            case NOT_JUDGED -> "it or the chain run was quarantined";
+            case "overlap" -> "an earlier run of it had not ended";
+            default -> code.replace('-', ' ');
+        };
+    }
 }

@@ -8,12 +8,17 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
+import io.dkron.core.time.Rfc3339;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Keeps jobs from starting by themselves (protocol P30).
@@ -28,6 +33,7 @@ public record Suspension(String id, String jobs, MaintenanceWindow window, boole
     public static final String ALL = "*";
 
     private static final String AUTOMATIC = "job:";
+    private static final Pattern SUMMARY = Pattern.compile("jobs (.+?): (.*?)(?:, until (\\d\\S+Z))?");
 
     public Suspension {
         Objects.requireNonNull(id, "id");
@@ -63,9 +69,14 @@ public record Suspension(String id, String jobs, MaintenanceWindow window, boole
 
     /** The suspension that the job's {@code suspend_after} caused; empty if it has none. */
     public static Optional<Suspension> afterFailures(Job job) {
+        return afterFailures(job, Alert::isOpen);
+    }
+
+    /** The same for a kept alert, which may be closed. */
+    public static Optional<Suspension> afterFailures(Job job, Predicate<Alert> wanted) {
         String name = job.name().value();
         return job.state().watch().alerts().stream()
-                .filter(alert -> alert.isOpen() && alert.kind() == Alert.Kind.SUSPEND_AFTER)
+                .filter(alert -> wanted.test(alert) && alert.kind() == Alert.Kind.SUSPEND_AFTER)
                 .findFirst()
                 .map(alert -> new Suspension(
                         AUTOMATIC + name,
@@ -77,6 +88,26 @@ public record Suspension(String id, String jobs, MaintenanceWindow window, boole
     public static Optional<JobName> failedJob(String id) {
         return id.startsWith(AUTOMATIC) && id.length() > AUTOMATIC.length()
                 ? Optional.of(new JobName(id.substring(AUTOMATIC.length())))
+                : Optional.empty();
+    }
+
+    /** For the audit log. */
+    public String summary() {
+        return "jobs " + jobs + ": " + window.summary();
+    }
+
+    /** Reads a {@link #summary}; empty if the text is none. */
+    public static Optional<Suspension> ofSummary(String id, String summary, Instant since, String by) {
+        Matcher parts = SUMMARY.matcher(summary);
+        return parts.matches()
+                ? Optional.of(new Suspension(
+                        id,
+                        parts.group(1),
+                        new MaintenanceWindow(
+                                parts.group(2),
+                                since,
+                                Optional.ofNullable(parts.group(3)).flatMap(Rfc3339::parse),
+                                by)))
                 : Optional.empty();
     }
 

@@ -93,6 +93,18 @@ public final class CalendarSchedule {
                 .findFirst();
     }
 
+    /** The calendars of {@code exclude} that list the instant, or else those of {@code only} if none of them does. */
+    public List<String> excludedBy(Instant at) {
+        if (isFree(at)) {
+            return List.of();
+        }
+        List<String> listing = exclude.stream()
+                .filter(calendar -> calendar.lists(at.getEpochSecond(), zone))
+                .map(WorkCalendar::name)
+                .toList();
+        return listing.isEmpty() ? rules.only() : listing;
+    }
+
     private boolean moves() {
         return rules.onExcluded() != DayRules.OnExcluded.SKIP && !all.isEmpty() && DayRules.canMove(plain.schedule());
     }

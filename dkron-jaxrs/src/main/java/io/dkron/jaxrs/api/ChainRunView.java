@@ -170,34 +170,6 @@ final class ChainRunView {
         } else if (state == StepState.DEFERRED && code.equals(StepReason.PARENTS)) {
             return Optional.of("waits for " + parents + ", and is decided in another chain run");
         }
-        return Optional.of(
-                        switch (code) {
-                            case StepReason.PARENTS -> "waits for " + parents;
-                            case StepReason.CONDITION -> "its condition on " + parents + " was not met";
-                            case StepReason.CANCELLED -> "the chain was cancelled at or before " + parents;
-                            case StepReason.NOT_IN_CHAIN_RUN ->
-                                "this chain run does not include " + parents
-                                        + "; a resume starts the missing jobs above it, and repeats all that follow them";
-                            case StepReason.INDEPENDENT_PARENT ->
-                                "a backfill cannot tell which run of " + parents
-                                        + " belongs to this instant; set join_period";
-                            case StepReason.PARAMS_DIFFER ->
-                                parents
-                                        + " ran with another value of an inherited parameter; run all parents with the same";
-                            case StepReason.LATER_INSTANT -> "waits for the first job's last instant in this period";
-                            case StepReason.PERIOD_JOINED ->
-                                "it has started for this period already; to repeat it, run a parent with at";
-                            case StepReason.NO_TIMEZONE ->
-                                "it has join_period, but its parents share no time zone; set its timezone";
-                            case StepReason.ADDED -> "it was added after its parents had ended; a resume runs it";
-                            case StepReason.INACTIVE -> "it is disabled, or outside starts_at and expires_at";
-                            case StepReason.LOST -> "its node was out of reach";
-                            case StepReason.DELETED -> "the job was deleted";
-                            case StepReason.RESULTS_TOO_LARGE -> "the results of its parents are too large together";
-                            case StepReason.NOT_JUDGED -> "it or the chain run was quarantined";
-                            case "overlap" -> "an earlier run of it had not ended";
-                            default -> code.replace('-', ' ');
-                        })
-                .filter(text -> !text.isEmpty());
+        return Optional.of(StepReason.of(code).describe(parents)).filter(text -> !text.isEmpty());
     }
 }

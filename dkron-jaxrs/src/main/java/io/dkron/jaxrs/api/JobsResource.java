@@ -29,6 +29,7 @@ import io.dkron.server.service.JobPage;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.RecordService;
+import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -83,18 +84,23 @@ public class JobsResource {
     @Inject
     private PipelineChecker pipelines;
 
+    @Inject
+    private SituationService situations;
+
     @GET
     @Needs(Role.READ)
     public Response list(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         Parameters in = new Parameters(call.query());
-        JobQuery query = ListParameters.jobs(call.query(), in);
-        in.check();
         JobVisibility sight = JobVisibility.of(call, jobs);
-        JobPage page = jobs.list(sight.within(query));
+        SituationRenderer explained = new SituationRenderer(call, situations);
+        JobQuery query = explained.filter(sight.within(ListParameters.jobs(call.query(), in)), in);
+        in.check();
+        JobPage page = jobs.list(query);
         Parameters.Rows rows = new Parameters.Rows(query.start(), query.end());
         return Rendered.counted(
-                        Rendered.jobs(call, page.jobs(), job -> sight.json(job, call.dialect())),
+                        Rendered.jobs(
+                                call, page.jobs(), job -> explained.addTo(sight.json(job, call.dialect()), job.job())),
                         call,
                         page.total(),
                         rows)
@@ -183,7 +189,8 @@ public class JobsResource {
     public Response get(@Context HttpServletRequest http, @PathParam("job") String job) {
         Call call = Call.of(http);
         CatalogJob found = found(job);
-        return call.ok(JobVisibility.of(call, jobs).json(found, call.dialect()))
+        byte[] json = JobVisibility.of(call, jobs).json(found, call.dialect());
+        return call.ok(new SituationRenderer(call, situations).addTo(json, found.job()))
                 .header("ETag", Headers.etag(found.job().state().revision()))
                 .header("Cache-Control", "no-cache")
                 .build();

@@ -31,10 +31,9 @@ record MissedJob(Job job, MissedFirings miss, boolean ranSince) {
                         || JobHealth.missedAt(job, missed.miss()).isAfter(now.minus(SHOWN_FOR)));
     }
 
-    void write(JsonOut json) {
+    JsonOut writeFields(JsonOut json) {
         JobDefinition definition = job.definition();
-        json.startObject()
-                .text("name", definition.name().value())
+        return json.text("name", definition.name().value())
                 .text("displayname", definition.displayName())
                 .text("owner", definition.owner())
                 .text("owner_email", definition.ownerEmail())
@@ -42,7 +41,6 @@ record MissedJob(Job job, MissedFirings miss, boolean ranSince) {
                 .number("count", miss.count())
                 .time("first", miss.first())
                 .time("last", miss.last())
-                .bool("ran_since", ranSince)
-                .endObject();
+                .bool("ran_since", ranSince);
     }
 }

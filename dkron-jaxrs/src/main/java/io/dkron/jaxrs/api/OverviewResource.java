@@ -26,6 +26,7 @@ import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.RecordService;
+import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -63,6 +64,9 @@ public class OverviewResource {
     @Inject
     private RecordService records;
 
+    @Inject
+    private SituationService situations;
+
     /**
      * The optional parts of the answer: results over time, and the maximum lengths of two lists. A list with 0 is left
      * out.
@@ -79,11 +83,12 @@ public class OverviewResource {
                 in.number("broken", 1, MOST_BROKEN, 0),
                 in.number("owners", 1, MOST_OWNERS, 0));
         in.check();
-        return call.ok(Rendered.json(json -> overview(json, wanted, JobVisibility.of(call, jobs))))
+        return call.ok(Rendered.json(json ->
+                        overview(json, wanted, JobVisibility.of(call, jobs), new SituationRenderer(call, situations))))
                 .build();
     }
 
-    private void overview(JsonOut json, Wanted wanted, JobVisibility sight) {
+    private void overview(JsonOut json, Wanted wanted, JobVisibility sight, SituationRenderer explained) {
         List<Job> all = jobs.list(sight.within(JobQuery.ALL)).jobs().stream()
                 .map(CatalogJob::job)
                 .toList();
@@ -104,12 +109,13 @@ public class OverviewResource {
                         .filter(each -> sight.has(each.job()))
                         .count());
         quarantined(json.name("quarantined"), sight);
+        explained.writeSummary(json, all);
         members(json);
         cluster(json);
         wanted.range().ifPresent(range -> results(json.name("results"), range, all));
         if (wanted.broken() > 0) {
-            broken(json.name("broken"), all, wanted.broken());
-            missed(json.name("missed"), all, wanted.broken());
+            broken(json.name("broken"), all, wanted.broken(), explained);
+            missed(json.name("missed"), all, wanted.broken(), explained);
             overdue(json.name("overdue"), sight, wanted.broken());
         }
         if (wanted.owners() > 0) {
@@ -178,7 +184,7 @@ public class OverviewResource {
 
     // ------------------------------------------------------------------ broken jobs, owners
 
-    private void broken(JsonOut json, List<Job> all, int most) {
+    private void broken(JsonOut json, List<Job> all, int most, SituationRenderer explained) {
         List<BrokenJob> broken = all.stream()
                 .flatMap(job -> BrokenJob.of(job).stream())
                 .sorted(BrokenJob.NEWEST_FIRST)
@@ -205,7 +211,7 @@ public class OverviewResource {
                             .write(json.text("node_name", run.node())
                                     .time("started_at", run.startedAt())
                                     .timeOrNull("finished_at", run.finishedAt())));
-            json.endObject();
+            explained.write(json, each.job()).endObject();
         }
         json.endArray().endObject();
     }
@@ -233,14 +239,18 @@ public class OverviewResource {
                 .max(Comparator.comparing(Execution::id));
     }
 
-    private static void missed(JsonOut json, List<Job> all, int most) {
+    private static void missed(JsonOut json, List<Job> all, int most, SituationRenderer explained) {
         Instant now = Instant.now();
         List<MissedJob> missed = all.stream()
                 .flatMap(job -> MissedJob.of(job, now).stream())
                 .sorted(MissedJob.MOST_URGENT_FIRST)
                 .toList();
         json.startObject().number("total", missed.size()).name("jobs").startArray();
-        missed.stream().limit(most).forEach(each -> each.write(json));
+        missed.stream()
+                .limit(most)
+                .forEach(each -> explained
+                        .write(each.writeFields(json.startObject()), each.job())
+                        .endObject());
         json.endArray().endObject();
     }
 

@@ -1,8 +1,6 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
-import io.dkron.core.engine.StoredKinds;
-import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.job.Job;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -12,7 +10,7 @@ import io.dkron.jaxrs.message.Rendered;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
-import io.dkron.server.service.RecordService;
+import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -24,8 +22,9 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
-/** The next firing of each job, soonest first. */
+/** The next firing of each job that no suspension or quarantine will stop, soonest first. */
 @Path("v1/upcoming")
 @ApplicationScoped
 public class UpcomingResource {
@@ -33,7 +32,9 @@ public class UpcomingResource {
     private JobService jobs;
 
     @Inject
-    private RecordService records;
+    private SituationService situations;
+
+    private record Row(Job job, Instant at) {}
 
     @GET
     @Needs(Role.READ)
@@ -43,24 +44,22 @@ public class UpcomingResource {
         int limit = in.number("limit", 1, 1000, 20);
         Optional<Instant> until = in.time("until");
         in.check();
-        List<Job> next = jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
+        Function<Job, Optional<Instant>> firings = situations.nextFirings();
+        List<Row> next = jobs.list(JobVisibility.of(call, jobs).within(JobQuery.ALL)).jobs().stream()
                 .map(CatalogJob::job)
-                .filter(job -> job.state().next().isPresent())
-                .filter(job -> until.isEmpty() || !job.state().next().get().isAfter(until.get()))
-                .sorted(Comparator.comparing((Job job) -> job.state().next().orElseThrow())
-                        .thenComparing(Job::name))
-                .filter(job -> records.find(
-                                StoredKinds.QUARANTINE, WorkOwner.of(job.name()).key())
-                        .isEmpty())
+                .flatMap(job -> firings.apply(job).map(at -> new Row(job, at)).stream())
+                .filter(row -> until.filter(row.at()::isAfter).isEmpty())
+                .sorted(Comparator.comparing(Row::at)
+                        .thenComparing(row -> row.job().name()))
                 .limit(limit)
                 .toList();
         return call.ok(Rendered.json(json -> {
                     json.startArray();
-                    for (Job job : next) {
+                    for (Row row : next) {
                         json.startObject()
-                                .text("job", job.name().value())
-                                .timeOrNull("at", job.state().next())
-                                .text("timezone", job.definition().timezone())
+                                .text("job", row.job().name().value())
+                                .time("at", row.at())
+                                .text("timezone", row.job().definition().timezone())
                                 .endObject();
                     }
                     json.endArray();

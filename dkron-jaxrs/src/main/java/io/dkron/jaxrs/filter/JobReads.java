@@ -45,7 +45,10 @@ final class JobReads {
     }
 
     private Optional<CatalogJob> wanted(Call call) {
-        if (!call.method().equals("GET") || call.pretty() || !call.caller().mayAlways(Role.READ)) {
+        if (!call.method().equals("GET")
+                || call.pretty()
+                || call.query().flag("explain")
+                || !call.caller().mayAlways(Role.READ)) {
             return Optional.empty();
         }
         Matcher path = PATH.matcher(call.path());

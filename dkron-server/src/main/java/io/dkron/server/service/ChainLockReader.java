@@ -9,6 +9,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.store.StoreException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,16 @@ final class ChainLockReader {
         this.stored = stored;
     }
 
+    /** While the store is away, the lock is the likeliest reason, and the overview must still answer. */
     boolean blocks(PendingRun run, Job job) {
+        try {
+            return isLocked(run, job);
+        } catch (StoreException e) {
+            return true;
+        }
+    }
+
+    private boolean isLocked(PendingRun run, Job job) {
         RunInput input = run.input();
         if (input.chain().isEmpty()) {
             return isScoped(job) && isBusy(job);

@@ -39,7 +39,7 @@ public final class PlacementService {
         /** Its node, which is full or away. */
         NODE;
 
-        static Wait of(Execution waiting, Instant now) {
+        public static Wait of(Execution waiting, Instant now) {
             if (waiting.notBefore().filter(due -> !due.isAfter(now)).isPresent()) {
                 return NODE;
             }

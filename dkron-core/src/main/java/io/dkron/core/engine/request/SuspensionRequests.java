@@ -91,9 +91,6 @@ public final class SuspensionRequests {
 
     private void audit(Event.Command command, Suspension suspension, String action) {
         changes.note(
-                command,
-                new Subject(StoredKinds.SUSPENSIONS.name(), suspension.id()),
-                action,
-                "jobs " + suspension.jobs() + ": " + suspension.window().summary());
+                command, new Subject(StoredKinds.SUSPENSIONS.name(), suspension.id()), action, suspension.summary());
     }
 }

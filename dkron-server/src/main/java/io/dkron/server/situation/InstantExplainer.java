@@ -1,0 +1,290 @@
+package io.dkron.server.situation;
+
+import static io.dkron.server.situation.SituationState.NOT_REACHED;
+import static io.dkron.server.situation.SituationState.NOT_SCHEDULED;
+import static io.dkron.server.situation.SituationState.SCHEDULED;
+import static io.dkron.server.situation.SituationState.UNKNOWN;
+import static io.dkron.server.situation.SituationState.WAITING;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.GroupResult;
+import io.dkron.core.execution.Termination;
+import io.dkron.core.job.Jitter;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.Lineage;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.maintenance.Suspension;
+import io.dkron.server.situation.ChainRunCache.Chain;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Says what became of an instant of a job. Records of runs count before anything that follows from the schedule. For one request. */
+final class InstantExplainer {
+    private static final int MAX_ANCESTORS = 200; // each costs reads of the store
+    private static final int MAX_RUNS = 10;
+
+    private final JobFacts facts;
+    private final TimeFormatter times;
+    private final WaitExplainer waits;
+    private final StepExplainer steps;
+    private final JobArchive archive;
+    private final OutcomeExplainer outcomes;
+    private final ScheduleExplainer schedules;
+
+    private record Window(Instant from, long seconds) {
+        boolean has(Instant at) {
+            return !at.isBefore(from) && at.isBefore(from.plusSeconds(seconds));
+        }
+    }
+
+    InstantExplainer(
+            JobFacts facts, TimeFormatter times, WaitExplainer waits, StepExplainer steps, JobArchive archive) {
+        this.facts = facts;
+        this.times = times;
+        this.waits = waits;
+        this.steps = steps;
+        this.archive = archive;
+        outcomes = new OutcomeExplainer(facts, times);
+        schedules = new ScheduleExplainer(facts, times, archive);
+    }
+
+    /** People name minutes. So a whole minute stands for the schedule's first instant in it, or else for any run in it. */
+    List<Reason> explain(Job job, Instant at) {
+        Window asked = new Window(at.truncatedTo(ChronoUnit.SECONDS), at.getEpochSecond() % 60 == 0 ? 60 : 1);
+        Optional<Instant> due = roots(job)
+                .map(root -> schedules.asOf(root, at).orElse(root))
+                .flatMap(then -> schedules.firstFrom(then, asked.from()).stream())
+                .filter(asked::has)
+                .min(Comparator.naturalOrder());
+        List<Reason> reasons =
+                explain(job, due.map(instant -> new Window(instant, 1)).orElse(asked));
+        // A follower or a queued run starts later than the instant that it works for.
+        List<Reason> started = due.isPresent()
+                        || !Set.of(NOT_SCHEDULED, UNKNOWN)
+                                .contains(reasons.get(0).state())
+                ? List.of()
+                : runs(job, run -> asked.has(run.startedAt()), List.of());
+        return started.isEmpty() ? reasons : started;
+    }
+
+    private List<Reason> explain(Job job, Window window) {
+        Instant at = window.from();
+        List<Chain> chains = lineage(job)
+                .flatMap(archive.chains()::kept)
+                .filter(run -> window.has(run.at()))
+                .sorted(Comparator.comparing(ChainRun::startedAt).reversed())
+                .limit(MAX_RUNS)
+                .map(archive.chains()::withSteps)
+                .toList();
+        Optional<Job> then = schedules.asOf(job, at);
+        Optional<Reason> notDue = then.flatMap(its -> schedules.whyNotDue(its, at));
+
+        List<Reason> reasons = new ArrayList<>(waits.ofQueued(waits.queued(job).stream()
+                .filter(item -> window.has(
+                        item.run().run().input().at().orElse(item.run().run().dueAt())))
+                .toList()));
+        reasons.addAll(runs(job, run -> window.has(run.worksFor()), chains));
+        for (MissedFirings miss : job.state().missed()) {
+            boolean inside =
+                    miss.isScheduled() && notDue.isEmpty() && at.isAfter(miss.first()) && at.isBefore(miss.last());
+            if (inside
+                    || window.has(miss.worksFor().orElse(miss.first()))
+                    || (miss.count() > 1 && window.has(miss.last()))) {
+                if (miss.reason() == MissedFirings.Reason.SUSPENDED && !miss.madeUp()) {
+                    suspension(then.orElse(job), miss.count() == 1 ? miss.first() : at)
+                            .ifPresent(reasons::add);
+                }
+                reasons.add(outcomes.ofMiss(job, miss));
+            }
+        }
+        if (reasons.isEmpty()) {
+            reasons.add(ofSteps(job, chains)
+                    .or(() -> notDue)
+                    .or(() -> then.flatMap(its -> ofFutureStop(job, at)
+                            .or(() -> its.definition().hasParents() ? ofRoots(job, window) : ofUndecided(job, at))))
+                    .orElseGet(() -> unknown(job, at, then.isPresent())));
+        }
+        return reasons;
+    }
+
+    /** The job and its ancestors, the topmost first. */
+    private Stream<Job> lineage(Job job) {
+        return Lineage.reachable(List.of(job.name()), facts::parents).stream()
+                .limit(MAX_ANCESTORS)
+                .flatMap(name -> facts.jobs().apply(name).stream());
+    }
+
+    private Stream<Job> roots(Job job) {
+        return lineage(job).filter(each -> !each.definition().hasParents());
+    }
+
+    /** The groups with such an execution, newest first, so that a rerun counts before what it repaired. */
+    private List<Reason> runs(Job job, Predicate<Execution> wanted, List<Chain> chains) {
+        Map<Long, List<Execution>> groups = new TreeMap<>(Comparator.reverseOrder());
+        archive.executions()
+                .apply(job.name())
+                .forEach(run -> groups.computeIfAbsent(run.group(), any -> new ArrayList<>())
+                        .add(run));
+        return groups.values().stream()
+                .filter(group -> group.stream().anyMatch(wanted))
+                .limit(MAX_RUNS)
+                .flatMap(group -> ofGroup(job, group, chains))
+                .toList();
+    }
+
+    private Stream<Reason> ofGroup(Job job, List<Execution> group, List<Chain> chains) {
+        GroupResult result = new GroupResult(group);
+        if (result.status() == JobStatus.RUNNING) {
+            return waits.ofUnended(job, group).stream();
+        }
+        Execution first = Collections.min(group, Comparator.comparing(Execution::id));
+        Execution decisive = result.lastAttempts().stream()
+                .min(Comparator.comparing(Execution::success))
+                .orElse(first);
+        String why = decisive.termination()
+                .reason()
+                .filter(reason -> reason != Termination.Reason.CANCELLED)
+                .map(reason -> " (" + reason.text().replace('-', ' ')
+                        + (reason == Termination.Reason.EXIT_CODE
+                                        && decisive.termination().exitCode().isPresent()
+                                ? " " + decisive.termination().exitCode().getAsInt()
+                                : "")
+                        + ")")
+                .orElse("");
+        String late = first.startedAt().isAfter(first.worksFor().plusSeconds(60))
+                ? " It started at " + times.format(job, first.startedAt()) + "."
+                : "";
+        Reason ran = WaitExplainer.about(decisive, ofResult(job, first.worksFor(), result.status(), why + "." + late));
+        Reason linked = chains.stream()
+                .map(Chain::run)
+                .filter(run -> run.id().equals(first.input().chain()))
+                .findFirst()
+                .map(run -> steps.withChain(job, run, ran))
+                .orElse(ran);
+        return Stream.concat(Stream.of(linked), waits.ofLost(group).stream());
+    }
+
+    private Reason ofResult(Job job, Instant at, JobStatus status, String end) {
+        return new Reason(
+                SituationState.of(status),
+                "The run for " + times.format(job, at) + " " + OutcomeExplainer.verb(status) + end);
+    }
+
+    /** Of the chain runs of independent parents, the one that decided counts. */
+    private Optional<Reason> ofSteps(Job job, List<Chain> chains) {
+        return chains.stream()
+                .flatMap(chain -> ofStep(job, chain).stream())
+                .min(Comparator.comparing(reason -> reason.state() == WAITING || reason.state() == UNKNOWN));
+    }
+
+    private Optional<Reason> ofStep(Job job, Chain chain) {
+        StepState state = chain.stepOf(job).map(ChainStep::state).orElse(StepState.WAITING);
+        Instant at = chain.run().at();
+        if (state == StepState.DEFERRED
+                && JobFacts.lastStart(job).isAfter(chain.run().startedAt())) {
+            return Optional.of(new Reason(
+                            UNKNOWN,
+                            "deferred",
+                            "For " + times.format(job, at)
+                                    + " the job waited for other parents. Ask about the time of the parent that came last.")
+                    .with("chain_run", chain.run().id()));
+        }
+        Optional<JobStatus> ended = Optional.ofNullable(Map.of(
+                        StepState.SUCCESS,
+                        JobStatus.SUCCESS,
+                        StepState.FAILED,
+                        JobStatus.FAILED,
+                        StepState.CANCELLED,
+                        JobStatus.CANCELLED)
+                .get(state));
+        return steps.ofStep(job, chain)
+                .or(() -> ended.map(status -> steps.withChain(
+                        job, chain.run(), ofResult(job, at, status, ". Its output is no longer kept."))));
+    }
+
+    /** A follower without a chain run for that instant: the answer lies with the first jobs of its pipeline. */
+    private Optional<Reason> ofRoots(Job job, Window window) {
+        String time = times.format(job, window.from());
+        for (Job root :
+                roots(job).filter(each -> !each.name().equals(job.name())).toList()) {
+            Reason above = explain(root, window).get(0);
+            String name = facts.name(root.name());
+            Optional<Reason> own = switch (above.state()) {
+                case SCHEDULED ->
+                    Optional.of(new Reason(SCHEDULED, "It follows the run of " + name + " for " + time + "."));
+                case QUEUED, WAITING ->
+                    Optional.of(new Reason(WAITING, StepReason.PARENTS, "Waiting for " + name + "."));
+                case QUARANTINED, RETIRED, DISABLED, EXPIRED, SUSPENDED, MISSED, SKIPPED, EXCLUDED ->
+                    Optional.of(new Reason(
+                            NOT_REACHED,
+                            "parent-not-run",
+                            "Not reached for " + time + ": " + name + " has no run."
+                                    + (facts.isVisible(root.name()) ? " " + above.message() : "")));
+                default -> Optional.empty();
+            };
+            if (above.state() != NOT_SCHEDULED) {
+                return own.map(reason -> reason.with("jobs", facts.visible(List.of(root.name()))));
+            }
+        }
+        return Optional.of(new Reason(NOT_SCHEDULED, "No run of its pipeline was scheduled for " + time + "."))
+                .filter(any -> job.definition().hasParents());
+    }
+
+    private Optional<Reason> ofFutureStop(Job job, Instant at) {
+        return at.isAfter(facts.now())
+                ? outcomes.ofQuarantine(job)
+                        .or(() -> presentSuspension(job, at).map(its -> outcomes.ofSuspension(job, its)))
+                : Optional.empty();
+    }
+
+    private Optional<Reason> ofUndecided(Job job, Instant at) {
+        return job.state()
+                .next()
+                .filter(next -> !next.isAfter(at))
+                .map(next -> waits.ofOverdue(job)
+                        .filter(any -> at.isBefore(facts.now()))
+                        .orElseGet(() -> new Reason(
+                                SCHEDULED,
+                                "The run will start at " + times.format(job, at.plus(Jitter.delay(job.definition())))
+                                        + ".")));
+    }
+
+    private Optional<Suspension> presentSuspension(Job job, Instant at) {
+        return facts.suspensionsOf(job).stream()
+                .filter(each -> !each.window().since().isAfter(at)
+                        && each.window().until().filter(at::isAfter).isEmpty())
+                .findFirst();
+    }
+
+    private Optional<Reason> suspension(Job job, Instant at) {
+        return presentSuspension(job, at)
+                .or(() -> archive.suspension(job, at))
+                .map(its -> outcomes.ofSuspension(job, its));
+    }
+
+    private Reason unknown(Job job, Instant at, boolean existed) {
+        String time = times.format(job, at);
+        return existed
+                ? new Reason(UNKNOWN, "no-record", "The records no longer tell what became of " + time + ".")
+                        .withAdvice("The job's field keep says how many runs are kept.")
+                : new Reason(
+                        UNKNOWN,
+                        "no-definition",
+                        "The job did not exist at " + time + ", or its records do not go back that far.");
+    }
+}

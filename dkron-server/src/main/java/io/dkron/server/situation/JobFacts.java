@@ -1,0 +1,98 @@
+package io.dkron.server.situation;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Role;
+import io.dkron.core.engine.ScheduleTimetables;
+import io.dkron.core.engine.Timetable;
+import io.dkron.core.engine.WorkFault;
+import io.dkron.core.engine.WorkOwner;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.RecentGroup;
+import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.schedule.WorkCalendar;
+import io.dkron.server.service.PlacementService;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The jobs and the records that apply to them, for one request.
+ *
+ * @param quarantine by the key of the owner
+ * @param nodes the verdict on each member
+ */
+record JobFacts(
+        Instant now,
+        Caller caller,
+        Function<JobName, Optional<Job>> jobs,
+        Collection<Suspension> suspensions,
+        Map<String, WorkCalendar> calendars,
+        Map<String, WorkFault> quarantine,
+        Function<JobDefinition, List<PlacementService.Verdict>> nodes) {
+    static final ScheduleTimetables SCHEDULES = new ScheduleTimetables(ZoneId.systemDefault());
+
+    static Optional<RecentGroup> lastRun(Job job) {
+        List<RecentGroup> recent = job.state().recent();
+        return recent.isEmpty() ? Optional.empty() : Optional.of(recent.get(recent.size() - 1));
+    }
+
+    static Instant lastStart(Job job) {
+        return lastRun(job).map(RecentGroup::at).orElse(Instant.MIN);
+    }
+
+    static Instant lastEnd(Job job) {
+        return lastRun(job).map(run -> run.at().plus(run.took())).orElse(Instant.MIN);
+    }
+
+    List<JobName> parents(JobName name) {
+        return jobs.apply(name).map(job -> job.definition().parents()).orElse(List.of());
+    }
+
+    Timetable timetable(Job job) {
+        return SCHEDULES.of(job.definition(), job.state().anchor(), calendars);
+    }
+
+    List<Suspension> suspensionsOf(Job job) {
+        return Stream.concat(
+                        Suspension.afterFailures(job).stream(),
+                        suspensions.stream().filter(each -> each.covers(job.definition())))
+                .toList();
+    }
+
+    Optional<WorkFault> quarantineOf(Job job) {
+        return quarantine.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(quarantine.get(WorkOwner.of(job.name()).key()));
+    }
+
+    boolean isVisible(JobName name) {
+        return caller.mayAlways(Role.READ)
+                || jobs.apply(name)
+                        .filter(job -> caller.may(Role.READ, job.definition()))
+                        .isPresent();
+    }
+
+    /** Messages name other jobs only through this. */
+    String name(JobName job) {
+        return isVisible(job) ? job.value() : "another job";
+    }
+
+    String names(List<JobName> all) {
+        return Phrases.list(all.stream().map(this::name).distinct().toList());
+    }
+
+    List<String> visible(List<JobName> all) {
+        return all.stream()
+                .filter(this::isVisible)
+                .map(JobName::value)
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,2 @@
+/** Explains what a job is doing, and what became of an instant. It reads the engine's records, and decides and stores nothing. */
+package io.dkron.server.situation;
