@@ -3,6 +3,7 @@ package io.dkron.server.situation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
@@ -19,7 +20,7 @@ final class Phrases {
     private Phrases() {}
 
     static String time(Instant at, ZoneId zone) {
-        ZonedDateTime local = at.atZone(zone);
+        ZonedDateTime local = at.atZone(zone.equals(ZoneOffset.UTC) ? ZoneId.of("UTC") : zone); // else it reads "Z"
         return (local.getSecond() == 0 ? MINUTES : SECONDS).format(local);
     }
 

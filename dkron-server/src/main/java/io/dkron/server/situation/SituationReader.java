@@ -85,7 +85,10 @@ public final class SituationReader {
         reasons.addAll(outcomes.ofInactivity(job));
         reasons.addAll(past(job));
         waits.ofLost(waits.unsettled(job)).ifPresent(reasons::add);
-        return reasons.isEmpty() ? List.of(withoutResult(job)) : reasons;
+        if (reasons.stream().allMatch(SituationReader::isSideNote)) {
+            reasons.add(0, withoutResult(job));
+        }
+        return reasons;
     }
 
     private static Reason withoutResult(Job job) {
@@ -122,8 +125,12 @@ public final class SituationReader {
             case NOT_REACHED -> 0;
             case FAILED, PARTIALLY_FAILED -> 1;
             case SUCCESS, CANCELLED -> 3;
-            default -> Set.of("not-needed", StepReason.PERIOD_JOINED).contains(reason.code()) ? 4 : 2;
+            default -> isSideNote(reason) ? 4 : 2;
         };
+    }
+
+    private static boolean isSideNote(Reason reason) {
+        return reason.code().equals(StepExplainer.NOT_NEEDED) || reason.code().equals(StepReason.PERIOD_JOINED);
     }
 
     private Optional<Reason> step(Job job) {

@@ -30,6 +30,8 @@ import java.util.function.Function;
 
 /** Explains why a job of a pipeline has not started. For one request. */
 final class StepExplainer {
+    static final String NOT_NEEDED = "not-needed";
+
     private final JobFacts facts;
     private final TimeFormatter times;
     private final AncestorFold<Chain> chains;
@@ -139,7 +141,7 @@ final class StepExplainer {
         boolean resumable = run.finishedAt().isPresent()
                 && run.state() != ChainRun.State.SUCCESS
                 && !Set.of(SUCCESS, WAITING).contains(reason.state())
-                && !reason.code().equals("not-needed")
+                && !reason.code().equals(NOT_NEEDED)
                 && facts.caller().may(Role.RUN, job.definition());
         Reason linked = reason.with("chain_run", run.id());
         return resumable
@@ -231,7 +233,7 @@ final class StepExplainer {
         if (causes.isEmpty()) {
             return new Reason(
                     SKIPPED,
-                    "not-needed",
+                    NOT_NEEDED,
                     "Not needed" + when
                             + step.reason().describe(facts.names(step.reason().parents())) + ".");
         }
