@@ -21,6 +21,7 @@ import io.dkron.core.job.Need;
 import io.dkron.core.queue.DropReason;
 import io.dkron.server.situation.ChainRunCache.Chain;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ final class StepExplainer {
     private final AncestorFold<Chain> chains;
     private final AncestorFold<Instant> activity;
     private final AncestorFold<Miss> misses;
+    private final AncestorFold<Job> failures;
 
     private record Miss(Job job, MissedFirings record) {
         Instant at() {
@@ -66,6 +68,11 @@ final class StepExplainer {
                                 && (miss.isScheduled() || job.definition().hasParents()))
                         .map(miss -> new Miss(job, miss)),
                 BinaryOperator.maxBy(Comparator.comparing(Miss::at)));
+        failures = new AncestorFold<>(
+                facts,
+                this::regularParents,
+                job -> Optional.of(job).filter(JobHealth::isFailing),
+                BinaryOperator.maxBy(Comparator.comparing(JobFacts::lastStart)));
     }
 
     private List<JobName> regularParents(JobName name) {
@@ -96,12 +103,24 @@ final class StepExplainer {
                         reason.state() == NOT_REACHED
                                 ? its.run().finishedAt().orElse(its.run().startedAt())
                                 : its.run().startedAt())));
+        Instant expectedSince = Collections.max(List.of(lastStart, job.state().anchor()));
         Instant explainedUntil =
-                step.isPresent() ? chain.orElseThrow().run().finishedAt().orElse(Instant.MAX) : lastStart;
+                step.isPresent() ? chain.orElseThrow().run().finishedAt().orElse(Instant.MAX) : expectedSince;
         return misses.above(job.name())
                 .filter(miss -> miss.at().isAfter(explainedUntil))
                 .map(miss -> ofMissAbove(job, miss))
-                .or(() -> step);
+                .or(() -> chain.isPresent() ? step : ofFailureAbove(job, expectedSince));
+    }
+
+    /** No chain run is kept, as after a restore. The job must not look healthy for that. */
+    private Optional<Reason> ofFailureAbove(Job job, Instant since) {
+        return failures.above(job.name())
+                .filter(above -> JobFacts.lastStart(above).isAfter(since))
+                .map(above -> new Reason(
+                                NOT_REACHED,
+                                StepReason.CONDITION,
+                                "Not reached: " + facts.name(above.name()) + " failed.")
+                        .with("jobs", facts.visible(List.of(above.name()))));
     }
 
     private Reason ofMissAbove(Job job, Miss miss) {

@@ -1,0 +1,213 @@
+package io.dkron.tests.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.LoginServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Situations where features meet: pipelines, reruns, suspensions, calendars, and callers who see only some jobs. */
+@ResourceLock(LoginServer.ONE_AT_A_TIME)
+class ExplainIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final String admin = LoginServer.admin();
+    private final Deque<String> created = new ArrayDeque<>();
+
+    @TempDir
+    Path folder;
+
+    private static Api.Answer as(String token, String method, String path, String body) {
+        return LoginServer.get()
+                .api()
+                .send(
+                        method,
+                        "/v1/" + path,
+                        body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
+                        "Authorization",
+                        "Bearer " + token,
+                        "Prefer",
+                        "respond-async");
+    }
+
+    private JsonNode send(String method, String path, String body) {
+        Api.Answer answer = as(admin, method, path, body);
+        assertThat(answer.status()).as(answer.text()).isLessThan(300);
+        return answer.json();
+    }
+
+    private void put(String path, String body) {
+        send("PUT", path, body);
+        created.push(path);
+    }
+
+    private void save(String name, String command, String fields) {
+        put(
+                "jobs/" + name,
+                "{'name':'" + name + "','executor':'shell','executor_config':{'shell':'true','command':'" + command
+                        + "'}," + fields + "}");
+    }
+
+    private String suspend(String fields) {
+        created.push("suspensions/"
+                + send("POST", "suspensions", "{" + fields + "}").path("id").asText());
+        return created.peek();
+    }
+
+    private JsonNode explain(String job, String query) {
+        return send("GET", "jobs/" + job + "/explain" + query, "");
+    }
+
+    private String state(String job) {
+        return explain(job, "").path("state").asText();
+    }
+
+    private String message(String job, Object at) {
+        return explain(job, "?at=" + at).path("message").asText();
+    }
+
+    private JsonNode chainEnded() {
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> send("GET", "chain-runs?job=why-secret", "").path(0),
+                        run -> run.path("finished_at").isTextual());
+    }
+
+    private JsonNode runPipeline(String body) {
+        send("POST", "jobs/why-secret/run", body);
+        return chainEnded();
+    }
+
+    private JsonNode brokenPipeline() throws IOException {
+        save("why-secret", "test ! -e " + folder.resolve("broken"), "'schedule':'@manually','timezone':'Asia/Tokyo'");
+        save("why-middle", "true", "'parent_job':'why-secret'");
+        save("why-load-mine", "true", "'parent_job':'why-middle'");
+        save("why-alarm", "true", "'needs':[{'job':'why-secret','on':'failure'}]");
+        runPipeline("");
+        assertThat(state("why-load-mine")).isEqualTo("success");
+        assertThat(explain("why-alarm", "").findValuesAsText("code")).containsExactly("untriggered", "not-needed");
+        Files.createFile(folder.resolve("broken"));
+        return runPipeline("");
+    }
+
+    @AfterEach
+    void cleanUp() {
+        created.forEach(path -> as(admin, "DELETE", path, ""));
+    }
+
+    @Test
+    void aStepIsNotReachedUntilItsOwnChainRunIsResumed() throws IOException {
+        String id = brokenPipeline().path("id").asText();
+        assertThat(explain("why-load-mine", "").path("message").asText()).endsWith(" JST: why-secret failed.");
+        assertThat(explain("why-secret", "").at("/reasons/0/advice").asText()).endsWith("dkron chain resume " + id);
+        assertThat(send("GET", "jobs?situation=success&q=why-", "").findValuesAsText("name"))
+                .containsExactly("why-alarm");
+
+        runPipeline("{'at':'2024-03-02T00:00:00Z'}");
+        assertThat(message("why-load-mine", "2024-03-02T00:00:00Z"))
+                .isEqualTo("Not reached for 2024-03-02 09:00 JST: why-secret failed.");
+        assertThat(message("why-secret", "2024-03-02T00:00:00Z")).contains("failed (exit code 1)");
+        Files.delete(folder.resolve("broken"));
+        runPipeline("{'at':'2024-03-02T00:00:00Z'}");
+        assertThat(message("why-load-mine", "2024-03-02T00:00:00Z")).contains("succeeded");
+        assertThat(state("why-load-mine")).isEqualTo("not_reached");
+
+        send("POST", "chain-runs/" + id + "/resume", "");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(state("why-load-mine")).isEqualTo("success"));
+    }
+
+    @Test
+    void noHiddenJobIsNamed() throws IOException {
+        String at = brokenPipeline().path("at").asText();
+        put("pools/why", "{'slots':1}");
+        save("why-secret-holder", "sleep 600", "'schedule':'@manually','pools':{'why':1}");
+        save("why-queued-mine", "true", "'schedule':'@manually','pools':{'why':1}");
+        send("POST", "jobs/why-secret-holder/run", "");
+        send("POST", "jobs/why-queued-mine/run", "");
+        suspend("'jobs':'why-secret','reason':'secret'");
+        created.push("tokens/why");
+        String team = send("POST", "tokens", "{'name':'why','grants':['read:why-*-mine']}")
+                .path("token")
+                .asText();
+
+        for (String path : List.of(
+                "jobs?explain",
+                "overview?explain&broken=20",
+                "jobs/why-load-mine?explain",
+                "jobs/why-queued-mine/explain",
+                "jobs/why-load-mine/explain")) {
+            assertThat(as(team, "GET", path, "").text())
+                    .as(path)
+                    .contains("another job")
+                    .doesNotContain("secret", "resumable");
+        }
+        assertThat(as(team, "GET", "jobs/why-load-mine/explain?at=" + at, "").text())
+                .contains("reasons")
+                .doesNotContain("secret");
+        assertThat(as(team, "GET", "jobs?situation=running", "").json()).isEmpty();
+        assertThat(as(team, "GET", "jobs/why-secret/explain", "").status()).isEqualTo(404);
+        assertThat(explain("why-load-mine", "").path("next_message").asText())
+                .isEqualTo("It runs after why-middle, but why-secret is suspended.");
+    }
+
+    @Test
+    void aSuspendedJobPromisesNoRunAndItsInstantsNameTheSuspensionAfterwards() {
+        save("why-tick", "true", "'schedule':'* * * * * *'");
+        Instant until = Instant.now().plus(1, ChronoUnit.DAYS).truncatedTo(ChronoUnit.SECONDS);
+        String limited = suspend("'jobs':'why-t*','reason':'note: a move','until':'" + until + "'");
+        assertThat(explain("why-tick", "?upcoming=2").path("upcoming"))
+                .extracting(JsonNode::asText)
+                .containsExactly(
+                        until.plusSeconds(1).toString(), until.plusSeconds(2).toString());
+        String missed = await().atMost(TIMEOUT)
+                .until(
+                        () -> send("GET", "jobs/why-tick/missed", "").path(0),
+                        miss -> miss.path("count").asInt() > 1
+                                && miss.path("reason").asText().equals("suspended"))
+                .path("last")
+                .asText();
+        String said = message("why-tick", missed);
+        assertThat(said).startsWith("Suspended by token:admin").endsWith(": note: a move.");
+
+        suspend("'jobs':'why-tick','reason':'later'");
+        send("DELETE", limited, "");
+        assertThat(message("why-tick", missed)).isEqualTo(said);
+        assertThat(explain("why-tick", "").path("next_run").isNull()).isTrue();
+        assertThat(send("GET", "upcoming?limit=1000", "").findValuesAsText("job"))
+                .doesNotContain("why-tick");
+    }
+
+    @Test
+    void anInstantNamesTheCalendarThatExcludesIt() {
+        put("calendars/why", "{'days':['12-25']}");
+        save("why-daily", "true", "'schedule':'30 0 2 * * *','timezone':'UTC','exclude':['why']");
+        assertThat(message("why-daily", "2090-12-25T02:00:00Z"))
+                .isEqualTo("No run for 2090-12-25 02:00:30 UTC: calendar why excludes it.");
+        assertThat(message("why-daily", "2090-12-26T02:00:00Z"))
+                .isEqualTo("The run will start at 2090-12-26 02:00:30 UTC.");
+        send("POST", "jobs/why-daily/toggle", "");
+        assertThat(message("why-daily", "2090-12-26T02:00:00Z")).endsWith("the job is disabled.");
+        assertThat(message("why-daily", "0001-01-01T00:00:01Z")).contains("did not exist");
+        assertThat(message("why-daily", "9999-12-31T23:59:59Z")).endsWith("the job is disabled.");
+        Stream.of("jobs/why-daily/explain?at=yesterday", "jobs/why-daily/explain?upcoming=101", "jobs?situation=odd")
+                .forEach(path ->
+                        assertThat(as(admin, "GET", path, "").status()).as(path).isEqualTo(400));
+    }
+}
