@@ -14,11 +14,14 @@ import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Parameters;
+import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.BackfillService;
+import io.dkron.server.service.ChainRunService;
+import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.JobService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -42,6 +45,7 @@ import java.util.concurrent.CompletionStage;
 @ApplicationScoped
 public class BackfillsResource {
     private static final long MAX_BODY = 64 << 10;
+    private static final int MAX_CHAIN_RUNS = 1_000;
 
     @Inject
     private JobService jobs;
@@ -54,6 +58,12 @@ public class BackfillsResource {
 
     @Inject
     private PipelineChecker pipelines;
+
+    @Inject
+    private ExecutionService executions;
+
+    @Inject
+    private ChainRunService chains;
 
     @GET
     @Needs(Role.READ)
@@ -70,6 +80,21 @@ public class BackfillsResource {
     @Needs(Role.READ)
     public Response get(@Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
         return renderer.single(Call.of(http), backfills.find(job(job), id).orElseThrow(() -> notFound(job)));
+    }
+
+    @GET
+    @Path("{id}/instants")
+    @Needs(Role.READ)
+    public Response instants(
+            @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
+        Job found = job(job);
+        BackfillInstantsView view = new BackfillInstantsView(
+                backfills.find(found, id).orElseThrow(() -> notFound(job)),
+                backfills.of(found),
+                backfills::instants,
+                executions.list(found.name()).orElse(List.of()),
+                chains.of(List.of(found), MAX_CHAIN_RUNS));
+        return Call.of(http).ok(Rendered.json(view::write)).build();
     }
 
     @POST

@@ -4,12 +4,15 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.json.Profile;
 import io.dkron.core.time.Nanos;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.server.service.CatalogJob;
@@ -88,10 +91,44 @@ final class ChainRunView {
         return step != null && step.uid().equals(job.state().uid());
     }
 
+    Optional<ChainStep> step(JobName job) {
+        return Optional.ofNullable(visible.get(job));
+    }
+
+    /** Writes the executions of one step, and the results that they got from visible parents. */
+    void writeExecutions(JsonOut json, List<Execution> executions) {
+        json.startObject().name("executions").startArray();
+        executions.forEach(each -> ExecutionJson.write(json, each, Profile.V4, ExecutionJson.View.SINGLE, 0));
+        json.endArray().name("inputs").startObject();
+        executions.stream()
+                .limit(1)
+                .flatMap(first -> first.input().upstream().entrySet().stream())
+                .filter(result -> mayName(new JobName(result.getKey())))
+                .forEach(result -> json.name(result.getKey()).map(result.getValue()));
+        json.endObject().endObject();
+    }
+
+    /** Hidden jobs count only where the caller sees their effect anyway: in the root's backfill, or in a step that they held up. */
+    private ChainRun.State state() {
+        if (run.finishedAt().isEmpty() || sight.all()) {
+            return run.state();
+        }
+        ChainRun.State seen = ChainRun.State.of(visible.values());
+        boolean affected = (run.backfill().isPresent() && visible.containsKey(run.root()))
+                || visible.values().stream().anyMatch(this::lacksHiddenSuccess);
+        return seen == ChainRun.State.SUCCESS && run.state() != seen && affected ? ChainRun.State.INCOMPLETE : seen;
+    }
+
+    private boolean lacksHiddenSuccess(ChainStep step) {
+        return step.state() == StepState.NOT_REACHED
+                && step.needs().stream()
+                        .anyMatch(need -> need.on() == Need.Outcome.SUCCESS
+                                && step.reason().parents().contains(need.job())
+                                && !mayName(need.job()));
+    }
+
     void write(JsonOut json, StepWaits waits) {
-        ChainRun.State state =
-                run.finishedAt().isEmpty() || sight.all() ? run.state() : ChainRun.State.of(visible.values());
-        json.startObject().text("id", run.id()).text("state", state.text());
+        json.startObject().text("id", run.id()).text("state", state().text());
         if (visible.containsKey(run.root())) {
             json.text("root", run.root().value())
                     .text("trigger", run.origin().trigger().text());

@@ -2,10 +2,11 @@ package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
-import io.dkron.core.job.Lineage;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.access.JobVisibility;
@@ -34,12 +35,16 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.io.InputStream;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The runs of jobs together with all that followed from them. */
 @Path("v1/chain-runs")
@@ -72,20 +77,20 @@ public class ChainRunsResource {
         Call call = Call.of(http);
         JobVisibility sight = JobVisibility.of(call, jobs);
         int limit = limit(call);
-        Optional<Job> job = call.query()
-                .value("job")
-                .filter(name -> !name.isEmpty())
-                .map(name -> jobs.find(new JobName(name))
-                        .map(CatalogJob::job)
-                        .filter(sight::has)
-                        .orElseThrow(() -> ApiProblem.jobNotFound(name)));
-        List<ChainRunView> views =
-                chains.of(job.map(this::withAncestors).orElseGet(() -> allRoots(sight)), limit).stream()
-                        .limit(MAX_EXAMINED)
-                        .map(run -> view(run, sight))
-                        .filter(view -> job.map(view::includes).orElse(!view.isEmpty()))
-                        .limit(limit)
-                        .toList();
+        PipelineFinder finder = new PipelineFinder(jobs, sight);
+        Function<String, Optional<Job>> named = parameter ->
+                call.query().value(parameter).filter(name -> !name.isEmpty()).map(finder::visible);
+        Optional<List<Job>> wanted = named.apply("job")
+                .map(List::of)
+                .or(() -> named.apply("pipeline").map(finder::of));
+        List<ChainRunView> views = wanted.map(some -> candidates(some, finder, limit))
+                .orElseGet(() -> chains.of(allRoots(sight), limit).stream())
+                .limit(MAX_EXAMINED)
+                .map(run -> view(run, sight))
+                .filter(view -> wanted.map(some -> some.stream().anyMatch(view::includes))
+                        .orElse(!view.isEmpty()))
+                .limit(limit)
+                .toList();
         StepWaits waits = new StepWaits(views.stream().map(ChainRunView::run).toList(), queue, executions);
         return call.ok(Rendered.json(json -> {
                     json.startArray();
@@ -95,22 +100,20 @@ public class ChainRunsResource {
                 .build();
     }
 
-    /** Any of them can be the root, if it is run by hand. The topmost come first. */
-    private List<Job> withAncestors(Job job) {
-        List<Job> all = Lineage.reachable(
-                        List.of(job.name()),
-                        name -> jobs.find(name)
-                                .map(found -> found.job().definition().parents())
-                                .orElse(List.of()))
-                .stream()
-                .flatMap(name -> jobs.find(name).stream())
-                .map(CatalogJob::job)
+    /** The chain runs that these jobs may take part in. Any ancestor can be the root, if it is run by hand. */
+    private Stream<ChainRun> candidates(List<Job> wanted, PipelineFinder finder, int limit) {
+        List<Job> above = finder.withAncestors(wanted);
+        List<Job> branches = finder.otherBranches(above);
+        Set<JobName> onlyIfResumed = branches.stream().map(Job::name).collect(Collectors.toSet());
+        Stream<Job> topmost =
+                above.stream().filter(job -> job.definition().parents().isEmpty());
+        Set<JobName> seen = new HashSet<>();
+        List<Job> roots = Stream.of(wanted.stream().limit(1), topmost, above.stream(), branches.stream())
+                .flatMap(Function.identity())
+                .filter(job -> seen.add(job.name()))
+                .limit(MAX_ROOTS)
                 .toList();
-        List<Job> roots = new ArrayList<>(all.subList(0, Math.min(all.size(), MAX_ROOTS)));
-        if (all.size() > MAX_ROOTS) {
-            roots.add(job);
-        }
-        return roots;
+        return chains.of(roots, limit).stream().filter(run -> run.resumes() > 0 || !onlyIfResumed.contains(run.root()));
     }
 
     /** The visible jobs with dependents that ran last. */
@@ -132,6 +135,21 @@ public class ChainRunsResource {
         ChainRunView view = visible(call, id);
         StepWaits waits = new StepWaits(List.of(view.run()), queue, executions);
         return call.ok(Rendered.json(json -> view.write(json, waits))).build();
+    }
+
+    @GET
+    @Path("{id}/steps/{job}")
+    @Needs(Role.READ)
+    public Response step(@Context HttpServletRequest http, @PathParam("id") String id, @PathParam("job") String job) {
+        Call call = Call.of(http);
+        ChainRunView view = visible(call, id);
+        ChainStep step = view.step(new JobName(job))
+                .orElseThrow(() -> ApiProblem.of(ProblemType.NOT_FOUND, "The chain run has no such step."));
+        List<Execution> own = step.run().stream()
+                .flatMap(run -> executions.list(step.job(), run.group()).orElse(List.of()).stream()
+                        .filter(each -> each.group() == run.group()))
+                .toList();
+        return call.ok(Rendered.json(json -> view.writeExecutions(json, own))).build();
     }
 
     @POST

@@ -81,6 +81,39 @@ class ChainRunsIT {
     }
 
     @Test
+    void aRootThatAResumeAddedListsTheChainRun() {
+        bench.save(Api.shell("cr-top", "@manually", "true"));
+        bench.save(job("cr-left", "true", "[{'job':'cr-top'}]"));
+        bench.save(job("cr-right", "true", "[{'job':'cr-top'}]"));
+        bench.save(job("cr-both", "true", "[{'job':'cr-left'},{'job':'cr-right'}]"));
+        bench.start("cr-left");
+        String id = awaitNewest("cr-left", is("incomplete")).path("id").asText();
+        assertThat(api.get("/v1/chain-runs?job=cr-top").json()).isEmpty();
+        assertThat(api.get("/v1/chain-runs?pipeline=cr-top").json()).hasSize(1);
+
+        api.post("/v1/chain-runs/" + id + "/resume");
+
+        for (String added : List.of("cr-top", "cr-right")) {
+            assertThat(awaitNewest(added, is("success")).path("id").asText()).isEqualTo(id);
+        }
+    }
+
+    @Test
+    void rootsWithACommonFollowerAreOnePipeline() {
+        List.of("cr-set-y", "cr-set-z", "cr-set-alone")
+                .forEach(name -> bench.save(Api.shell(name, "@manually", "true")));
+        bench.save(job("cr-set-a", "true", "[{'job':'cr-set-y'},{'job':'cr-set-z'}]"));
+
+        JsonNode found = api.get("/v1/pipelines?search=CR-SET").json();
+
+        assertThat(found)
+                .hasSize(1)
+                .isEqualTo(api.get("/v1/pipelines?job=cr-set-z").json());
+        assertThat(found.findValuesAsText("name")).containsExactly("cr-set-y", "cr-set-z", "cr-set-a");
+        assertThat(api.get("/v1/pipelines?job=cr-set-nobody").status()).isEqualTo(404);
+    }
+
+    @Test
     void aRunAloneStartsNoFollower() {
         bench.save(Api.shell("cr-alone", "@manually", "true"));
         bench.save(job("cr-after", "true", "[{'job':'cr-alone'}]"));

@@ -156,6 +156,7 @@ class TeamIsolationIT {
         String path = "/v1/chain-runs/" + run.path("id").asText();
 
         assertThat(run.path("jobs").findValuesAsText("state")).containsExactly("not_reached");
+        assertThat(run.path("state").asText()).isEqualTo("incomplete");
         assertThat(List.of(
                         expect(200, as(team, "GET", path, "")),
                         expect(200, as(team, "GET", "/v1/chain-runs?job=iso-follower", "")),
@@ -165,6 +166,47 @@ class TeamIsolationIT {
         expect(404, as(stranger, "GET", path, ""));
         expect(404, as(stranger, "POST", path + "/resume", ""));
         expect(404, save(team, "iso-second", "iso", "'needs':[{'job':'iso-follower'},{'job':'" + HIDDEN + "-root'}]"));
+    }
+
+    @Test
+    void aBackfillWhoseHiddenFollowerFailedIsNoSuccessAndShowsNothingOfIt() {
+        String team = token("iso-steps", "'grants':['edit:team=iso']");
+        String writes = "'executor_config':{'shell':'true','command':'echo rows=7 >> $DKRON_RESULT; exit %d'}";
+        expect(201, save(admin, "iso-first", "iso", writes.formatted(0)));
+        expect(201, save(admin, HIDDEN + "-step", "other", writes.formatted(1) + ",'parent_job':'iso-first'"));
+        expect(
+                201,
+                save(
+                        admin,
+                        "iso-last",
+                        "iso",
+                        writes.formatted(0) + ",'needs':[{'job':'iso-first'},{'job':'" + HIDDEN
+                                + "-step','on':'always'}]"));
+        expect(
+                201,
+                as(
+                        admin,
+                        "POST",
+                        "/v1/jobs/iso-first/backfills",
+                        "{'from':'2020-01-01','to':'2020-01-01','chain':true}"));
+
+        JsonNode run = await().atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> as(team, "GET", "/v1/chain-runs?pipeline=iso-last", "")
+                                .json()
+                                .path(0),
+                        found -> found.path("finished_at").isTextual());
+
+        assertThat(run.path("state").asText()).isEqualTo("incomplete");
+        String steps = "/v1/chain-runs/" + run.path("id").asText() + "/steps/";
+        assertThat(as(admin, "GET", steps + "iso-last", "").text()).contains(HIDDEN);
+        for (String path : List.of(steps + "iso-last", "/v1/pipelines", "/v1/pipelines?job=iso-last")) {
+            assertThat(as(team, "GET", path, "").text()).contains("iso-first").doesNotContain(HIDDEN);
+        }
+        for (String path : List.of(steps, "/v1/pipelines?job=", "/v1/chain-runs?pipeline=")) {
+            expect(404, as(team, "GET", path + HIDDEN + "-step", ""));
+        }
+        assertThat(as(team, "GET", "/v1/pipelines?search=" + HIDDEN, "").json()).isEmpty();
     }
 
     @Test
