@@ -68,6 +68,7 @@
         <version.aws>2.59.7</version.aws>
         <version.cron-utils>9.2.1</version.cron-utils>
         <version.curator>5.9.0</version.curator>
+        <version.dagre>0.8.4</version.dagre>
         <version.fastcsv>4.4.0</version.fastcsv>
         <version.flyway>13.12.0</version.flyway>
         <version.grpc>1.85.1</version.grpc>

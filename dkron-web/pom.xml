@@ -41,6 +41,19 @@
             <scope>runtime</scope>
         </dependency>
         <dependency>
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>dagre</artifactId>
+            <version>${version.dagre}</version>
+            <scope>runtime</scope>
+            <exclusions>
+                <!-- Its bundle contains them. -->
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
             <scope>test</scope>

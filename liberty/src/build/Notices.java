@@ -20,6 +20,8 @@ public class Notices {
             it includes in `wlp/NOTICES`. Of Open Liberty only the features that Dkron uses are included.
             The table of Windows time zone names is from the Unicode CLDR, copyright Unicode, Inc., under the Unicode License v3
             (https://www.unicode.org/license.txt).
+            The bundle of dagre contains graphlib, with its notice, and parts of Lodash, copyright JS Foundation and other
+            contributors, under the MIT licence.
             Where a component offers the GPL as one choice of several, Dkron takes another.
 
             | component | version | licences | home |

@@ -16,6 +16,21 @@ export function weekdayName(index) {
     return dateWords(dateOf(2024, 0, index + 1), { weekday: 'short' }); // 2024 began on a Monday
 }
 
+/**
+ * @param {number} year
+ * @param {number} month from 0
+ * @param {(date: string, day: number) => HTMLElement} dayCell
+ * @param {Intl.DateTimeFormatOptions} [caption]
+ */
+export function monthTable(year, month, dayCell, caption = { month: 'long' }) {
+    const blanks = (new Date(Date.UTC(year, month, 1)).getUTCDay() + 6) % 7;
+    const length = new Date(Date.UTC(year, month + 1, 0)).getUTCDate();
+    const cell = (/** @type {number} */ day) => (day < 1 || day > length ? el('td') : dayCell(dateOf(year, month, day), day));
+    return el('table', { class: 'month' }, el('caption', {}, dateWords(dateOf(year, month, 1), caption)),
+        el('tr', {}, WEEKDAYS.map((_, i) => el('th', { scope: 'col' }, weekdayName(i).slice(0, 2)))),
+        Array.from({ length: Math.ceil((blanks + length) / 7) }, (_, week) => el('tr', {}, WEEKDAYS.map((_name, i) => cell(week * 7 + i + 1 - blanks)))));
+}
+
 export class CalendarGrid {
     /** @type {Map<string, {cell: HTMLElement, button: HTMLElement|null, state: HTMLElement}>} */
     #days = new Map();
@@ -27,11 +42,10 @@ export class CalendarGrid {
      * @param {((date: string) => void)|null} toggle null if the days cannot be changed
      */
     constructor(year, toggle) {
-        const weekdays = WEEKDAYS.map((_, index) => weekdayName(index).slice(0, 2));
         const now = new Date();
         const today = dateOf(now.getFullYear(), now.getMonth(), now.getDate());
         this.#toggle = toggle;
-        this.node = el('div', { class: 'months' }, Array.from({ length: 12 }, (_, month) => this.#month(year, month, weekdays)));
+        this.node = el('div', { class: 'months' }, Array.from({ length: 12 }, (_, month) => monthTable(year, month, (date, day) => this.#day(date, day))));
         this.#days.get(today)?.cell.setAttribute('aria-current', 'date');
         (this.#days.get(today) ?? this.#days.get(dateOf(year, 0, 1)))?.button?.setAttribute('tabindex', '0');
     }
@@ -51,20 +65,6 @@ export class CalendarGrid {
             setText(state, words);
             button?.setAttribute('aria-pressed', share === 'part' ? 'mixed' : String(share === 'whole'));
         }
-    }
-
-    /**
-     * @param {number} year
-     * @param {number} month
-     * @param {string[]} weekdays
-     */
-    #month(year, month, weekdays) {
-        const blanks = (new Date(Date.UTC(year, month, 1)).getUTCDay() + 6) % 7;
-        const length = new Date(Date.UTC(year, month + 1, 0)).getUTCDate();
-        const cell = (/** @type {number} */ day) => (day < 1 || day > length ? el('td') : this.#day(dateOf(year, month, day), day));
-        return el('table', { class: 'month' }, el('caption', {}, dateWords(dateOf(year, month, 1), { month: 'long' })),
-            el('tr', {}, weekdays.map((name) => el('th', { scope: 'col' }, name))),
-            Array.from({ length: Math.ceil((blanks + length) / 7) }, (_, week) => el('tr', {}, weekdays.map((_name, i) => cell(week * 7 + i + 1 - blanks)))));
     }
 
     /**

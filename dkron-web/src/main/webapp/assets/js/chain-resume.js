@@ -1,16 +1,20 @@
-// The dialogs that run a chain run again from one of its steps.
+// Reads a chain run, and resumes it after a confirmation.
 
+import { may } from './account.js';
 import { about, doing } from './actions.js';
-import { jobApi, jobPage } from './address.js';
+import { jobApi } from './address.js';
 import { get, request } from './api.js';
 import { warningsIn } from './definition.js';
 import { bdi, el } from './dom.js';
 import { formDialog } from './form-dialog.js';
 import { roleRefusal } from './job-permissions.js';
 import { note } from './news.js';
-import { navigate } from './prefix.js';
-import { plain } from './text.js';
-import { say } from './words.js';
+import { isBroken } from './pipeline-model.js';
+import { say, sayCount } from './words.js';
+
+/** @typedef {import('./pipeline-model.js').ChainRun} ChainRun */
+
+const MAX_NAMED = 12;
 
 /** @param {string} id */
 function chainRunApi(id) {
@@ -18,7 +22,7 @@ function chainRunApi(id) {
 }
 
 /** @param {{status: number}} failure */
-function nullIfDeleted(failure) {
+export function nullIfDeleted(failure) {
     return failure.status === 404 ? null : Promise.reject(failure);
 }
 
@@ -27,12 +31,17 @@ export function findChainRun(id, signal) {
     return get(chainRunApi(id), { signal }).catch(nullIfDeleted);
 }
 
+/** Its executions and inputs, or null. @param {string} id @param {string} job @param {AbortSignal} signal */
+export function readStep(id, job, signal) {
+    return get(`${chainRunApi(id)}/steps/${encodeURIComponent(job)}`, { signal }).catch(nullIfDeleted);
+}
+
 /**
  * @param {string} id
  * @param {string} [from] the job that starts; by default those that did not succeed
  * @returns {Promise<boolean>} whether it shows a warning, which leaving the page would hide
  */
-export async function resume(id, from) {
+async function resume(id, from) {
     const { response } = await request(`${chainRunApi(id)}/resume`, { method: 'POST', body: from && JSON.stringify({ from }) });
     const warnings = warningsIn(response.headers.get('Warning'));
     warnings.forEach((/** @type {string} */ text) => note('failed', bdi(text)));
@@ -40,12 +49,13 @@ export async function resume(id, from) {
 }
 
 /**
- * Repeats a follower's run after a confirmation, and opens its chain run. A manual run would lack its parents' results.
+ * Repeats a step after a confirmation. A manual run would lack its parents' results.
  * @param {string} id of the chain run
  * @param {string} job
  * @param {HTMLElement} button
+ * @param {(warned: boolean) => unknown} resumed
  */
-export function repeatStep(id, job, button) {
+export function repeatStep(id, job, button, resumed) {
     return doing(button, 'run.failed', job, async () => {
         const run = await findChainRun(id);
         if (!run || run.state === 'running') {
@@ -53,26 +63,27 @@ export function repeatStep(id, job, button) {
             return;
         }
         formDialog(el('span', {}, about('chain.again.title', job)), [el('p', {}, say('chain.again.effect'))], say('action.runAgain'),
-            () => resume(id, job).then((warned) => warned || navigate(`${jobPage(job)}?tab=chain&chain=${encodeURIComponent(id)}`)));
+            () => resume(id, job).then(resumed));
     });
 }
 
-/**
- * Asks from which step to run again.
- * @param {string} id of the chain run
- * @param {string[]} steps the jobs that it has reached
- * @param {{job: string, reload: () => void}} host
- */
-export async function chooseStep(id, steps, host) {
-    const allowed = await Promise.all(steps.map(mayRun));
-    const from = el('select', { required: true }, steps.filter((name, i) => allowed[i])
-        .map((name) => el('option', { value: name, selected: name === host.job }, plain(name))));
-    formDialog(say('chain.again'), [[say('chain.again.from'), from], el('p', {}, say('chain.again.effect'))], say('action.runAgain'),
-        () => resume(id, from.value).then(host.reload));
+/** As on the server, a resume goes back to a common root only if it has no other job to start. @param {ChainRun} run @param {() => void} resumed */
+export function confirmResume({ id, jobs }, resumed) {
+    const broken = jobs.filter(isBroken);
+    formDialog(say('chain.resume.title'), [el('p', {}, say(broken.length > 0 ? 'chain.resume.effect' : 'chain.resume.atRoot')),
+        el('ul', {}, broken.slice(0, MAX_NAMED).map(({ name }) => el('li', {}, bdi(name, { class: 'mono' }))),
+            broken.length > MAX_NAMED ? el('li', { class: 'muted' }, sayCount('names.more', broken.length - MAX_NAMED)) : null),
+    ], say('chain.resume'), () => resume(id).then(resumed));
+}
+
+/** Whether a resume would start a job for this caller. @param {ChainRun} run */
+export async function mayResume({ state, jobs }) {
+    const left = state === 'running' || state === 'success' ? [] : jobs.filter((step) => isBroken(step) || step.reason === 'not-in-chain-run');
+    return (await Promise.all(left.map(({ name }) => mayRun(name)))).includes(true);
 }
 
 /** A grant can select jobs by metadata, which a chain run does not show. @param {string} name */
-async function mayRun(name) {
-    const job = roleRefusal('run', { name }) ? await get(jobApi(name)).catch(nullIfDeleted) : { name };
+export async function mayRun(name) {
+    const job = may('run') && roleRefusal('run', { name }) ? await get(jobApi(name)).catch(nullIfDeleted) : { name };
     return job !== null && !roleRefusal('run', job);
 }

@@ -1,15 +1,21 @@
 // The tab of a job's backfills, and the dialogs that start one.
 
 import { about, doing } from './actions.js';
-import { jobApi } from './address.js';
+import { jobApi, jobPage } from './address.js';
 import { get, request } from './api.js';
+import { backfillCalendar } from './backfill-calendar.js';
+import { resumeLink } from './chain-links.js';
+import { nullIfDeleted } from './chain-resume.js';
 import { needsLeader } from './cluster.js';
 import { confirmAction } from './dialog.js';
 import { bdi, el, timeNode } from './dom.js';
 import { formDialog } from './form-dialog.js';
 import { roleRefusal } from './job-permissions.js';
 import { note } from './news.js';
+import { parameterFields } from './run-form.js';
 import { lookOf, statusIcon, waitWords } from './status.js';
+import { cut } from './text.js';
+import { knownZone, stamp } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 /**
@@ -30,37 +36,61 @@ import { number, say, sayCount } from './words.js';
  * @property {number} succeeded
  * @property {string[]} failed
  */
-/** @typedef {{name: string, timezone?: string, dependent_jobs?: string[]}} Job */
+/** @typedef {{name: string, timezone?: string, dependent_jobs?: string[], params?: Record<string, import('./run-form.js').Parameter>}} Job */
+/** @typedef {Backfill & {instants: import('./backfill-calendar.js').Instant[], zone: string}} Opened the backfill whose calendar is shown */
 
 const SHOWN = 50;
 const FAILURES_SHOWN = 5;
+const MAX_PARAMETER = 60;
 
 /** @type {Record<string, string>} the status whose look each state has */
 const LOOKS = { running: 'running', stopping: 'waiting', stopped: 'cancelled', finished: 'success' };
 
 /**
+ * The newest backfills, with the instants of the one that the address names, or else of the first.
  * @param {string} name of the job
  * @param {AbortSignal} signal
- * @returns {Promise<Backfill[]>}
+ * @returns {Promise<{backfills: Backfill[], opened: Opened|null}>}
  */
-export function read(name, signal) {
-    return get(`${jobApi(name, 'backfills')}?_end=${SHOWN}`, { signal });
+export async function read(name, signal) {
+    const backfills = await get(`${jobApi(name, 'backfills')}?_end=${SHOWN}`, { signal });
+    const id = new URLSearchParams(location.search).get('backfill') || backfills[0]?.id;
+    return { backfills, opened: id ? await readOpened(name, id, signal).catch(nullIfDeleted) : null };
+}
+
+/** @param {string} name @param {string} id @param {AbortSignal} signal */
+async function readOpened(name, id, signal) {
+    const [backfill, instants, { timezone }] = await Promise.all(
+        [['backfills', id], ['backfills', id, 'instants'], ['schedule']].map((path) => get(jobApi(name, ...path), { signal })));
+    return { ...backfill, instants, zone: timezone && knownZone(timezone) ? timezone : 'UTC' };
 }
 
 /**
  * @param {Job} job
- * @param {Backfill[]} backfills
+ * @param {{backfills: Backfill[], opened: Opened|null}} data
  * @param {() => void} changed
  */
-export function view(job, backfills, changed) {
+export function view(job, { backfills, opened }, changed) {
     const head = ['range', 'state', 'progress', 'requested', 'actions'].map((column) => el('th', { scope: 'col' }, say(`backfills.column.${column}`)));
     return [
         el('div', { class: 'panel-head' }, el('h2', { id: 'h-backfills' }, say('backfills.title')), el('span', { class: 'grow' }),
             button(job, say('backfills.new'), () => openForm(job, changed))),
+        opened ? calendar(job, opened, changed) : el('p', { class: 'muted none', hidden: backfills.length === 0 }, say('backfills.gone')),
         backfills.length === 0 ? el('p', { class: 'muted none' }, say('backfills.none'))
-            : el('div', { class: 'scrolls', tabindex: '0', role: 'region', 'aria-label': say('backfills.table') },
-                el('table', {}, el('thead', {}, el('tr', {}, head)), el('tbody', {}, backfills.map((backfill) => row(job, backfill, changed))))),
+            : el('div', { class: 'scrolls backfill-list', tabindex: '0', role: 'region', 'aria-label': say('backfills.table') },
+                el('table', {}, el('thead', {}, el('tr', {}, head)), el('tbody', {}, backfills.map((backfill) => row(job, backfill, backfill.id === opened?.id, changed))))),
     ];
+}
+
+/** @param {Job} job @param {Opened} backfill @param {() => void} changed */
+function calendar(job, backfill, changed) {
+    const zoned = { ...job, timezone: backfill.zone };
+    return backfillCalendar(job.name, backfill, ({ at, chain_run: run }) => !roleRefusal('run', job) && el('span', { class: 'names' }, run && resumeLink(run),
+        button(job, say('backfills.retry'), async (pressed) => {
+            history.replaceState(null, '', `?backfill=${encodeURIComponent(backfill.id)}`); // or the calendar would turn to the retry
+            await repeatFailed(zoned, { ...backfill, from: at, to: at }, pressed);
+            changed();
+        })));
 }
 
 /**
@@ -76,23 +106,31 @@ function button(job, words, click) {
 /**
  * @param {Job} job
  * @param {Backfill} backfill
+ * @param {boolean} opened
  * @param {() => void} changed
  */
-function row(job, backfill, changed) {
+function row(job, backfill, opened, changed) {
     const { state, total, succeeded, failed } = backfill;
     const look = state === 'finished' && failed.length > 0 ? 'partially_failed' : LOOKS[state] ?? '';
-    const bound = (/** @type {string} */ text) => (text.includes('T') ? timeNode(Date.parse(text), job.timezone) : bdi(text));
-    const options = [backfill.only && say(`backfills.only.${backfill.only}`), backfill.chain && say('backfills.chain')].filter(Boolean).join(', ');
-    return el('tr', {},
-        el('td', {}, bound(backfill.from), ' \u2013 ', bound(backfill.to), el('div', { class: 'muted' }, options)),
+    const bound = (/** @type {string} */ text) => (text.includes('T') ? instantNode(job, text) : bdi(text));
+    const options = [backfill.only && say(`backfills.only.${backfill.only}`), backfill.chain && say('backfills.chain'),
+        ...Object.entries(backfill.params).map((pair) => cut(pair.join('='), MAX_PARAMETER))].filter(Boolean).join(', ');
+    return el('tr', { class: opened ? 'picked' : null },
+        el('td', {}, el('a', { href: `${jobPage(job.name)}?backfill=${encodeURIComponent(backfill.id)}`, 'aria-current': String(opened) },
+            bound(backfill.from), backfill.to === backfill.from ? null : [' \u2013 ', bound(backfill.to)]), el('div', { class: 'muted' }, bdi(options))),
         el('td', {}, el('span', { class: `chip is-${lookOf(look)}` }, statusIcon(look), state in LOOKS ? say(`backfills.${state}`) : bdi(state)),
             el('div', { class: 'muted' }, bdi(backfill.waits_for?.length ? say('backfills.waits', waitWords(backfill.waits_for)) : backfill.reason ?? ''))),
         el('td', {}, el('progress', { max: Math.max(1, total), value: total === 0 ? 1 : succeeded + failed.length, 'aria-label': say('backfills.column.progress') }), ' ',
             say('backfills.counts', number(succeeded), number(total)),
-            failed.length === 0 ? null : el('div', { class: 'muted' }, sayCount('backfills.failed', failed.length), ' ', instants(job, failed))),
+            failed.length === 0 ? null : el('div', { class: 'muted' }, sayCount('backfills.failed', failed.length))),
         el('td', {}, timeNode(Date.parse(backfill.created_at)), ' ', bdi(backfill.created_by, { class: 'muted' })),
         el('td', {}, state === 'running' ? button(job, say('backfills.stop'), (pressed) => stop(job, backfill, pressed).then(changed)) : null, ' ',
             failed.length > 0 ? button(job, say('backfills.repeat'), (pressed) => repeatFailed(job, backfill, pressed).then(changed)) : null));
+}
+
+/** In the job's zone, as in the calendar. @param {Job} job @param {string} at */
+function instantNode({ timezone }, at) {
+    return timezone && knownZone(timezone) ? bdi(`${stamp(Date.parse(at), Date.now(), timezone)} ${timezone}`) : timeNode(Date.parse(at));
 }
 
 /**
@@ -100,7 +138,7 @@ function row(job, backfill, changed) {
  * @param {string[]} times
  */
 function instants(job, times) {
-    return [times.slice(0, FAILURES_SHOWN).map((at, i) => [i === 0 ? '' : ', ', timeNode(Date.parse(at), job.timezone)]), times.length > FAILURES_SHOWN ? ', \u2026' : null];
+    return [times.slice(0, FAILURES_SHOWN).map((at, i) => [i === 0 ? '' : ', ', instantNode(job, at)]), times.length > FAILURES_SHOWN ? ', \u2026' : null];
 }
 
 /**
@@ -145,15 +183,20 @@ function openForm(job, changed) {
     const [from, to] = [el('input', { type: 'date', required: true }), el('input', { type: 'date', required: true })];
     const parallel = el('input', { type: 'number', min: '1', max: '100', value: '1', required: true });
     const [missed, chain] = [el('input', { type: 'checkbox' }), el('input', { type: 'checkbox' })];
+    const params = parameterFields(job.params ?? {});
     const outlook = el('div', { class: 'backfill-preview', role: 'status' });
     const line = (/** @type {string} */ text) => el('p', { class: 'muted' }, bdi(text));
-    const body = () => ({ from: from.value, to: to.value, parallel: Number(parallel.value), only: missed.checked ? 'missed' : '', chain: chain.checked });
+    const body = () => ({ from: from.value, to: to.value, parallel: Number(parallel.value), only: missed.checked ? 'missed' : '', chain: chain.checked, params: params.read() });
     const dialog = formDialog(say('backfills.new'), [
-        [say('backfills.from'), from], [say('backfills.to'), to, say('backfills.to.help')], [say('backfills.parallel'), parallel],
+        [say('backfills.from'), from], [say('backfills.to'), to, say('backfills.to.help')], params.node, [say('backfills.parallel'), parallel],
         el('label', { class: 'choice' }, missed, el('span', {}, say('backfills.only.missed'))),
         el('label', { class: 'choice' }, chain, el('span', {}, say('backfills.chain'))),
         outlook,
-    ], say('backfills.start'), () => start(job.name, body()).then(changed));
+    ], say('backfills.start'), async () => {
+        await start(job.name, body());
+        history.replaceState(null, '', `?tab=backfills`); // the calendar turns to the new one
+        changed();
+    });
     dialog.addEventListener('change', async () => {
         const asked = body();
         const nodes = [from, to].every(({ value }) => /^[1-9]/.test(value)) // a year that is being typed is 0002, 0020, 0202

@@ -5,6 +5,7 @@ import { actionButton, cancelRuns, deleteJob, runJob, toggleJob } from './action
 import { editPage, jobApi, jobPage, newPage, readPath, runPage } from './address.js';
 import { ApiError, get, request } from './api.js';
 import { Cells } from './cells.js';
+import { pipelinePage } from './chain-links.js';
 import { setRefusal } from './cluster.js';
 import { agoNode, countIn } from './counting.js';
 import { masked } from './definition.js';
@@ -63,15 +64,16 @@ class Job extends Page {
     #readAddress() {
         const given = new URLSearchParams(location.search);
         this.group = given.get('group');
-        this.chainRunId = given.get('chain');
-        this.tab = TABS.includes(given.get('tab')) ? given.get('tab') : TABS[0];
+        this.tab = TABS.includes(given.get('tab')) ? given.get('tab') : given.has('backfill') ? 'backfills' : TABS[0];
+        if (this.tab === 'chain') { // it has a page of its own
+            location.replace(prefixed(pipelinePage({ job: this.name, run: given.get('chain'), step: this.name })));
+        }
         this.rangeText = given.get('range') ?? '';
     }
 
     #address(changed) {
-        const { tab, rangeText, group, chainRunId } = { tab: this.tab, rangeText: this.rangeText, group: this.group, chainRunId: this.chainRunId, ...changed };
-        const query = new URLSearchParams(Object.entries({ tab: tab === TABS[0] ? '' : tab, range: rangeText, group: group ?? '',
-            chain: tab === 'chain' ? chainRunId : '' }).filter(([, value]) => value));
+        const { tab, rangeText, group } = { tab: this.tab, rangeText: this.rangeText, group: this.group, ...changed };
+        const query = new URLSearchParams(Object.entries({ tab: tab === TABS[0] ? '' : tab, range: rangeText, group: group ?? '' }).filter(([, value]) => value));
         return [jobPage(this.name), query.toString()].filter(Boolean).join('?');
     }
 
@@ -80,25 +82,24 @@ class Job extends Page {
         history.pushState(null, '', prefixed(this.#address(changed)));
         this.#readAddress();
         this.#draw();
-        if (['chain', 'changes', ...LOADED_TABS].includes(changed.tab)) {
+        if (['changes', ...LOADED_TABS].includes(changed.tab)) {
             this.reload();
         }
     }
 
     async read(signal) {
-        const [job, executions, schedule, missed, chain, revisions, isSecret, loadedTab, pending] = await Promise.all([
+        const [job, executions, schedule, missed, revisions, isSecret, loadedTab, pending] = await Promise.all([
             get(jobApi(this.name), { signal }),
             get(`${jobApi(this.name, 'executions')}?_end=${HISTORY}&output_size_limit=0`, { signal }),
             get(`${jobApi(this.name, 'schedule')}?count=${FIRINGS}`, { signal }),
             get(`${jobApi(this.name, 'missed')}?_end=${MISSED}`, { signal }),
-            this.tab === 'chain' ? this.#readChain(signal) : this.chain ?? null,
             this.tab === 'changes' ? this.#readRevisions(signal) : this.revisions ?? null,
             this.isSecret ?? Promise.all(['/v1/executors', '/v1/processors'].map((url) => installed(url, signal))).then((offers) => secretKeysOf(offers.flat())),
             LOADED_TABS.includes(this.tab) ? this.#readTab(this.tab, signal) : null,
             this.#readPending(signal),
             loadJobFields(signal),
         ]);
-        return { job, executions, schedule, missed, chain, revisions, isSecret, loadedTab, pending };
+        return { job, executions, schedule, missed, revisions, isSecret, loadedTab, pending };
     }
 
     /** The job's queued runs and running backfills. If they cannot be read, the last ones stay until the next poll. */
@@ -141,15 +142,6 @@ class Job extends Page {
         return get(`${jobApi(this.name, 'revisions')}?_end=${REVISIONS}`, { signal });
     }
 
-    async #readChain(signal) {
-        this.chainRuns ??= await import(`./chain-runs.js`); // backticks: not preloaded
-        const [chain, runs] = await Promise.all([get(jobApi(this.name, 'chain'), { signal }), this.chainRuns.readChainRuns(this.name, this.chainRunId, signal)]);
-        if (runs.runs.some(({ state }) => state === 'running')) {
-            this.reloadSoon(2000); // no event tells of a job that is skipped or leaves the queue
-        }
-        return { ...chain, ...runs };
-    }
-
     gone(failure) {
         if (failure.status !== 404 || (failure.kind && failure.kind !== 'job-not-found')) {
             return false;
@@ -179,9 +171,6 @@ class Job extends Page {
             if (type === 'job-deleted' && data?.name === this.name) {
                 this.#gone('job.gone');
                 return;
-            }
-            if (this.tab === 'chain' && this.chain?.jobs.some(({ name }) => name === (data?.job_name ?? data?.name))) {
-                this.reloadSoon(1000);
             }
             if (type === 'job' && data.name === this.name) {
                 applyJob(this.job, data);
@@ -253,7 +242,6 @@ class Job extends Page {
             history: el('div', {}, this.#buildHistory()),
             definition: el('div', { class: 'definition' }),
             changes: el('section', { class: 'panel', 'aria-labelledby': 'h-changes' }),
-            chain: el('div', { class: 'chain-panes' }),
             ...Object.fromEntries(LOADED_TABS.map((tab) => [tab, el('section', { class: 'panel', 'aria-labelledby': `h-${tab}` })])),
         };
         this.about = el('div', { class: 'job-about' });
@@ -355,12 +343,12 @@ class Job extends Page {
 
     #drawTabs() {
         const { job } = this;
-        const offered = { backfills: canBackfill(job), deliveries: Boolean(job.hook) };
+        const offered = { chain: Boolean(job.parent_job || job.needs || job.dependent_jobs?.length), backfills: canBackfill(job), deliveries: Boolean(job.hook) };
         const tabs = TABS.filter((tab) => tab === this.tab || offered[tab] !== false);
         setChildren(this.tabs, `${tabs} ${this.#address({})}`, () => tabs.map((tab) => el('a', {
-            href: this.#address({ tab }), 'aria-current': tab === this.tab ? 'page' : null,
+            href: tab === 'chain' ? pipelinePage({ job: this.name, step: this.name }) : this.#address({ tab }), 'aria-current': tab === this.tab ? 'page' : null,
             on: { click: (event) => {
-                if (!event.ctrlKey && !event.metaKey && !event.shiftKey) {
+                if (tab !== 'chain' && !event.ctrlKey && !event.metaKey && !event.shiftKey) {
                     event.preventDefault();
                     this.#go({ tab });
                     this.tabs.querySelector('[aria-current=page]').focus();
@@ -375,11 +363,6 @@ class Job extends Page {
         } else if (this.tab === this.loadedTab?.tab) {
             const { rows, view } = this.loadedTab;
             setChildren(this.panes[this.tab], JSON.stringify(rows), () => view(job, rows, () => this.reload()));
-        } else if (this.tab === 'chain' && this.chain) {
-            this.chainRuns.drawChainTab(this.panes.chain, this.chain, {
-                job: this.name, mayRun: !roleRefusal('run', job), reload: () => this.reload(),
-                address: (chainRunId) => this.#address({ chainRunId }), select: (chainRunId) => this.#go({ tab: 'chain', chainRunId }),
-            });
         }
     }
 

@@ -57,6 +57,18 @@ export function runForm(declared, initial, start) {
     return { node: el('div', { class: 'run-form' }, rows.map(({ node }) => node), refusal), send };
 }
 
+/**
+ * Only the fields of the parameters, for another dialog.
+ * @param {Record<string, Parameter>} declared
+ */
+export function parameterFields(declared) {
+    const rows = Object.entries(declared).map(([name, parameter]) => ({ name, ...parameterRow(name, parameter) }));
+    return {
+        node: el('div', { class: 'run-form', hidden: rows.length === 0 }, rows.map(({ node }) => node)),
+        read: () => Object.fromEntries(rows.map(({ name, read }) => [name, read()])),
+    };
+}
+
 /** @param {string} message continues the name of a field */
 function sentence(message) {
     return `${say('run.form.value')} ${message}.`;

@@ -3,6 +3,7 @@
 import { actionButton, cancelRun, runJob, settleRun } from './actions.js';
 import { jobApi, jobPage, readPath, runPage } from './address.js';
 import { ApiError, get } from './api.js';
+import { pipelinePage, resumeLink } from './chain-links.js';
 import { setRefusal } from './cluster.js';
 import { countIn } from './counting.js';
 import { fact } from './definition-view.js';
@@ -23,6 +24,7 @@ import { number, say, sayCount } from './words.js';
 
 const EXECUTIONS = 1000; // enough to find the run group of an old execution
 const DETAILS_EACH = 1000;
+const CHAIN_RUN_EACH = 5000;
 const PHASES = ['pulling', 'waiting-for-volume'];
 const LONG_VALUE = 200; // longer ones scroll
 const MOST_REASONS = 12;
@@ -33,6 +35,7 @@ const NEW_RUN_EACH = 150;
 class Run extends Page {
     #log = null;
     #detailsTimer = 0;
+    #resumeLink = null;
     #reasons = new Map(); // by failed execution; '' while it is loading
 
     prepare() {
@@ -48,7 +51,20 @@ class Run extends Page {
             get(`${jobApi(this.job, 'executions')}?_end=${EXECUTIONS}&output_size_limit=0`, { signal }),
             get(jobApi(this.job), { signal }),
         ]);
-        return { execution, executions, definition };
+        return { execution, executions, definition, resumable: await this.#isResumable(execution, signal) };
+    }
+
+    /** Whether it is a step that is still failed, in a chain run that has ended. */
+    async #isResumable({ chain_run: id, state, group }, signal) {
+        if (!id || state === 'success' || unfinished(state)) {
+            return false;
+        }
+        const { findChainRun, mayResume } = await import(`./chain-resume.js`);
+        const run = await findChainRun(id, signal);
+        if (run?.state === 'running') {
+            this.reloadSoon(CHAIN_RUN_EACH); // no event tells of its end
+        }
+        return run !== null && mayResume({ ...run, jobs: run.jobs.filter((step) => step.name === this.job && String(step.group) === String(group)) });
     }
 
     gone(failure) {
@@ -89,6 +105,9 @@ class Run extends Page {
             if (ends) {
                 this.#reasons.delete(data.id); // a lost one ends twice
                 this.#readResult();
+                if (this.execution.chain_run && data.state !== 'success') {
+                    this.reloadSoon(CHAIN_RUN_EACH);
+                }
             }
         }
         this.#draw();
@@ -136,8 +155,10 @@ class Run extends Page {
         this.cancelButton = actionButton('stop', say('action.cancelRun'), (button) => cancelRun(this.job, this.execution.id, button));
         this.settleButton = actionButton('stop', say('settle.go'), (button) => settleRun(this.job, this.execution.id, button));
         this.runButton = actionButton('run', say('action.runAgain'), (button) => this.#runAgain(button));
+        this.#resumeLink = resumeLink(this.execution.chain_run, this.job);
+        this.#resumeLink.classList.replace('small', 'primary');
         this.querySelector('.page-head').append(
-            el('div', { class: 'job-head' }, this.chip, el('div', { class: 'actions' }, this.cancelButton, this.settleButton, this.runButton)));
+            el('div', { class: 'job-head' }, this.chip, el('div', { class: 'actions' }, this.cancelButton, this.settleButton, this.#resumeLink, this.runButton)));
         this.facts = el('dl', { class: 'run-facts' });
         this.group = el('section', { class: 'panel attempts', 'aria-labelledby': 'h-attempts' });
         this.params = el('section', { class: 'panel facts run-values', 'aria-labelledby': 'h-params' });
@@ -167,7 +188,8 @@ class Run extends Page {
     async #runAgain(button) {
         const { chain_run: chainRun, trigger } = this.execution;
         if (chainRun && (trigger === 'dependent' || this.definition.parent_job || this.definition.needs)) {
-            await (await import(`./chain-resume.js`)).repeatStep(chainRun, this.job, button);
+            const { repeatStep } = await import(`./chain-resume.js`);
+            await repeatStep(chainRun, this.job, button, (warned) => warned || navigate(pipelinePage({ run: chainRun, step: this.job })));
             return;
         }
         const group = await runJob(this.definition, button, { params: this.execution.params, at: instantOf(this.execution) });
@@ -193,6 +215,7 @@ class Run extends Page {
         this.late.hidden = !endedLate(execution);
         this.cancelButton.hidden = !unfinished(execution.state);
         this.settleButton.hidden = execution.state !== 'lost';
+        this.#resumeLink.hidden = !this.resumable;
         setRefusal(this.runButton, runRefusal(this.definition));
         setRefusal(this.cancelButton, roleRefusal('run', this.definition));
         setRefusal(this.settleButton, roleRefusal('run', this.definition));
@@ -324,7 +347,7 @@ function factsOf(execution) {
         execution.first_node ? fact(say('run.firstNode'), bdi(execution.first_node)) : null,
         execution.wave ? fact(say('run.wave'), number(execution.wave)) : null,
         fact(say('run.trigger'), trigger),
-        execution.chain_run ? fact(say('chain.run'), el('a', { href: `${jobPage(execution.job_name)}?tab=chain&chain=${encodeURIComponent(execution.chain_run)}` }, say('chain.run.show'))) : null,
+        execution.chain_run ? fact(say('chain.run'), el('a', { href: pipelinePage({ run: execution.chain_run, step: execution.job_name }) }, say('chain.run.show'))) : null,
         execution.started_by ? fact(say('run.startedBy'), bdi(execution.started_by)) : null,
         execution.queued_at ? fact(say('run.queuedAt'), timeNode(instant(execution.queued_at))) : null,
         execution.cancelled_by ? fact(say('run.cancelledBy'), bdi(execution.cancelled_by)) : null,

@@ -156,7 +156,7 @@ class ApplicationsPageIT {
         api.delete("/v1/apps/pages/workers/new");
 
         visitor.open("/ui/jobs/pages-invoices?tab=chain");
-        assertThat(visitor.at(".chain-run")).containsText("its run is lost; settle it");
+        assertThat(visitor.at(".pipeline-step")).containsText("cancel --settle pages-invoices");
         visitor.photograph("chain-lost");
         String id = api.executions("pages-invoices").at("/0/id").asText();
         Assertions.assertThat(api.get(chainRuns).text()).contains("cancel --settle pages-invoices " + id);

@@ -12,6 +12,9 @@ import com.microsoft.playwright.options.AriaRole;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.DkronProcess;
 import io.dkron.tests.support.SharedServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,6 +22,7 @@ import java.util.List;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The tabs Backfills and Webhook of a job's page. */
@@ -54,10 +58,50 @@ class BackfillsTabIT {
         visitor.photograph("backfill-form");
         visitor.at("dialog button[type=submit]").click();
 
-        assertThat(visitor.at("[aria-labelledby=h-backfills] tbody tr")).containsText("Finished");
-        assertThat(visitor.at("[aria-labelledby=h-backfills] tbody tr")).containsText("2 of 3 succeeded");
+        assertThat(visitor.at(".backfill-list tbody tr")).containsText("Finished");
+        assertThat(visitor.at(".backfill-list tbody tr")).containsText("2 of 3 succeeded");
         visitor.findsItAccessible();
         visitor.photograph("backfills");
+        visitor.heardNoComplaint();
+    }
+
+    @Test
+    void theCalendarLeadsToAFailedDayAndRetriesItWithItsParameters(@TempDir Path files) throws IOException {
+        ObjectNode job = Api.shell(
+                "tab-days",
+                "0 0 2 * * *",
+                "echo $DKRON_SCHEDULED_DATE $DKRON_PARAM_REGION; test -e " + files + "/$DKRON_SCHEDULED_DATE");
+        job.put("timezone", "Asia/Tokyo")
+                .putObject("params")
+                .putObject("region")
+                .put("default", "emea");
+        save(job);
+        Files.createFile(files.resolve("2020-02-29"));
+        visitor.open("/ui/jobs/tab-days?tab=backfills")
+                .at("button:has-text('New backfill')")
+                .click();
+        visitor.page.getByLabel("First day").fill("2020-02-29");
+        visitor.page.getByLabel("Last day").fill("2020-03-02");
+        visitor.at("[data-field='params.region'] textarea").fill("<i>apac</i>");
+        visitor.page.keyboard().press("Tab");
+        assertThat(visitor.at("dialog [role=status]")).hasText("This starts 3 runs.");
+        visitor.at("dialog button[type=submit]").click();
+        assertThat(visitor.at(".month .is-failed")).hasText(new String[] {"1", "2"});
+        assertThat(visitor.at(".month .is-success")).hasText("29");
+
+        Files.createFile(files.resolve("2020-03-01"));
+        visitor.at("button:text-is('Retry')").first().click();
+        visitor.at("dialog button[type=submit]").click();
+        assertThat(visitor.at(".month .is-failed")).hasText(new String[] {"2"});
+        Assertions.assertThat(api.executions("tab-days").findValuesAsText("region"))
+                .hasSize(4)
+                .containsOnly("<i>apac</i>");
+
+        String id = api.get("/v1/jobs/tab-days/backfills").json().at("/1/id").asText();
+        visitor.open("/ui/jobs/tab-days?backfill=" + id);
+        visitor.page.getByLabel("Mar 1, 2020: 1 made up").click();
+        visitor.at("a.instant").click();
+        assertThat(visitor.at("dk-run .log")).containsText("2020-03-01 <i>apac</i>");
         visitor.heardNoComplaint();
     }
 
@@ -72,7 +116,7 @@ class BackfillsTabIT {
         api.post(path, """
                 {"from": "2020-01-01", "to": "2022-12-31", "chain": true, "parallel": 2, "params": {"rows": 5}}""");
         visitor.open("/ui/jobs/tab-repeat?tab=backfills");
-        Locator rows = visitor.at("[aria-labelledby=h-backfills] tbody tr");
+        Locator rows = visitor.at(".backfill-list tbody tr");
         assertThat(rows).containsText("Finished");
         visitor.at("text=Repeat failed runs").click();
         assertThat(visitor.at("dialog")).containsText("This starts 1 run");
@@ -106,7 +150,7 @@ class BackfillsTabIT {
         Assertions.assertThat(suspended).contains("\"waits_for\":[\"suspension\"]");
 
         visitor.open("/ui/jobs/tab-waits?tab=backfills");
-        Locator row = visitor.at("[aria-labelledby=h-backfills] tbody tr");
+        Locator row = visitor.at(".backfill-list tbody tr");
         assertThat(row).containsText("waits for a node");
 
         api.post(path + "/toggle");
@@ -142,7 +186,7 @@ class BackfillsTabIT {
         visitor.photograph("missed-run");
         visitor.at("dialog button[type=submit]").click();
 
-        assertThat(visitor.at("[aria-labelledby=h-backfills] tbody tr")).containsText("1 of 1 succeeded");
+        assertThat(visitor.at(".backfill-list tbody tr")).containsText("1 of 1 succeeded");
         visitor.at(".tabs >> text=History").click();
         assertThat(visitor.at(".missed li")).containsText("Made up later");
         assertThat(visitor.at(".missed :is(button, .is-missed)")).hasCount(0);

@@ -4,18 +4,20 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.microsoft.playwright.Locator;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The drawing of a chain run, the grid of chain runs, and several parents in the editor. */
+/** The page Pipelines, and several parents in the editor. */
 @ResourceLock(Chromium.ONE_AT_A_TIME)
 @ResourceLock(Site.USED)
 class ChainRunsPageIT {
@@ -36,6 +38,78 @@ class ChainRunsPageIT {
         jobs.save(job.setAll(Api.parse("{\"needs\":" + needs.replace('\'', '"') + "}")));
     }
 
+    private void select(String step) {
+        visitor.at(".flow-node[data-job=" + step + "]").click();
+        assertThat(visitor.at("#h-step")).hasText(step);
+    }
+
+    @Test
+    void aFailedStepShowsWhatItGotAndOffersResumeUntilItHasSucceeded(@TempDir Path files) throws IOException {
+        ObjectNode root =
+                Api.shell("offer-root", "@manually", "echo \"file=<b>$DKRON_PARAM_DAY</b>\" >> $DKRON_RESULT");
+        root.putObject("params").putObject("day").put("default", "monday");
+        jobs.save(root);
+        save(
+                "offer-load",
+                "echo \"got $DKRON_FROM_OFFER_ROOT_FILE\"; test -e " + files + "/mended",
+                "[{'job':'offer-root'}]");
+        visitor.open("/ui/pipelines?q=offer-load");
+        assertThat(visitor.at("td.c-last")).hasText("No chain run yet");
+        api.post("/v1/jobs/offer-root/run", "{\"params\":{\"day\":\"friday\"}}");
+        assertThat(visitor.at("td.c-last")).containsText("offer-load: failed");
+        assertThat(visitor.at("a.resume")).isVisible();
+
+        visitor.at(".run-strip a").click();
+        assertThat(visitor.at(".step-input dd")).hasText("<b>friday</b>");
+        assertThat(visitor.at(".log")).containsText("got <b>friday</b>");
+        String execution = visitor.at("text=Open execution").getAttribute("href");
+        select("offer-root");
+        assertThat(visitor.at(".step-params dd")).hasText("friday");
+        assertThat(visitor.at(".step-result dd")).hasText("<b>friday</b>");
+
+        String resume = visitor.open(execution).at("a.resume").getAttribute("href");
+        visitor.at("a.resume").click();
+        assertThat(visitor.at("dialog li")).hasText("offer-load");
+        Files.createFile(files.resolve("mended"));
+        visitor.at("dialog button[type=submit]").click();
+        assertThat(visitor.at(".chain-run .chip")).hasText("success");
+        assertThat(visitor.at(".log")).containsText("got <b>friday</b>");
+        assertThat(visitor.open(execution).at(".job-head .chip")).hasText("failed");
+        assertThat(visitor.at("a.resume")).isHidden();
+        visitor.open(resume);
+        assertThat(visitor.at(".notes")).containsText("Nothing is left to resume.");
+        visitor.heardNoComplaint();
+    }
+
+    @Test
+    void fortyStepsWithLongNamesFitOrZoom() {
+        String name = "wide_transform_the_invoices_of_all_european_regions_";
+        jobs.manual("constructor", "true");
+        jobs.manual(name + 1, "true");
+        save(name + 2, "true", "[{'job':'constructor'},{'job':'" + name + "1'}]");
+        for (int i = 3; i < 40; i++) {
+            save(name + i, "true", "[{'job':'" + name + Math.max(1, i - 6) + "'}]");
+        }
+        Locator cards = visitor.at(".flow-node");
+        String overflows = "node => node.scrollWidth > node.clientWidth || node.scrollHeight > node.clientHeight";
+        for (int width : List.of(390, 1440)) {
+            visitor.page.setViewportSize(width, 900);
+            visitor.open("/ui/pipelines?job=constructor");
+            assertThat(cards).hasCount(40);
+            Assertions.assertThat(cards.evaluateAll("all => all.some(" + overflows + ")"))
+                    .isEqualTo(false);
+            visitor.needsNoSidewaysScrolling();
+            visitor.at("button:text-is('Fit')").click();
+            Assertions.assertThat(visitor.at(".flow-frame").evaluate(overflows)).isEqualTo(false);
+            visitor.page.getByLabel("Zoom in").click();
+            select(name + 39);
+            Assertions.assertThat(visitor.at(".flow-frame").evaluate(overflows))
+                    .as("still zoomed in")
+                    .isEqualTo(true);
+        }
+        visitor.heardNoComplaint();
+    }
+
     @Test
     void aChainRunIsDrawnLiveAndResumed(@TempDir Path files) throws IOException {
         jobs.manual("flow-root", "true");
@@ -46,26 +120,27 @@ class ChainRunsPageIT {
         save("flow-join", "true", "[{'job':'flow-root'},{'job':'flow-slow'}]");
         save("flow-last", "true", "[{'job':'flow-join','on':'always'}]");
         visitor.open("/ui/jobs/flow-join?tab=chain");
-        assertThat(visitor.at(".chain .flow-node")).hasCount(4);
-        assertThat(visitor.at(".chain .flow text")).hasText("always");
+        assertThat(visitor.at(".flow-node")).hasCount(4);
+        assertThat(visitor.at(".flow text")).hasText("always");
 
         jobs.run("flow-root");
-        String chips = ".chain-run .flow-node .chip";
+        String chips = ".flow-state";
         assertThat(visitor.at(chips)).hasText(new String[] {"success", "running", "waiting", "waiting"});
-        assertThat(visitor.at(".chain-run .flow-node.self")).containsText("waits for flow-slow");
+        assertThat(visitor.at(".pipeline-step")).containsText("waits for flow-slow");
         Files.createFile(files.resolve("go"));
         assertThat(visitor.at(chips)).hasText(new String[] {"success", "failed", "not reached", "success"});
+        assertThat(visitor.at(".critical .step-name")).hasText(new String[] {"flow-root", "flow-slow", "flow-last"});
         visitor.findsItAccessible();
 
         Files.createFile(files.resolve("mended"));
         jobs.run("flow-root");
-        assertThat(visitor.at(".chain-grid .grid-cell.is-success")).hasCount(6);
-        visitor.at(".chain-grid thead a").last().click();
-        visitor.at(".chain-run button:text-is('Resume')").click();
+        assertThat(visitor.at(".chain-grid .state-square.is-success")).hasCount(6);
+        visitor.at(".run-strip a.is-failed").click();
+        visitor.at(".chain-run button:has-text('Resume')").click();
         visitor.at("dialog button:text-is('Resume')").click();
-        assertThat(visitor.at(".chain-grid .grid-cell.is-success")).hasCount(8);
+        assertThat(visitor.at(".chain-grid .state-square.is-success")).hasCount(8);
         visitor.page.reload();
-        assertThat(visitor.at(".chain-run .panel-head")).containsText("resumed once");
+        assertThat(visitor.at(".chain-run")).containsText("resumed once");
         visitor.heardNoComplaint();
     }
 
@@ -83,22 +158,23 @@ class ChainRunsPageIT {
 
         Files.createFile(files.resolve("go"));
         visitor.at("text=Show all of its jobs").click();
-        assertThat(visitor.at(".chain-run .panel-head .chip")).hasText("success");
+        assertThat(visitor.at(".chain-run .chip")).hasText("success");
         visitor.page.goBack();
         visitor.at(".job-head button:has-text('Run again')").click();
         assertThat(visitor.at("dialog")).containsText("The jobs below it run again too");
         visitor.photograph("again-follower");
         visitor.at("dialog button[type=submit]").click();
-        assertThat(visitor.at(".chain-run .panel-head")).containsText("resumed once");
+        assertThat(visitor.at(".chain-run")).containsText("resumed once");
 
-        visitor.at("button:text-is('Run again from a job')").click();
-        assertThat(visitor.at("dialog select")).hasValue("again-load");
-        visitor.at("dialog select").selectOption("again-last");
+        assertThat(visitor.at(".chain-run .chip")).hasText("success");
+        select("again-last");
+        visitor.at("text=Run again from here").click();
+        assertThat(visitor.at("dialog h2")).containsText("again-last");
         visitor.findsItAccessible();
         visitor.photograph("again-from");
         visitor.at("dialog button[type=submit]").click();
-        assertThat(visitor.at(".chain-run .panel-head")).containsText("resumed 2 times");
-        assertThat(visitor.at(".chain-run .panel-head .chip")).hasText("success");
+        assertThat(visitor.at(".chain-run")).containsText("resumed 2 times");
+        assertThat(visitor.at(".chain-run .chip")).hasText("success");
         Assertions.assertThat(files.resolve("loaded")).hasContent("7\n7");
         Assertions.assertThat(api.executions("again-root")).hasSize(1);
         Assertions.assertThat(api.executions("again-last")).hasSize(3);
@@ -112,15 +188,15 @@ class ChainRunsPageIT {
         save("branch-join", "true", "[{'job':'branch-root'},{'job':'branch-one'}]");
         jobs.run("branch-one");
         visitor.open("/ui/jobs/branch-join?tab=chain");
-        visitor.at("button:text-is('Run again from a job')").click();
-        assertThat(visitor.at("dialog option")).hasText(new String[] {"branch-one"});
-        visitor.at("dialog button:text-is('Cancel')").click();
+        assertThat(visitor.at(".chain-run .chip")).hasText("incomplete");
+        assertThat(visitor.at(".flow-state")).hasText(new String[] {"not in this run", "success", "not reached"});
+        assertThat(visitor.at("text=Run again from here")).hasCount(0);
 
-        visitor.at(".chain-run button:text-is('Resume')").click();
+        visitor.at(".chain-run button:has-text('Resume')").click();
         assertThat(visitor.at("dialog[open]")).containsText("starts at their common root");
         visitor.photograph("resume-root");
         visitor.at("dialog button:text-is('Resume')").click();
-        assertThat(visitor.at(".chain-run .flow-node .chip")).hasText(new String[] {"success", "success", "success"});
+        assertThat(visitor.at(".flow-state")).hasText(new String[] {"success", "success", "success"});
         visitor.heardNoComplaint();
     }
 

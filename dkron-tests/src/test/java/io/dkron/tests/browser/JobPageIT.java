@@ -380,17 +380,11 @@ class JobPageIT {
         jobs.save(Api.shell("chain-b", "", "true").put("parent_job", "chain-a"));
         jobs.save(Api.shell("chain-c", "", "exit 1").put("parent_job", "chain-b"));
         jobs.save(Api.shell("chain-d", "", "true").put("parent_job", "chain-b"));
-        visitor.open("/ui/jobs/chain-b?tab=chain");
-        assertThat(visitor.at(".chain-node")).hasCount(4);
-        assertThat(visitor.at(".chain-node.self")).containsText("chain-b");
-        assertThat(visitor.at(".chain-node .strong").first()).hasText("chain-a");
-        assertThat(visitor.at("li:has(> .chain-node[aria-current]) .chain-node:not(.self)"))
-                .hasCount(2);
-        visitor.findsItAccessible();
-        visitor.at(".chain-node.self").focus();
-        visitor.page.keyboard().press("ArrowRight");
-        visitor.page.keyboard().press("ArrowDown");
-        visitor.page.keyboard().press("Enter");
+        visitor.open("/ui/jobs/chain-b").at(".tabs >> text=Pipeline").click();
+        assertThat(visitor.at(".flow-node")).hasCount(4);
+        assertThat(visitor.at(".flow-node[aria-current=true]")).containsText("chain-b");
+        visitor.at(".flow-node[data-job=chain-d]").press("Enter");
+        visitor.at("#h-step a:has-text('chain-d')").click();
         assertThat(visitor.at("h1")).hasText("chain-d");
 
         visitor.open("/ui/jobs/chain-b");
@@ -402,33 +396,6 @@ class JobPageIT {
         visitor.at("dialog button[type=submit]").click();
         assertThat(visitor.at("h1")).hasText("Jobs");
         assertThat(api.get("/v1/jobs/chain-d").status()).isEqualTo(404);
-        visitor.heardNoComplaint();
-    }
-
-    @Test
-    void theJobsAfterAFailedStepAreShownAsNotRun(@TempDir Path files) throws IOException {
-        Path broken = files.resolve("broken");
-        jobs.manual("step-0", "test ! -e " + broken);
-        jobs.save(Api.shell("step-1", "", "true").put("parent_job", "step-0"));
-        jobs.save(Api.shell("step-2", "", "true").put("parent_job", "step-1"));
-        visitor.open("/ui/jobs/step-0?tab=chain");
-        jobs.run("step-0");
-        assertThat(visitor.at(".chain-node .chip")).hasText(new String[] {"success", "success", "success"});
-        Files.createFile(broken);
-        jobs.run("step-0");
-        assertThat(visitor.at(".chain-node .chip")).hasText(new String[] {"failed", "not run", "not run"});
-        assertThat(visitor.at(".chain-node").last()).containsText("step-0 failed.");
-        visitor.findsItAccessible();
-
-        for (int i = 3; i < 55; i++) { // deeper than the nested list of the API
-            jobs.save(Api.shell("step-" + i, "", "true").put("parent_job", "step-" + (i - 1)));
-        }
-        visitor.page.setViewportSize(390, 844);
-        visitor.page.reload();
-        assertThat(visitor.at(".chain-node")).hasCount(55);
-        Locator last = visitor.at(".chain-node").last();
-        assertThat(last).containsText("not run");
-        assertThat(last.boundingBox().x + last.boundingBox().width).isLessThan(390);
         visitor.heardNoComplaint();
     }
 

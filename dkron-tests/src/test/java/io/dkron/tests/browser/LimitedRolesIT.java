@@ -3,6 +3,7 @@ package io.dkron.tests.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.LoginServer;
@@ -30,8 +31,38 @@ class LimitedRolesIT {
         JOBS.forEach(job -> LoginServer.dkron("", "job", "delete", job, "--yes"));
     }
 
+    private void logInAt(String page) {
+        visitor.open(page);
+        visitor.at("input[name=name]").fill("olga");
+        visitor.at("input[name=password]").fill("correct horse");
+        visitor.at(".login button[type=submit]").click();
+    }
+
     private Locator button(String label) {
         return visitor.at("button[aria-label='" + label + "']");
+    }
+
+    @Test
+    void aPipelineOffersOnlyTheStepsThatTheCallerMayRun(@TempDir Path files) throws IOException {
+        Files.writeString(
+                files.resolve("a.json"),
+                Api.shell("offer-theirs", "@manually", "false").toString());
+        ObjectNode mine = Api.shell("offer-mine", "", "true");
+        mine.putObject("metadata").put("team", "olga");
+        mine.putArray("needs").addObject().put("job", "offer-theirs").put("on", "always");
+        Files.writeString(files.resolve("b.json"), mine.toString());
+        assertThat(LoginServer.dkron("", "apply", "-f", files.toString()).exit())
+                .isZero();
+        LoginServer.dkron("", "job", "run", "offer-theirs", "--chain");
+        LoginServer.dkron("correct horse\n", "user", "add", "olga", "--role", "read", "--role", "run:team=olga");
+        logInAt("/ui/pipelines?job=offer-mine");
+
+        Locator offered = visitor.at(".chain-run button, .step-actions button");
+        assertThat(visitor.at(".chain-run .chip")).hasText("failed");
+        assertThat(offered).hasCount(0);
+        visitor.at(".flow-node[data-job=offer-mine]").click();
+        assertThat(offered).hasText("Run again from here");
+        assertThat(visitor.complaintsButRequests()).isEmpty();
     }
 
     @Test
@@ -44,10 +75,7 @@ class LimitedRolesIT {
         assertThat(LoginServer.dkron("", "apply", "-f", files.toString()).exit())
                 .isZero();
         LoginServer.dkron("correct horse\n", "user", "add", "olga", "--role", "read", "--role", "run:*-mine");
-        visitor.open("/ui/jobs?q=offer-");
-        visitor.at("input[name=name]").fill("olga");
-        visitor.at("input[name=password]").fill("correct horse");
-        visitor.at(".login button[type=submit]").click();
+        logInAt("/ui/jobs?q=offer-");
 
         assertThat(button("Run offer-mine now")).isEnabled();
         assertThat(button("Delete offer-mine")).isDisabled();

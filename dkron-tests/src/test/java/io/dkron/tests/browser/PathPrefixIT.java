@@ -90,7 +90,9 @@ class PathPrefixIT {
             visitor.page.onRequest(request -> requests.add(request.url()));
             for (String page : List.of(
                     "",
-                    "jobs/parent?tab=chain",
+                    "jobs/parent",
+                    "pipelines",
+                    "pipelines?job=parent",
                     "jobs/parent/runs/" + run,
                     "jobs/parent/edit",
                     "calendars",

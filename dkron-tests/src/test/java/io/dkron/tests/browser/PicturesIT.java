@@ -65,13 +65,6 @@ class PicturesIT {
                 new Picture("job", job, ".log .line", 1280, 900, ColorScheme.LIGHT),
                 new Picture("execution", job + "/runs/" + failed, ".log .line", 1280, 900, ColorScheme.DARK),
                 new Picture(
-                        "chain",
-                        "/ui/jobs/" + Shop.CHAINED + "?tab=chain",
-                        ".chain-node",
-                        1280,
-                        810,
-                        ColorScheme.LIGHT),
-                new Picture(
                         "editor",
                         "/ui/jobs/" + Shop.RICH + "/edit",
                         ".group-schedule .next li",
@@ -79,7 +72,28 @@ class PicturesIT {
                         880,
                         ColorScheme.LIGHT),
                 new Picture("cluster", "/ui/cluster", "table.members tbody tr", 1280, 960, ColorScheme.DARK),
-                new Picture("phone", "/ui/", "[aria-label^='Start delay of'] canvas", 390, 844, ColorScheme.DARK));
+                new Picture("phone", "/ui/", "[aria-label^='Start delay of'] canvas", 390, 844, ColorScheme.DARK),
+                new Picture(
+                        "pipeline",
+                        "/ui/pipelines?job=close-day",
+                        ".page:has(.chain-run .chip.is-failed) .log .line",
+                        1280,
+                        920,
+                        ColorScheme.LIGHT));
+    }
+
+    /** The shop's past has no chain runs. The pauses give the timeline its bars. */
+    private static void startPipeline(Jobs jobs) {
+        jobs.manual("close-day", "sleep 1");
+        jobs.save(Api.shell("export-orders", "", "sleep 2; echo rows=18220 >> $DKRON_RESULT")
+                .put("parent_job", "close-day"));
+        jobs.save(Api.shell("export-refunds", "", "sleep 1; echo rows=312 >> $DKRON_RESULT")
+                .put("parent_job", "close-day"));
+        jobs.save(Api.shell(
+                        "book-revenue", "", "echo booking 18,532 rows; sleep 1; echo 'ERROR: no rate for CHF'; exit 1")
+                .setAll(Api.parse("{\"needs\":[{\"job\":\"export-orders\"},{\"job\":\"export-refunds\"}]}")));
+        jobs.save(Api.shell("mail-figures", "", "true").put("parent_job", "book-revenue"));
+        jobs.run("close-day");
     }
 
     @Test
@@ -92,7 +106,11 @@ class PicturesIT {
             String url = OF_THE_COMPANY.contains(picture.name())
                     ? Company.get().server().url()
                     : Site.get().follower().url();
-            try (Visitor visitor = new Visitor(url, picture.width(), picture.colours(), "Europe/Berlin")) {
+            try (Jobs jobs = new Jobs(api);
+                    Visitor visitor = new Visitor(url, picture.width(), picture.colours(), "Europe/Berlin")) {
+                if (picture.name().equals("pipeline")) {
+                    startPipeline(jobs);
+                }
                 visitor.page.setViewportSize(picture.width(), picture.height());
                 visitor.open(picture.page());
                 assertThat(visitor.at(picture.ready()).first()).isVisible();

@@ -89,6 +89,7 @@ class WeightIT {
         "/ui/runs, .run-results",
         "/ui/jobs, table.jobs tbody tr:nth-child(50)",
         "/ui/reports, [aria-labelledby=h-duration] canvas",
+        "/ui/pipelines?job=crowd-00007, .flow-node",
         "/ui/cluster, table.members tbody tr:nth-child(100)",
         "/ui/jobs/crowd-00007, .firings li",
         "/ui/jobs/crowd-00007/edit, .group-schedule .next li"
@@ -112,6 +113,8 @@ class WeightIT {
                     painted(visitor),
                     visitor.page.evaluate("document.querySelectorAll('*').length"));
             assertThat(transfer.bytes()).isBetween(10_000L, (long) MOST_BYTES);
+            assertThat(visitor.page.evaluate("performance.getEntries().some(each => each.name.endsWith('/dagre.js'))"))
+                    .isEqualTo(path.startsWith("/ui/pipelines"));
         }
     }
 

@@ -57,7 +57,7 @@ public class Assets {
             String name = wordsModule(language);
             files.put(name, Asset.of(name, module.getBytes(StandardCharsets.UTF_8)));
         }
-        ChartLibrary.files()
+        BrowserLibraries.files()
                 .forEach((name, text) -> files.put(name, Asset.of(name, text.getBytes(StandardCharsets.UTF_8))));
         hash = hashOf(files);
         for (Route.Page page : Route.Page.values()) {

@@ -33,6 +33,11 @@ public record NavigationEntry(Group group, Page page, String path, String icon) 
                     Group.MAIN, Page.ALERTS, "alerts", "M4 7a4 4 0 0 1 8 0v2.5l1.5 2h-11l1.5-2zM6.8 13.8h2.4"),
             new NavigationEntry(
                     Group.RESOURCES,
+                    Page.PIPELINES,
+                    "pipelines",
+                    "M1.5 6h4v4h-4zM10.5 2h4v4h-4zM10.5 10h4v4h-4zM5.5 8H8M10.5 4H8v8h2.5"),
+            new NavigationEntry(
+                    Group.RESOURCES,
                     Page.QUEUE,
                     "queue",
                     "M4 2.5h8M4 13.5h8M5 2.5v2L8 8l-3 3.5v2M11 2.5v2L8 8l3 3.5v2"),

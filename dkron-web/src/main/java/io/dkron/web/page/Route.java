@@ -28,6 +28,7 @@ public record Route(Page page, String job, String run) {
         EDITOR("editor"),
         ALERTS("alerts"),
         MEMBERS("members"),
+        PIPELINES("pipelines"),
         QUEUE("queue"),
         CALENDARS("calendars"),
         REPORTS("reports"),

@@ -47,10 +47,16 @@ class AssetsTest {
 
     @Test
     void theChartLibraryIsServedAsAModule() {
-        assertThat(ChartLibrary.files().get("lib/uplot.js"))
+        assertThat(BrowserLibraries.files().get("lib/uplot.js"))
                 .contains("var uPlot=")
                 .endsWith("export default uPlot;\n");
-        assertThat(ChartLibrary.files().get("lib/uplot.css")).contains(".u-over");
+        assertThat(BrowserLibraries.files().get("lib/uplot.css")).contains(".u-over");
+    }
+
+    @Test
+    void theLayoutLibraryKeepsItsLicenceNotice() {
+        assertThat(BrowserLibraries.files().get("lib/dagre.js"))
+                .contains("Chris Pettitt", "Permission is hereby granted");
     }
 
     @Test

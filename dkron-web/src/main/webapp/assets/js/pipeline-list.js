@@ -1,0 +1,88 @@
+// All pipelines, each with its recent chain runs.
+
+import { request } from './api.js';
+import { pipelinePage, resumeLink } from './chain-links.js';
+import { mayResume } from './chain-resume.js';
+import { bdi, el, setChildren, timeNode } from './dom.js';
+import { keepFocus } from './focus.js';
+import { ListPage, emptyState, queryOf } from './list-page.js';
+import { table } from './panels.js';
+import { notableRun, notableStep, rootsOf } from './pipeline-model.js';
+import { pipelineName, readRuns, runStrip, took } from './pipeline-runs.js';
+import { chip, statusWord } from './status.js';
+import { live } from './stream.js';
+import { instant } from './time.js';
+import { say, sayCount } from './words.js';
+
+/**
+ * @typedef {import('./pipeline-model.js').Pipeline} Pipeline
+ * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
+ * @typedef {{pipeline: Pipeline, runs: ChainRun[], last?: ChainRun, resumable: boolean}} Row
+ */
+
+const COLUMNS = ['name', 'last', 'recent', 'actions'];
+const RUNS = 10;
+const REFRESH_INTERVAL = 5000;
+
+export class PipelineListPage extends ListPage {
+    /** @type {Map<string, Row>} by the pipeline as JSON. Chain runs are costly to read, so these stay until an event names one of their jobs */
+    #idle = new Map();
+    /** @type {Set<string>} jobs with events since the last read began */
+    #touched = new Set();
+
+    prepare() {
+        this.startList('pipelines', ['q'], [this.searchField('q', say('pipelines.search'))]);
+        live.addEventListener('stale', () => this.#idle.clear());
+    }
+
+    /** @param {AbortSignal} signal */
+    async read(signal) {
+        this.#idle.forEach(({ pipeline }, key) => pipeline.jobs.some(({ name }) => this.#touched.has(name)) && this.#idle.delete(key));
+        this.#touched.clear();
+        const { data, response } = await request(`/v1/pipelines?${queryOf({ search: this.filter.q, ...this.rows })}`, { signal });
+        const rows = await Promise.all(data.map((/** @type {Pipeline} */ pipeline) => this.#idle.get(JSON.stringify(pipeline)) ?? readRow(pipeline, signal)));
+        return { rows, total: Number(response.headers.get('X-Total-Count')) };
+    }
+
+    /** @param {{data?: {job_name?: string, name?: string}}[]} list */
+    events(list = []) {
+        list.forEach(({ data }) => this.#touched.add(data?.job_name ?? data?.name ?? ''));
+        this.reloadSoon(REFRESH_INTERVAL);
+    }
+
+    /** @param {{rows: Row[], total: number}} data */
+    show({ rows, total }) {
+        this.#idle = new Map(rows.filter(({ runs }) => runs.every(({ state }) => state !== 'running')).map((each) => [JSON.stringify(each.pipeline), each]));
+        if (this.#idle.size < rows.length) {
+            this.reloadSoon(REFRESH_INTERVAL); // no event tells of the end of a chain run
+        }
+        if (this.showList(total)) {
+            keepFocus();
+            setChildren(this.body, JSON.stringify([rows, this.filtered]), () => (total === 0
+                ? emptyState(say(this.filtered ? 'pipelines.noMatch' : 'pipelines.none'), say('pipelines.usage'))
+                : el('div', { class: 'panel listing' }, table('pipelines', say('pipelines.title'), COLUMNS, 'pipelines.column', el('tbody', { role: 'rowgroup' }, rows.map(row))))));
+        }
+    }
+}
+
+/** @param {Pipeline} pipeline @param {AbortSignal} signal @returns {Promise<Row>} */
+async function readRow(pipeline, signal) {
+    const runs = await readRuns(pipeline.jobs[0].name, RUNS, signal);
+    const last = notableRun(pipeline, runs);
+    return { pipeline, runs, last, resumable: last !== undefined && await mayResume(last) };
+}
+
+/** @param {Row} row */
+function row({ pipeline, runs, last, resumable }) {
+    const job = pipeline.jobs[0].name;
+    const step = last && notableStep(last);
+    const cells = [
+        [el('a', { class: 'name', href: pipelinePage({ job }), 'data-focus': `pipeline ${job}` }, pipelineName(rootsOf(pipeline))),
+            el('span', { class: 'below' }, sayCount('jobs.count', pipeline.jobs.length))],
+        last ? [chip(last.state), ' ', timeNode(instant(last.at)), last.finished_at && el('span', { class: 'muted' }, ` \u00b7 ${took(last)}`),
+            step && el('span', { class: 'below' }, bdi(step.name), `: ${statusWord(step.state)}`)] : el('span', { class: 'muted' }, say('pipelines.noRun')),
+        last && runStrip(runs),
+        last && resumable && resumeLink(last.id),
+    ];
+    return el('tr', { role: 'row' }, cells.map((cell, i) => el('td', { role: 'cell', class: `c-${COLUMNS[i]}` }, cell)));
+}

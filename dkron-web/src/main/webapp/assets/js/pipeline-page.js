@@ -1,0 +1,150 @@
+// One pipeline: a chain run as graph and timeline, the selected step, and the recent chain runs.
+
+import { actionButton } from './actions.js';
+import { jobPage } from './address.js';
+import { get } from './api.js';
+import { pipelinePage } from './chain-links.js';
+import { confirmResume, findChainRun, mayResume, nullIfDeleted } from './chain-resume.js';
+import { el, setChildren, timeNode } from './dom.js';
+import { keepFocus } from './focus.js';
+import { emptyState } from './list-page.js';
+import { note } from './news.js';
+import { Page } from './page.js';
+import { PipelineGraph, loadDagre } from './pipeline-graph.js';
+import { notableRun, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
+import { pipelineName, readRuns, runGrid, runStrip, took } from './pipeline-runs.js';
+import { StepPanel, readDetails } from './pipeline-step.js';
+import { timeline } from './pipeline-timeline.js';
+import { prefixed } from './prefix.js';
+import { chip } from './status.js';
+import { instant } from './time.js';
+import { say, sayCount } from './words.js';
+
+/**
+ * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
+ * @typedef {import('./pipeline-model.js').Step} Step
+ * @typedef {{roots: string[], runs: ChainRun[], run: ChainRun|null, steps: Step[], details: import('./pipeline-step.js').Details,
+ *     resumable: boolean, dagre: unknown}} Data
+ */
+
+const RUNS = 20;
+
+export class PipelinePage extends Page {
+    /** @type {PipelineGraph|undefined} */
+    #graph;
+    /** @type {Set<string|undefined>} */
+    #names = new Set();
+    #step = new StepPanel();
+    #head = el('div', { class: 'chain-run' });
+    #split = el('div', { class: 'pipeline-split' });
+    #timeline = el('div');
+    #grid = el('div');
+    #view = el('div', { class: 'stack' }, this.#head, this.#split, this.#timeline, this.#grid);
+
+    prepare() {
+        this.prepend(el('p', { class: 'crumbs' }, el('a', { href: '/ui/pipelines' }, say('pipelines.title'))));
+        window.addEventListener('popstate', () => this.reload());
+        this.body.addEventListener('click', (event) => this.#follow(event));
+    }
+
+    /** A link to another step or chain run does not load the page again, so that the graph keeps its zoom. @param {MouseEvent} event */
+    async #follow(event) {
+        const link = /** @type {Element} */ (event.target).closest('a');
+        if (link?.pathname === prefixed('/ui/pipelines') && link.dataset.focus && !event.ctrlKey && !event.metaKey && !event.shiftKey) {
+            event.preventDefault();
+            history.pushState(null, '', location.pathname + link.search);
+            await this.reload();
+            if (new URLSearchParams(link.search).has('step')) {
+                this.#step.node.scrollIntoView({ block: 'nearest' });
+            }
+        }
+    }
+
+    /** @param {AbortSignal} signal @returns {Promise<Data|null>} null if it does not exist */
+    async read(signal) {
+        const given = Object.fromEntries(new URLSearchParams(location.search));
+        /** @type {ChainRun|null} */
+        const named = given.run ? await findChainRun(given.run, signal) : null;
+        const job = given.run ? (named?.jobs.find(({ name }) => name === given.step) ?? named?.jobs[0])?.name : given.job;
+        if (!job) {
+            return null;
+        }
+        const [found, recent, dagre] = await Promise.all([
+            get(`/v1/pipelines?job=${encodeURIComponent(job)}`, { signal }).catch(nullIfDeleted), readRuns(job, RUNS, signal).catch(nullIfDeleted), loadDagre()]);
+        const pipeline = found?.[0] ?? { jobs: [] };
+        const runs = recent ?? [];
+        const run = named ?? runs.find(({ jobs }) => jobs.some(({ name, state }) => name === given.step && state !== 'deferred')) ?? notableRun(pipeline, runs) ?? null;
+        const steps = stepsOf(pipeline, run);
+        const step = [given.step, run && notableStep(run)?.name, run?.jobs[0].name, job].flatMap((name) => steps.find((each) => each.name === name) ?? [])[0];
+        return step ? {
+            roots: found ? rootsOf(pipeline) : [job], runs, run, steps, dagre,
+            details: await readDetails(run, step, signal), resumable: run !== null && await mayResume(run),
+        } : null;
+    }
+
+    /** @param {{data?: {job_name?: string, name?: string}}[]} list */
+    events(list = []) {
+        if (list.some(({ data }) => this.#names.has(data?.job_name ?? data?.name))) {
+            this.reloadSoon();
+        }
+    }
+
+    /** @param {Data|null} data */
+    show(data) {
+        if (!data) {
+            this.body.replaceChildren(emptyState(say('pipelines.gone'), say('pipelines.gone.why')));
+            return;
+        }
+        const { roots, runs, run, steps, details, resumable } = data;
+        const selected = details.step.name;
+        const names = steps.map(({ name }) => name);
+        this.#names = new Set(names);
+        this.#graph ??= new PipelineGraph(data.dagre);
+        if (!this.#view.isConnected) {
+            this.#split.replaceChildren(this.#graph.node, this.#step.node);
+            this.body.replaceChildren(this.#view);
+        }
+        keepFocus();
+        setChildren(this.querySelector('h1'), String(roots), () => pipelineName(roots));
+        setChildren(this.#head, JSON.stringify([run, runs.map(({ id, state }) => id + state), resumable]),
+            () => (run ? this.#runHead(run, runs, resumable) : el('p', { class: 'muted' }, say(steps.length > 1 ? 'pipelines.noRun' : 'pipelines.usage'))));
+        this.#graph.show(steps, selected, (step) => prefixed(pipelinePage(run ? { run: run.id, step } : { job: step, step })));
+        this.#step.show(run, details, () => this.reload());
+        setChildren(this.#timeline, JSON.stringify([run, selected, run?.state === 'running' && Date.now()]), () => (run ? timeline(run, steps, selected) : []));
+        const scrolled = this.#grid.querySelector('.chain-grid')?.scrollLeft ?? 0;
+        setChildren(this.#grid, JSON.stringify([runs, names, run?.id]), () => (runs.length > 1 ? runGrid(runs, names, run?.id) : []));
+        this.#grid.querySelector('.chain-grid')?.scrollTo(scrolled, 0);
+        if ([run, ...runs].some((each) => each?.state === 'running')) {
+            this.reloadSoon(); // no event tells of a job that is skipped or leaves the queue
+        }
+        this.#resumeIfAsked(data);
+    }
+
+    /** @param {ChainRun} run @param {ChainRun[]} runs @param {boolean} resumable */
+    #runHead(run, runs, resumable) {
+        const resume = actionButton('run', say('chain.resume'), () => confirmResume(run, () => this.reload()));
+        resume.classList.add('primary');
+        resume.dataset.focus = 'resume';
+        const notes = [took(run), run.resumes > 0 && sayCount('chain.run.resumes', run.resumes),
+            run.backfill && el('a', { href: `${jobPage(run.root)}?backfill=${encodeURIComponent(run.backfill)}` }, say('trigger.backfill'))];
+        return [chip(run.state),
+            el('span', {}, say('chain.run'), ' ', say('chain.run.for'), ' ', timeNode(instant(run.at)),
+                el('span', { class: 'muted' }, notes.filter(Boolean).map((each) => [' \u00b7 ', each]))),
+            resumable ? resume : [], el('div', { class: 'recent-runs muted' }, say('chain.grid'), runStrip(runs, run.id)),
+            run.state === 'incomplete' ? el('p', { class: 'muted' }, say('pipelines.incomplete')) : []];
+    }
+
+    /** Takes `resume` out of the address, so that a reload does not ask again. @param {Data} data */
+    #resumeIfAsked({ run, resumable }) {
+        const address = new URL(location.href);
+        if (run && address.searchParams.has('resume')) {
+            address.searchParams.delete('resume');
+            history.replaceState(null, '', location.pathname + address.search);
+            if (resumable) {
+                confirmResume(run, () => this.reload());
+            } else {
+                note('failed', say({ running: 'chain.again.running', success: 'chain.resume.done' }[run.state] ?? 'chain.resume.nothing'));
+            }
+        }
+    }
+}

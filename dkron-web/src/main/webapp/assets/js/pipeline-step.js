@@ -1,0 +1,90 @@
+// The selected step of a chain run: its state, inputs, result and output.
+
+import { actionButton } from './actions.js';
+import { jobApi, jobPage, runPage } from './address.js';
+import { mayRun, readStep, repeatStep } from './chain-resume.js';
+import { bdi, el, longText, setChildren, timeNode } from './dom.js';
+import { LogView } from './log-view.js';
+import { wasReached } from './pipeline-model.js';
+import { took } from './pipeline-runs.js';
+import { chip, statusWord } from './status.js';
+import { plain } from './text.js';
+import { instant } from './time.js';
+import { number, say } from './words.js';
+
+/**
+ * @typedef {import('./pipeline-model.js').Step} Step
+ * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
+ * @typedef {Record<string, string>} Values
+ * @typedef {{id: string, state: string, node_name: string, attempt: number, params?: Values, result?: Values}} Execution
+ * @typedef {{step: Step, executions: Execution[], inputs: Record<string, Values>, repeatable: boolean}} Details
+ */
+
+const LONG_VALUE = 200;
+
+/** @param {ChainRun|null} run @param {Step} step @param {AbortSignal} signal @returns {Promise<Details>} */
+export async function readDetails(run, step, signal) {
+    const found = run && step.group ? await readStep(run.id, step.name, signal) : null;
+    return { step, executions: [], inputs: {}, ...found, repeatable: run?.state !== 'running' && wasReached(step) && await mayRun(step.name) };
+}
+
+export class StepPanel {
+    #facts = el('div');
+    #output = el('div', { class: 'step-output' });
+    /** @type {LogView|null} */
+    #log = null;
+    #chosen = ''; // the id of an execution
+    node = el('section', { class: 'panel pipeline-step', 'aria-labelledby': 'h-step' }, this.#facts, this.#output);
+
+    /** @param {ChainRun|null} run @param {Details} details @param {() => void} changed */
+    show(run, details, changed) {
+        const { step, executions, inputs, repeatable } = details;
+        const execution = executions.find(({ id }) => id === this.#chosen) ?? executions.findLast(({ state }) => state === step.state) ?? executions.at(-1);
+        const choose = (/** @type {string} */ id) => {
+            this.#chosen = id;
+            changed();
+        };
+        setChildren(this.#facts, JSON.stringify([run?.id, details, execution?.id]), () => [
+            el('div', { class: 'panel-head' }, el('h2', { id: 'h-step' }, el('a', { href: jobPage(step.name, step.group) }, bdi(step.name))), step.state && chip(step.state)),
+            el('div', { class: 'step-facts' }, summary(run, step, execution),
+                el('div', { class: 'step-actions' },
+                    run && repeatable && actionButton('run', say('chain.again'), (/** @type {HTMLElement} */ button) => repeatStep(run.id, step.name, button, changed)),
+                    execution && el('a', { class: 'button', href: runPage(step.name, execution.id) }, say('pipelines.execution')),
+                    executions.length > 1 && executionChoice(executions, execution, choose)),
+                values('params', say('run.params'), execution?.params),
+                Object.entries(inputs).map(([parent, result]) => values('input', [say('pipelines.inputFrom'), ' ', bdi(parent)], result)),
+                values('result', say('run.result'), execution?.result))]);
+        setChildren(this.#output, `${step.name} ${execution?.id}`, () => {
+            this.#log?.close();
+            this.#log = execution ? new LogView({ url: jobApi(step.name, 'executions', execution.id, 'output'), file: `${step.name}-${execution.id}.log`, state: execution.state }) : null;
+            return this.#log?.node ?? [];
+        });
+    }
+}
+
+/** @param {ChainRun|null} run @param {Step} step @param {Execution} [execution] */
+function summary(run, step, execution) {
+    const parents = step.needs.map(({ job, on = 'success' }) => (on === 'success' ? job : `${job} (${on})`));
+    return [
+        step.message && el('p', { class: 'step-message' }, bdi(step.message)),
+        run && !step.state && el('p', {}, say('pipelines.noPart.why')),
+        step.started_at && el('p', {}, say('run.started'), ' ', timeNode(instant(step.started_at)),
+            execution && [' ', say('on'), ' ', bdi(execution.node_name)], step.finished_at && ` \u00b7 ${took(step)}`),
+        parents.length > 0 && el('p', { class: 'muted' }, say('pipelines.after'), ' ', bdi(parents.join(step.join === 'any' ? ` ${say('chain.or')} ` : ', '))),
+        step.finished_at && !execution && el('p', { class: 'muted' }, say('pipelines.notKept')),
+    ];
+}
+
+/** @param {Execution[]} executions @param {Execution|undefined} shown @param {(id: string) => void} choose */
+function executionChoice(executions, shown, choose) {
+    const select = el('select', { 'aria-label': say('run.siblings'), 'data-focus': 'execution', on: { change: () => choose(select.value) } },
+        executions.map((each) => el('option', { value: each.id, selected: each === shown },
+            `${plain(each.node_name)}, ${say('run.attempt', number(each.attempt))}: ${statusWord(each.state)}`)));
+    return select;
+}
+
+/** @param {string} kind @param {unknown} title @param {Values} [entries] */
+function values(kind, title, entries) {
+    return entries && el('div', { class: `step-values step-${kind}` }, el('h3', {}, title), el('dl', { class: 'mono' },
+        Object.entries(entries).map(([key, value]) => [el('dt', {}, bdi(key)), el('dd', {}, longText(value, LONG_VALUE, say('pipelines.showAll')))])));
+}
