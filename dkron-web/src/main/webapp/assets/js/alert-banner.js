@@ -2,6 +2,7 @@
 
 import { jobPage, readPath } from './address.js';
 import { request } from './api.js';
+import { summarize } from './banners.js';
 import { bdi, el, setChildren } from './dom.js';
 import { formDialog } from './form-dialog.js';
 import { live } from './stream.js';
@@ -28,7 +29,8 @@ async function read() {
     [stale, reading] = [false, true];
     try {
         const { data, response } = await request(`/v1/alerts?open&_end=${READ}`);
-        [alerts, total] = [data, Number(response.headers.get('X-Total-Count'))];
+        alerts = data.filter(({ kind }) => kind !== 'suspend_after'); // shown as suspensions
+        total = Number(response.headers.get('X-Total-Count')) - (data.length - alerts.length);
         draw();
     } catch (failure) { // the page says that the server is away
         setTimeout(() => { stale ||= !failure.needsLogin; }, 10_000);
@@ -61,6 +63,7 @@ function draw() {
         total > 1 ? all(sayCount('alerts.more', total - 1)) : null,
         first.may_acknowledge && !isSeen(first) ? el('button', { type: 'button', class: 'button small', on: { click: () => acknowledge(first) } }, say('alerts.acknowledge')) : null,
     ]));
+    summarize(node.id, { look: first ? 'failed' : 'plain', words: sayCount('alerts.summary', total), lines: Math.min(total, 1) });
 }
 
 /** Asks for a note and a duration, and acknowledges the alerts. Returns the dialog. */

@@ -13,7 +13,7 @@ if (page === 'login') {
 } else if (await startAccount()) {
     startShell();
     import(`./suspension-banner.js`).then((banner) => banner.startSuspensions()); // backticks: not preloaded, so the page comes first
-    if (page !== 'alerts') {
+    if (page !== 'alerts' && page !== 'overview') { // these list the alerts themselves
         (await import('./alert-banner.js')).startAlerts();
     }
     if (document.querySelector('.page')) {

@@ -1,6 +1,7 @@
 // Lines above the pages that say which jobs are suspended, why, and until when.
 
 import { request } from './api.js';
+import { summarize } from './banners.js';
 import { bdi, el, setChildren } from './dom.js';
 import { live } from './stream.js';
 import { eachSecond } from './ticker.js';
@@ -9,12 +10,9 @@ import { say, sayCount } from './words.js';
 
 /** @typedef {{id: string, jobs: string, reason: string, until: string|null, by: string, automatic: boolean, job_count: number, may_resume: boolean}} Suspension */
 
-const SHOWN = 3;
-
 const node = el('section', { id: 'suspensions', class: 'banner suspensions' });
 /** @type {Suspension[]} */
 let suspensions = [];
-let expanded = false;
 let stale = true;
 let reading = false;
 
@@ -42,21 +40,14 @@ async function read() {
 }
 
 function draw() {
-    const shown = expanded ? suspensions : suspensions.slice(0, SHOWN);
-    const expand = () => {
-        expanded = true;
-        draw();
-    };
-    setChildren(node, JSON.stringify([shown, suspensions.length]), () => [
-        ...shown.map(line),
-        ...(shown.length < suspensions.length
-            ? [el('button', { type: 'button', class: 'button small', on: { click: expand } }, sayCount('suspensions.more', suspensions.length - shown.length))] : []),
-    ]);
+    setChildren(node, JSON.stringify(suspensions), () => suspensions.map(line));
     if (suspensions.length === 0) {
         node.remove();
     } else if (!node.isConnected) {
         document.getElementById('alerts')?.before(node);
     }
+    const words = suspensions.some(({ jobs }) => jobs === '*') ? say('suspensions.all') : sayCount('suspensions.summary', suspensions.length);
+    summarize(node.id, { look: 'waiting', words, lines: suspensions.length });
 }
 
 /** @param {Suspension} suspension */

@@ -136,6 +136,7 @@ class MaintenanceIT {
             visitor.needsNoSidewaysScrolling();
             visitor.photograph("maintenance-390");
 
+            visitor.at(".banners-toggle").click();
             banner.locator("button").click();
             visitor.at("dialog[open] button[type=submit]").click();
             assertThat(banner).hasCount(0);
