@@ -233,8 +233,11 @@ class Job extends Page {
         this.editLink = link('edit', editPage(this.name));
         this.readOnly = el('span', { class: 'muted' }, say('job.readOnly'));
         bind('e', 'keys.edit', () => !this.editLink.hidden && this.editLink.click());
+        const more = el('button', { type: 'button', class: 'button more-actions', 'aria-expanded': 'false', on: {
+            click: () => more.setAttribute('aria-expanded', String(more.getAttribute('aria-expanded') !== 'true')),
+        } }, say('job.actions'), icon('down'));
         this.head = el('div', { class: 'job-head' }, this.chip, this.off, this.readOnly,
-            el('div', { class: 'actions' }, this.runButton, this.cancelButton, this.editLink, this.toggleButton,
+            el('div', { class: 'actions' }, this.runButton, this.cancelButton, more, this.editLink, this.toggleButton,
                 may('edit') ? link('copy', newPage(this.name)) : null, save, this.deleteButton));
         this.querySelector('.page-head').append(this.head);
         this.tabs = el('nav', { class: 'tabs', 'aria-label': say('job.tabs') });
@@ -277,7 +280,7 @@ class Job extends Page {
         const table = el('section', { class: 'panel history-panel', 'aria-labelledby': 'h-history' },
             el('div', { class: 'panel-head' }, el('h2', { id: 'h-history' }, say('job.history')), this.shown, this.allRuns),
             el('div', { class: 'scrolls', tabindex: '0', role: 'region', 'aria-labelledby': 'h-history' }, this.table), this.none);
-        return [lines, el('div', { class: 'job-grid' }, table, this.output, el('div', { class: 'side' }, this.planned, this.notRun, this.facts))];
+        return el('div', { class: 'job-grid' }, table, this.output, lines, el('div', { class: 'side' }, this.planned, this.notRun, this.facts));
     }
 
     /** For a job that runs a method of an application. */

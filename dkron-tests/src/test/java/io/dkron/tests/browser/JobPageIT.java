@@ -325,6 +325,7 @@ class JobPageIT {
         jobs.run("one-drag");
         visitor.open("/ui/jobs/one-drag");
         assertThat(visitor.at(".time-line .result")).hasCount(1);
+        visitor.at(".time-line").scrollIntoViewIfNeeded();
         BoundingBox line = visitor.at(".time-line").boundingBox();
         double middle = line.y + line.height / 3;
         visitor.page.mouse().move(line.x + 10, middle);
