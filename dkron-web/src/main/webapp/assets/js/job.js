@@ -229,8 +229,8 @@ class Job extends Page {
                 navigate('/ui/jobs');
             }
         });
-        const link = (name, href) => el('a', { class: 'button', href }, icon(name), el('span', {}, say(`action.${name}`)));
-        this.editLink = link('edit', editPage(this.name));
+        const link = (name, words, href) => el('a', { class: 'button', href }, icon(name), el('span', {}, words));
+        this.editLink = link('edit', say('action.edit'), editPage(this.name));
         this.readOnly = el('span', { class: 'muted' }, say('job.readOnly'));
         bind('e', 'keys.edit', () => !this.editLink.hidden && this.editLink.click());
         const more = el('button', { type: 'button', class: 'button more-actions', 'aria-expanded': 'false', on: {
@@ -238,7 +238,7 @@ class Job extends Page {
         } }, say('job.actions'), icon('down'));
         this.head = el('div', { class: 'job-head' }, this.chip, this.off, this.readOnly,
             el('div', { class: 'actions' }, this.runButton, this.cancelButton, more, this.editLink, this.toggleButton,
-                may('edit') ? link('copy', newPage(this.name)) : null, save, this.deleteButton));
+                may('edit') ? link('copy', say('action.duplicate'), newPage(this.name)) : null, save, this.deleteButton));
         this.querySelector('.page-head').append(this.head);
         this.tabs = el('nav', { class: 'tabs', 'aria-label': say('job.tabs') });
         this.panes = {
@@ -386,7 +386,7 @@ class Job extends Page {
             || record.first.includes('.')) {
             return null;
         }
-        const button = actionButton('run', say('action.run'), async () => {
+        const button = actionButton('run', say('missed.makeUp'), async () => {
             if (await (await import(`./job-backfills.js`)).runMissed(job, record, button)) {
                 this.#go({ tab: 'backfills' });
             }

@@ -503,7 +503,7 @@ class EditorIT {
                         () -> visitor.at(".actions").getByText("Export").click())
                 .suggestedFilename();
         Assertions.assertThat(file).isEqualTo("new.json");
-        visitor.at(".actions").getByText("Copy").click();
+        visitor.at(".actions").getByText("Duplicate").click();
         assertThat(visitor.at("h1")).hasText("New job");
         assertThat(field("Command")).hasValue("true");
         assertThat(field("Name")).hasValue("");
