@@ -17,19 +17,21 @@ import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
 import { aboutNodes, metadataLinks } from './job-about.js';
 import { loadJobFields } from './job-fields.js';
+import { groupRows } from './job-history.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
+import { scheduleNodes } from './job-schedule.js';
 import { bind } from './keys.js';
 import { LogView } from './log-view.js';
 import { missedStatus, missedWords, shownStatus } from './missed.js';
 import { Page } from './page.js';
-import { applyExecution, applyJob, endedLate, groups, needsReload, putExecution, unfinished, waitsForWorker } from './patch.js';
+import { applyExecution, applyJob, groups, needsReload, putExecution, unfinished } from './patch.js';
 import { navigate, prefixed } from './prefix.js';
 import { RANGE_NAMES, goSpan, inRange, readRange } from './scale.js';
 import { chip, lookOf, setChip, statusIcon, statusWord, waitWords } from './status.js';
 import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
 import { TimeLine } from './time-line.js';
-import { dateWords, instant, knownZone, span, stamp, viewerZone } from './time.js';
+import { instant, span, stamp } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 const HISTORY = 200;
@@ -39,7 +41,6 @@ const REVISIONS = 50;
 const TABS = ['history', 'definition', 'changes', 'chain', 'backfills', 'deliveries'];
 const LOADED_TABS = ['backfills', 'deliveries']; // each has a module job-NAME.js with read() and view()
 const PENDING_INTERVAL = 3000;
-const SAME_INSTANT = 60 * 1000; // a run that starts this near to its instant needs no note of it
 const SHORTEST_LINE = 60 * 1000; // minimum length of the time line
 
 class Job extends Page {
@@ -311,7 +312,7 @@ class Job extends Page {
         this.#drawPending();
         this.#drawTabs();
         this.cells.show(job.recent ?? []);
-        this.#drawSchedule();
+        setChildren(this.planned, JSON.stringify([job.schedule, job.parent_job, job.needs, job.join, job.disabled, this.schedule]), () => scheduleNodes(job, this.schedule));
         setChildren(this.facts, JSON.stringify({ ...job, recent: 0, next: 0, status: 0 }), () => this.#summary());
         this.#drawMissed();
         this.#drawHistory();
@@ -395,18 +396,6 @@ class Job extends Page {
         return button;
     }
 
-    #drawSchedule() {
-        const { job, schedule } = this;
-        setChildren(this.planned, JSON.stringify([job.schedule, job.parent_job, job.needs, job.join, job.disabled, schedule]), () => [
-            el('div', { class: 'panel-head' }, el('h2', { id: 'h-schedule' }, say('job.schedule'))),
-            schedule.description && schedule.description !== job.schedule
-                ? el('p', { class: 'schedule-words strong' }, bdi(schedule.description)) : null,
-            el('p', {}, job.schedule ? bdi(job.schedule, { class: 'mono' }) : [say('schedule.after'), ' ', parentLinks(job)],
-                job.timezone ? el('span', { class: 'muted' }, ' \u00b7 ', bdi(job.timezone)) : null),
-            el('h3', { class: 'firings-title muted' }, say('job.next.title')), firings(job, schedule),
-        ].filter(Boolean));
-    }
-
     #drawHistory() {
         const now = Date.now();
         const range = readRange(this.rangeText, now);
@@ -426,7 +415,8 @@ class Job extends Page {
             if (focused) {
                 queueMicrotask(() => this.tbody.querySelector(`[data-id="${CSS.escape(focused)}"]`)?.focus());
             }
-            return list.flatMap((group) => this.#groupRows(group));
+            const view = { job: this.job, pointed: this.group, picked: this.#picked?.id, pick: (execution) => this.#pick(execution, true) };
+            return list.flatMap((group) => groupRows(group, view));
         });
     }
 
@@ -463,43 +453,6 @@ class Job extends Page {
         const own = range !== null && range.name === null;
         return [button('', say('range.all')), ...RANGE_NAMES.map((name) => button(name, say(`range.${name}`))),
             own ? el('span', { class: 'muted own-range' }, `${stamp(range.from, Date.now())} \u2013 ${stamp(range.to, Date.now())}`) : null].filter(Boolean);
-    }
-
-    #groupRows(group) {
-        const pointed = group.group === this.group;
-        if (group.members.length === 1) {
-            return [this.#executionRow(group.members[0], group, pointed, false)];
-        }
-        const good = group.members.filter((member) => member.state === 'success').length;
-        const nodes = new Set(group.members.map((member) => member.node_name)).size;
-        const took = group.finishedAt === null ? el('span', { 'data-since': group.startedAt }) : span(group.finishedAt - group.startedAt);
-        const head = el('tr', { class: `group ${pointed ? 'pointed' : ''}` },
-            el('th', { scope: 'row' }, timeNode(group.startedAt, this.job.timezone), instantNote(group, this.job.timezone)), el('td', {}, chip(group.status)), el('td', {}, took),
-            el('td', { colspan: '3', class: 'muted' }, sayCount('job.group', group.members.length, number(good), number(nodes))));
-        return [head, ...group.members.map((member) => this.#executionRow(member, group, false, true))];
-    }
-
-    #executionRow(execution, group, pointed, within) {
-        const started = instant(execution.started_at);
-        const ended = instant(execution.finished_at);
-        const took = ended === null ? el('span', { 'data-since': started }) : span(ended - started);
-        const picked = execution.id === this.#picked?.id;
-        const when = el('a', {
-            href: runPage(this.name, execution.id), 'data-id': execution.id, 'aria-current': picked ? 'true' : null,
-            on: { click: (event) => {
-                if (!event.ctrlKey && !event.metaKey && !event.shiftKey && !picked) {
-                    event.preventDefault();
-                    this.#pick(execution, true);
-                }
-            } },
-        }, timeNode(started, this.job.timezone));
-        return el('tr', { class: `${picked ? 'picked' : ''} ${pointed ? 'pointed' : ''} ${within ? 'within' : ''}` },
-            el('td', {}, when, within ? null : instantNote(group, this.job.timezone)),
-            el('td', {}, chip(execution.state), waitsForWorker(execution) ? el('div', { class: 'muted' }, say('job.unclaimed')) : null,
-                endedLate(execution) ? el('div', { class: 'muted', title: say('run.late') }, say('job.endedLate')) : null),
-            el('td', {}, took), el('td', {}, bdi(execution.node_name)),
-            el('td', { class: execution.attempt > 1 ? '' : 'muted' }, number(execution.attempt)),
-            el('td', { class: 'muted' }, triggerWord(execution.trigger)));
     }
 
     #pickGroup(group) {
@@ -588,37 +541,6 @@ function countsOf(job, shown) {
     const failed = states.filter((state) => state === 'failed' || state === 'lost').length;
     return shown === null ? say('job.counts', number(job.success_count), number(job.error_count))
         : say('job.counts', number(states.filter((state) => state === 'success').length), number(failed));
-}
-
-/** The instant that a group works for, unless its start tells it. */
-function instantNote({ members: [first], startedAt }, zone) {
-    const at = instant(first.at);
-    return at !== null && (first.backfill || Math.abs(startedAt - at) >= SAME_INSTANT)
-        ? el('span', { class: 'muted below' }, say('job.worksFor'), ' ', timeNode(at, zone)) : null;
-}
-
-/** The word for an execution's trigger. */
-export function triggerWord(trigger) {
-    const known = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook'];
-    return known.includes(trigger) ? say(`trigger.${trigger}`) : bdi(trigger ?? '');
-}
-
-function firings(job, schedule) {
-    if (job.disabled) {
-        return el('p', { class: 'muted' }, say('job.next.disabled'));
-    }
-    const next = schedule.next ?? [];
-    if (next.length === 0) {
-        return el('p', { class: 'muted' }, say('jobs.next.none'));
-    }
-    const other = job.timezone && knownZone(job.timezone) && job.timezone !== viewerZone();
-    return el('ol', { class: 'firings' }, next.map((firing) => {
-        const at = instant(firing.utc);
-        return el('li', {},
-            timeNode(at, job.timezone), other ? el('span', { class: 'muted' }, say('job.theirs', stamp(at, Date.now(), job.timezone))) : null,
-            el('span', { class: 'muted grow right', 'data-until': at }), firing.note ? el('span', { class: 'chip is-waiting', title: say(`firing.${firing.note}.why`) }, icon('clock'), say(`firing.${firing.note}`)) : null,
-            firing.moved_from ? el('span', { class: 'chip is-waiting' }, say('firing.moved', dateWords(firing.moved_from))) : null);
-    }));
 }
 
 /** Whether the job's schedule has past instants. */

@@ -1,0 +1,49 @@
+// The panel with a job's schedule and its upcoming runs.
+
+import { parentLinks } from './definition-view.js';
+import { bdi, el, timeNode } from './dom.js';
+import { icon } from './icons.js';
+import { dateWords, instant, knownZone, stamp, viewerZone } from './time.js';
+import { say } from './words.js';
+
+/**
+ * @typedef {{name: string, schedule: string, timezone: string, disabled: boolean}} Job
+ * @typedef {{description?: string, next?: {utc: string, note?: string, moved_from?: string}[]}} Schedule
+ */
+
+/**
+ * @param {Job} job
+ * @param {Schedule} schedule
+ */
+export function scheduleNodes(job, schedule) {
+    return [
+        el('div', { class: 'panel-head' }, el('h2', { id: 'h-schedule' }, say('job.schedule'))),
+        schedule.description && schedule.description !== job.schedule
+            ? el('p', { class: 'schedule-words strong' }, bdi(schedule.description)) : null,
+        el('p', {}, job.schedule ? bdi(job.schedule, { class: 'mono' }) : [say('schedule.after'), ' ', parentLinks(job)],
+            job.timezone ? el('span', { class: 'muted' }, ' \u00b7 ', bdi(job.timezone)) : null),
+        el('h3', { class: 'firings-title muted' }, say('job.next.title')), firings(job, schedule),
+    ].filter(Boolean);
+}
+
+/**
+ * @param {Job} job
+ * @param {Schedule} schedule
+ */
+function firings(job, schedule) {
+    if (job.disabled) {
+        return el('p', { class: 'muted' }, say('job.next.disabled'));
+    }
+    const next = schedule.next ?? [];
+    if (next.length === 0) {
+        return el('p', { class: 'muted' }, say('jobs.next.none'));
+    }
+    const other = job.timezone && knownZone(job.timezone) && job.timezone !== viewerZone();
+    return el('ol', { class: 'firings' }, next.map((firing) => {
+        const at = instant(firing.utc);
+        return el('li', {},
+            timeNode(at, job.timezone), other ? el('span', { class: 'muted' }, say('job.theirs', stamp(at, Date.now(), job.timezone))) : null,
+            el('span', { class: 'muted grow right', 'data-until': at }), firing.note ? el('span', { class: 'chip is-waiting', title: say(`firing.${firing.note}.why`) }, icon('clock'), say(`firing.${firing.note}`)) : null,
+            firing.moved_from ? el('span', { class: 'chip is-waiting' }, say('firing.moved', dateWords(firing.moved_from))) : null);
+    }));
+}
