@@ -2,21 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadWords } from './support.js';
-import { missedWords, shownStatus } from '../../main/webapp/assets/js/missed.js';
+import { missedWords } from '../../main/webapp/assets/js/missed.js';
 import { limitWords } from '../../main/webapp/assets/js/reason.js';
 
 loadWords();
-
-test('a job shows as missed until it runs, unless it fails, runs or is disabled', () => {
-    const job = { status: 'success', missed_count: 1, recent: [{ missed_after: 1 }] };
-    assert.equal(shownStatus(job), 'missed');
-    assert.equal(shownStatus({ status: '', missed_count: 1, recent: [] }), 'missed');
-    assert.equal(shownStatus({ ...job, recent: [{ missed_after: 1 }, {}] }), 'success');
-    assert.equal(shownStatus({ ...job, status: 'failed' }), 'failed');
-    assert.equal(shownStatus({ ...job, status: 'running' }), 'running');
-    assert.equal(shownStatus({ ...job, disabled: true }), 'success');
-    assert.equal(shownStatus({ status: '' }), '');
-});
 
 test('a miss has words, also for a reason of a later version', () => {
     assert.equal(missedWords({ reason: 'down', count: 2 }), '2 missed: no server was up');

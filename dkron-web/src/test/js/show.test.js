@@ -166,8 +166,8 @@ test('a list is its address', () => {
     assert.deepEqual(Object.entries(labelled.metadata), [['team', 'a&b'], ['__proto__', ''], ['x=]y', '1']]);
     assert.deepEqual(readList(listPage(labelled).slice('/ui/jobs'.length)), labelled);
     assert.equal(new URL(listApi(labelled), 'http://x').searchParams.get('metadata[team]'), 'a&b');
-    assert.equal(listApi(readList('')), '/v1/jobs?_start=0&_end=50&_sort=name&_order=ASC');
-    assert.equal(listApi(readList('?page=2&q=%26')), '/v1/jobs?_start=50&_end=100&_sort=name&_order=ASC&search=%26');
+    assert.equal(listApi(readList('')), '/v1/jobs?_start=0&_end=50&_sort=name&_order=ASC&explain');
+    assert.equal(listApi(readList('?page=2&q=%26')), '/v1/jobs?_start=50&_end=100&_sort=name&_order=ASC&search=%26&explain');
 });
 
 test('names are encoded in addresses and come back', () => {

@@ -3,7 +3,8 @@
 import { unprefixed } from './prefix.js';
 
 export const PAGE_SIZE = 50;
-export const STATUSES = ['success', 'failed', 'partially_failed', 'running', 'cancelled', 'untriggered'];
+export const STATUSES = ['success', 'failed', 'partially_failed', 'not_reached', 'missed', 'skipped', 'running', 'retrying', 'queued', 'waiting',
+    'suspended', 'quarantined', 'cancelled', 'expired', 'retired', 'untriggered'];
 export const SORTS = ['name', 'schedule', 'status', 'next', 'owner'];
 
 const part = encodeURIComponent;
@@ -107,11 +108,11 @@ export function listApi(state, size = PAGE_SIZE) {
     query.set('_order', state.down ? 'DESC' : 'ASC');
     for (const key of ['q', 'status', 'disabled', 'owner']) {
         if (state[key]) {
-            query.set(key === 'q' ? 'search' : key, state[key]);
+            query.set({ q: 'search', status: 'situation' }[key] ?? key, state[key]);
         }
     }
     setMetadata(query, state.metadata);
-    return `/v1/jobs?${query}`;
+    return `/v1/jobs?${query}&explain`;
 }
 
 function setMetadata(query, metadata) {

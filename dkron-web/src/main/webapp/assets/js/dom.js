@@ -1,5 +1,6 @@
 // Creates elements. Strings are always added as text, never as markup.
 
+import { icon } from './icons.js';
 import { prefixed } from './prefix.js';
 import { runs } from './text.js';
 import { everyZone, stamp } from './time.js';
@@ -44,6 +45,13 @@ export function longText(text, limit, showAll) {
     const all = el('button', { type: 'button', class: 'link', on: { click: () => holder.replaceChildren(bdi(text)) } }, showAll);
     holder.append(bdi(text.slice(0, limit)), '\u2026 ', all);
     return holder;
+}
+
+/** A button that flips its aria-expanded; a style sheet hides what it folds. */
+export function foldButton(look, words) {
+    const flip = () => button.setAttribute('aria-expanded', String(button.getAttribute('aria-expanded') !== 'true'));
+    const button = el('button', { type: 'button', class: `folds ${look}`, 'aria-expanded': 'false', on: { click: flip } }, words, icon('down'));
+    return button;
 }
 
 /** A time in the viewer's zone; other zones on hover. */

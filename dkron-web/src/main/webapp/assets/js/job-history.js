@@ -2,15 +2,18 @@
 
 import { runPage } from './address.js';
 import { bdi, el, timeNode } from './dom.js';
+import { roleRefusal } from './job-permissions.js';
 import { endedLate, waitsForWorker } from './patch.js';
-import { chip } from './status.js';
+import { resumeLinks } from './situation.js';
+import { chip, waitWords } from './status.js';
 import { instant, span } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 /**
  * @typedef {{id: string, state: string, node_name: string, attempt: number, trigger: string, started_at: string, finished_at: string,
  *     worker: string|undefined, details: object|undefined, at?: string, backfill?: string, chain_run?: string}} Execution
- * @typedef {{group: string, status: string, members: Execution[], startedAt: number, finishedAt: number|null}} Group
+ * @typedef {{group: string, status: string, members: Execution[], startedAt: number, finishedAt: number|null, resume?: HTMLElement[]}} Group
+ * @typedef {{trigger: string, queued_at: string, due_at: string, at?: string, backfill?: string, waits_for: string[]}} QueuedRun
  * @typedef {object} View
  * @property {{name: string, timezone: string}} job
  * @property {string|null} pointed the group that the address names
@@ -21,10 +24,44 @@ import { number, say, sayCount } from './words.js';
 const SAME_INSTANT = 60 * 1000; // a run that starts this near to its instant needs no note of it
 
 /**
+ * @param {QueuedRun[]} runs the first ones of the job in the queue
+ * @param {number} total
+ * @param {View['job']} job
+ */
+export function queuedRows(runs, total, { name, timezone }) {
+    const href = `/ui/queue?job=${encodeURIComponent(name)}`;
+    const rest = total - runs.length;
+    return [
+        rest > 0 ? el('tr', {}, el('td', { colspan: '6' }, el('a', { href }, sayCount('job.queued.more', rest)))) : [],
+        [...runs].reverse().map((run) => el('tr', { class: 'queued' },
+            el('td', {}, el('a', { href }, say('job.queued.since'), ' ', timeNode(instant(run.queued_at), timezone)),
+                instantNote({ members: [{ at: run.due_at, ...run }], startedAt: Number(instant(run.queued_at)) }, timezone)),
+            el('td', {}, chip('queued')),
+            el('td', { colspan: '3', class: 'muted waits' }, run.waits_for.length > 0 ? say('job.queued.waits', waitWords(run.waits_for)) : null),
+            el('td', { class: 'muted h-trigger' }, triggerWord(run.trigger)))),
+    ];
+}
+
+/**
+ * A failed step offers to resume its chain run, unless the job has run again in that.
+ * @param {Group[]} shown
+ * @param {Group[]} all newest first
+ * @param {View} view
+ */
+export function historyRows(shown, all, view) {
+    return shown.flatMap((group) => {
+        const id = group.members[0].chain_run;
+        const resumable = ['failed', 'partially_failed'].includes(group.status) && !roleRefusal('run', view.job)
+            && all.find(({ members }) => members[0].chain_run === id) === group;
+        return groupRows({ ...group, resume: resumeLinks(view.job.name, [{ chain_run: id, resumable }]) }, view);
+    });
+}
+
+/**
  * @param {Group} group
  * @param {View} view
  */
-export function groupRows(group, view) {
+function groupRows(group, view) {
     const pointed = group.group === view.pointed;
     if (group.members.length === 1) {
         return [executionRow(group.members[0], group, view)];
@@ -32,8 +69,9 @@ export function groupRows(group, view) {
     const good = group.members.filter((member) => member.state === 'success').length;
     const nodes = new Set(group.members.map((member) => member.node_name)).size;
     const took = group.finishedAt === null ? el('span', { 'data-since': group.startedAt }) : span(group.finishedAt - group.startedAt);
+    const idle = group.status === 'running' && !group.members.some((member) => member.state === 'running');
     const head = el('tr', { class: `group ${pointed ? 'pointed' : ''}` },
-        el('th', { scope: 'row' }, timeNode(group.startedAt, view.job.timezone), instantNote(group, view.job.timezone)), el('td', {}, chip(group.status)), el('td', {}, took),
+        el('th', { scope: 'row' }, timeNode(group.startedAt, view.job.timezone), instantNote(group, view.job.timezone)), el('td', {}, chip(idle ? 'waiting' : group.status), group.resume), el('td', {}, took),
         el('td', { colspan: '3', class: 'muted' }, sayCount('job.group', group.members.length, number(good), number(nodes))));
     return [head, ...group.members.map((member) => executionRow(member, group, view))];
 }
@@ -61,7 +99,7 @@ function executionRow(execution, group, view) {
     }, timeNode(started, view.job.timezone));
     return el('tr', { class: `${picked ? 'picked' : ''} ${pointed ? 'pointed' : ''} ${within ? 'within' : ''}` },
         el('td', {}, when, within ? null : instantNote(group, view.job.timezone)),
-        el('td', {}, chip(execution.state), waitsForWorker(execution) ? el('div', { class: 'muted' }, say('job.unclaimed')) : null,
+        el('td', {}, chip(execution.state), within ? null : group.resume, waitsForWorker(execution) ? el('div', { class: 'muted' }, say('job.unclaimed')) : null,
             endedLate(execution) ? el('div', { class: 'muted', title: say('run.late') }, say('job.endedLate')) : null),
         el('td', {}, took), el('td', {}, bdi(execution.node_name)),
         el('td', { class: execution.attempt > 1 ? '' : 'muted' }, number(execution.attempt)),
@@ -70,11 +108,11 @@ function executionRow(execution, group, view) {
 
 /**
  * The instant that a group works for, unless its start tells it.
- * @param {Group} group
+ * @param {{members: {at?: string, scheduled_at?: string, backfill?: string}[], startedAt: number}} group
  * @param {string} zone
  */
 function instantNote({ members: [first], startedAt }, zone) {
-    const at = instant(first.at);
+    const at = instant(first.at ?? first.scheduled_at);
     return at !== null && (first.backfill || Math.abs(startedAt - at) >= SAME_INSTANT)
         ? el('span', { class: 'muted below' }, say('job.worksFor'), ' ', timeNode(at, zone)) : null;
 }

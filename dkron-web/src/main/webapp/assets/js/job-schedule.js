@@ -1,5 +1,7 @@
 // The panel with a job's schedule and its upcoming runs.
 
+import { jobApi } from './address.js';
+import { get } from './api.js';
 import { parentLinks } from './definition-view.js';
 import { bdi, el, timeNode } from './dom.js';
 import { icon } from './icons.js';
@@ -7,36 +9,54 @@ import { dateWords, instant, knownZone, stamp, viewerZone } from './time.js';
 import { say } from './words.js';
 
 /**
- * @typedef {{name: string, schedule: string, timezone: string, disabled: boolean}} Job
+ * @typedef {{name: string, schedule: string, timezone: string, disabled: boolean, parent_job?: string}} Job
  * @typedef {{description?: string, next?: {utc: string, note?: string, moved_from?: string}[]}} Schedule
  */
+
+const UPCOMING = 10;
+
+/**
+ * The job's schedule with the runs that will really start: its own list ignores suspensions and jitter.
+ * @param {string} name
+ * @param {AbortSignal} signal
+ * @returns {Promise<Schedule>}
+ */
+export async function readSchedule(name, signal) {
+    /** @type {[Schedule, {upcoming: string[], reasons: {state: string}[]}|null]} */
+    const [schedule, situation] = await Promise.all([get(`${jobApi(name, 'schedule')}?count=${UPCOMING}`, { signal }),
+        get(`${jobApi(name, 'explain')}?upcoming=${UPCOMING}`, { signal }).catch((failure) => (failure.status === 404 ? null : Promise.reject(failure)))]); // 404: an older server
+    const notes = situation?.reasons.some(({ state }) => state === 'suspended') ? [] : schedule.next;
+    return situation ? { ...schedule, next: situation.upcoming.map((utc, i) => ({ ...notes?.[i], utc })) } : schedule;
+}
 
 /**
  * @param {Job} job
  * @param {Schedule} schedule
+ * @param {string} [nextMessage] of the situation
  */
-export function scheduleNodes(job, schedule) {
+export function scheduleNodes(job, schedule, nextMessage) {
     return [
         el('div', { class: 'panel-head' }, el('h2', { id: 'h-schedule' }, say('job.schedule'))),
         schedule.description && schedule.description !== job.schedule
             ? el('p', { class: 'schedule-words strong' }, bdi(schedule.description)) : null,
         el('p', {}, job.schedule ? bdi(job.schedule, { class: 'mono' }) : [say('schedule.after'), ' ', parentLinks(job)],
             job.timezone ? el('span', { class: 'muted' }, ' \u00b7 ', bdi(job.timezone)) : null),
-        el('h3', { class: 'firings-title muted' }, say('job.next.title')), firings(job, schedule),
+        el('h3', { class: 'firings-title muted' }, say('job.next.title')), firings(job, schedule, nextMessage),
     ].filter(Boolean);
 }
 
 /**
  * @param {Job} job
  * @param {Schedule} schedule
+ * @param {string} [nextMessage] of the situation
  */
-function firings(job, schedule) {
+function firings(job, schedule, nextMessage) {
     if (job.disabled) {
         return el('p', { class: 'muted' }, say('job.next.disabled'));
     }
     const next = schedule.next ?? [];
     if (next.length === 0) {
-        return el('p', { class: 'muted' }, say('jobs.next.none'));
+        return el('p', { class: 'muted' }, bdi(nextMessage ?? say('jobs.next.none')));
     }
     const other = job.timezone && knownZone(job.timezone) && job.timezone !== viewerZone();
     return el('ol', { class: 'firings' }, next.map((firing) => {

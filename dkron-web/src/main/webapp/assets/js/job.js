@@ -10,23 +10,25 @@ import { setRefusal } from './cluster.js';
 import { agoNode, countIn } from './counting.js';
 import { masked } from './definition.js';
 import { code, definitionView, fact, pairs, parentLinks } from './definition-view.js';
-import { bdi, el, setChildren, setText, timeNode } from './dom.js';
+import { bdi, el, foldButton, setChildren, setText, timeNode } from './dom.js';
 import { DurationChart, statusSeries, summary } from './duration-chart.js';
 import { exportJob } from './export.js';
 import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
 import { aboutNodes, metadataLinks } from './job-about.js';
 import { loadJobFields } from './job-fields.js';
-import { groupRows } from './job-history.js';
+import { historyRows, queuedRows } from './job-history.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
-import { scheduleNodes } from './job-schedule.js';
+import { readSchedule, scheduleNodes } from './job-schedule.js';
+import { SituationPanel } from './job-situation.js';
 import { bind } from './keys.js';
 import { LogView } from './log-view.js';
-import { missedStatus, missedWords, shownStatus } from './missed.js';
+import { missedStatus, missedWords } from './missed.js';
 import { Page } from './page.js';
 import { applyExecution, applyJob, groups, needsReload, putExecution, unfinished } from './patch.js';
 import { navigate, prefixed } from './prefix.js';
 import { RANGE_NAMES, goSpan, inRange, readRange } from './scale.js';
+import { situationOf } from './situation.js';
 import { chip, lookOf, setChip, statusIcon, statusWord, waitWords } from './status.js';
 import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
@@ -35,8 +37,8 @@ import { instant, span, stamp } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 const HISTORY = 200;
-const FIRINGS = 10;
 const MISSED = 20;
+const QUEUED = 3;
 const REVISIONS = 50;
 const TABS = ['history', 'definition', 'changes', 'chain', 'backfills', 'deliveries'];
 const LOADED_TABS = ['backfills', 'deliveries']; // each has a module job-NAME.js with read() and view()
@@ -92,7 +94,7 @@ class Job extends Page {
         const [job, executions, schedule, missed, revisions, isSecret, loadedTab, pending] = await Promise.all([
             get(jobApi(this.name), { signal }),
             get(`${jobApi(this.name, 'executions')}?_end=${HISTORY}&output_size_limit=0`, { signal }),
-            get(`${jobApi(this.name, 'schedule')}?count=${FIRINGS}`, { signal }),
+            readSchedule(this.name, signal),
             get(`${jobApi(this.name, 'missed')}?_end=${MISSED}`, { signal }),
             this.tab === 'changes' ? this.#readRevisions(signal) : this.revisions ?? null,
             this.isSecret ?? Promise.all(['/v1/executors', '/v1/processors'].map((url) => installed(url, signal))).then((offers) => secretKeysOf(offers.flat())),
@@ -103,22 +105,22 @@ class Job extends Page {
         return { job, executions, schedule, missed, revisions, isSecret, loadedTab, pending };
     }
 
-    /** The job's queued runs and running backfills. If they cannot be read, the last ones stay until the next poll. */
+    /** The job's situation, queued runs and running backfills. If they cannot be read, the last ones stay until the next poll. */
     async #readPending(signal) {
         const job = encodeURIComponent(this.name);
         this.#nextPoll = Infinity;
         try {
-            const [{ data, response }, backfills] = await Promise.all([
-                request(`/v1/queue?job=${job}&_end=1`, { signal }), get(`/v1/backfills?job=${job}&state=running`, { signal })]);
+            const [situation, { data: queue, response }, backfills] = await Promise.all([get(jobApi(this.name, 'explain'), { signal }),
+                request(`/v1/queue?job=${job}&_end=${QUEUED}`, { signal }), get(`/v1/backfills?job=${job}&state=running`, { signal })]);
             return {
-                queued: Number(response.headers.get('X-Total-Count')), waitsFor: data[0]?.waits_for ?? [],
+                situation, queue, queued: Number(response.headers.get('X-Total-Count')),
                 backfills: backfills.length, backfillWaitsFor: backfills.find((each) => each.waits_for?.length)?.waits_for,
             };
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
                 throw failure;
             }
-            return this.pending ?? { queued: 0, backfills: 0 };
+            return this.pending ?? { queue: [], queued: 0, backfills: 0 };
         } finally {
             this.#nextPoll = Date.now() + PENDING_INTERVAL;
         }
@@ -126,9 +128,12 @@ class Job extends Page {
 
     /** No event tells of the queue or of backfills. */
     async #pollPending() {
-        this.pending = await this.#readPending();
-        this.#drawPending();
-        this.#drawActions();
+        const before = this.pending;
+        const pending = await this.#readPending();
+        if (this.pending === before && JSON.stringify(pending) !== JSON.stringify(before)) { // a reload meanwhile has newer data
+            this.pending = pending;
+            this.#draw();
+        }
     }
 
     async #readTab(tab, signal) {
@@ -162,6 +167,11 @@ class Job extends Page {
                     this.#pollPending();
                 }
             });
+            document.addEventListener('dk-suspensions', () => this.#drawPending());
+            const at = instant(new URLSearchParams(location.search).get('at'));
+            if (at !== null) {
+                this.#askAbout(at);
+            }
         }
         this.#draw();
     }
@@ -184,7 +194,7 @@ class Job extends Page {
                     this.reloadSoon(1000);
                 }
                 touched = true;
-            } else if (type === 'missed' && data.name === this.name) {
+            } else if (type === 'maintenance' || (type === 'missed' && data.name === this.name) || (type === 'alert' && data.job === this.name)) {
                 this.reloadSoon(1000);
             }
         }
@@ -234,9 +244,7 @@ class Job extends Page {
         this.editLink = link('edit', say('action.edit'), editPage(this.name));
         this.readOnly = el('span', { class: 'muted' }, say('job.readOnly'));
         bind('e', 'keys.edit', () => !this.editLink.hidden && this.editLink.click());
-        const more = el('button', { type: 'button', class: 'button more-actions', 'aria-expanded': 'false', on: {
-            click: () => more.setAttribute('aria-expanded', String(more.getAttribute('aria-expanded') !== 'true')),
-        } }, say('job.actions'), icon('down'));
+        const more = foldButton('button more-actions', say('job.actions'));
         this.head = el('div', { class: 'job-head' }, this.chip, this.off, this.readOnly,
             el('div', { class: 'actions' }, this.runButton, this.cancelButton, more, this.editLink, this.toggleButton,
                 may('edit') ? link('copy', say('action.duplicate'), newPage(this.name)) : null, save, this.deleteButton));
@@ -250,7 +258,8 @@ class Job extends Page {
         };
         this.about = el('div', { class: 'job-about' });
         this.waiting = el('div', { class: 'job-waiting' });
-        this.body.append(this.about, this.waiting, this.tabs, ...Object.values(this.panes));
+        this.situationPanel = new SituationPanel(this.name, () => this.#askAbout(null));
+        this.body.append(this.situationPanel.node, this.about, this.waiting, this.tabs, ...Object.values(this.panes));
     }
 
     #buildHistory() {
@@ -302,8 +311,6 @@ class Job extends Page {
     #draw() {
         const { job } = this;
         setChildren(this.querySelector('h1'), job.displayname, () => bdi(job.displayname || this.name));
-        setChip(this.chip, this.missed.every((record) => record.made_up) ? job.status : shownStatus(job));
-        this.off.hidden = !job.disabled;
         setChildren(this.toggleButton, String(job.disabled), () => [icon(job.disabled ? 'enable' : 'disabled'),
             el('span', {}, say(job.disabled ? 'action.enable' : 'action.disable'))]);
         this.#drawActions();
@@ -312,7 +319,8 @@ class Job extends Page {
         this.#drawPending();
         this.#drawTabs();
         this.cells.show(job.recent ?? []);
-        setChildren(this.planned, JSON.stringify([job.schedule, job.parent_job, job.needs, job.join, job.disabled, this.schedule]), () => scheduleNodes(job, this.schedule));
+        const next = this.#situation().next_message;
+        setChildren(this.planned, JSON.stringify([job.schedule, job.parent_job, job.needs, job.join, job.disabled, this.schedule, next]), () => scheduleNodes(job, this.schedule, next));
         setChildren(this.facts, JSON.stringify({ ...job, recent: 0, next: 0, status: 0 }), () => this.#summary());
         this.#drawMissed();
         this.#drawHistory();
@@ -320,13 +328,22 @@ class Job extends Page {
         countIn(this, Date.now());
     }
 
+    #situation() {
+        return this.pending.situation ?? situationOf(this.job);
+    }
+
     #drawPending() {
-        const { queued, waitsFor, backfillWaitsFor } = this.pending;
-        const line = (text, href, words) => el('p', { class: 'banner' }, bdi(text), el('a', { href }, words));
-        setChildren(this.waiting, JSON.stringify(this.pending), () => [
-            queued > 0 ? line(sayCount('job.queued', queued, waitWords(waitsFor)), `/ui/queue?job=${encodeURIComponent(this.name)}`, say('job.queued.show')) : [],
-            backfillWaitsFor ? line(say('job.backfillWaits', waitWords(backfillWaitsFor)), `${jobPage(this.name)}?tab=backfills`, say('job.backfillWaits.show')) : [],
-        ]);
+        const { backfillWaitsFor } = this.pending;
+        const situation = this.#situation();
+        setChip(this.chip, situation.state);
+        this.off.hidden = !this.job.disabled || situation.state === 'disabled';
+        this.situationPanel.show(situation);
+        setChildren(this.waiting, String(backfillWaitsFor), () => (backfillWaitsFor ? el('p', { class: 'banner' },
+            bdi(say('job.backfillWaits', waitWords(backfillWaitsFor))), el('a', { href: `${jobPage(this.name)}?tab=backfills` }, say('job.backfillWaits.show'))) : []));
+    }
+
+    async #askAbout(at) {
+        (await import(`./job-instant.js`)).askAboutInstant(this.name, this.#situation(), at); // backticks: not preloaded
     }
 
     /** The status leaves out the runs for older instants. Those of a running backfill count as that backfill. */
@@ -403,20 +420,21 @@ class Job extends Page {
         const list = range === null ? all : all.filter((group) => inRange(range, group.startedAt));
         setText(this.counts, countsOf(this.job, range === null ? null : list));
         this.#drawLines(list, range, now);
-        this.table.hidden = list.length === 0;
-        this.none.hidden = list.length > 0;
+        const { queue, queued } = this.pending;
+        this.table.hidden = list.length + queue.length === 0;
+        this.none.hidden = !this.table.hidden;
         this.allRuns.hidden = this.executions.length < HISTORY;
         const empty = this.job.status ? 'job.history.noneKept' : 'job.history.none';
         setText(this.none, say(all.length ? 'job.history.noneInRange' : empty));
         setText(this.shown, range === null || all.length === 0 ? '' : say('job.history.some', number(list.length), number(all.length)));
-        const key = JSON.stringify([this.#picked?.id, this.group, list.map((group) => group.members.map((e) => [e.id, e.state, e.finished_at, e.worker]))]);
+        const key = JSON.stringify([this.#picked?.id, this.group, queue, queued, list.map((group) => group.members.map((e) => [e.id, e.state, e.finished_at, e.worker]))]);
         setChildren(this.tbody, key, () => {
             const focused = this.tbody.contains(document.activeElement) ? document.activeElement.dataset.id : null;
             if (focused) {
                 queueMicrotask(() => this.tbody.querySelector(`[data-id="${CSS.escape(focused)}"]`)?.focus());
             }
             const view = { job: this.job, pointed: this.group, picked: this.#picked?.id, pick: (execution) => this.#pick(execution, true) };
-            return list.flatMap((group) => groupRows(group, view));
+            return [queuedRows(queue, queued, this.job), historyRows(list, all, view)];
         });
     }
 
@@ -472,12 +490,13 @@ class Job extends Page {
                 return;
             }
         }
-        if (!this.#pinned && this.executions.length > 0) {
-            const [newest] = groups(this.executions)[0].members.slice(-1);
-            if (newest.id !== this.#picked?.id && newest.state !== 'waiting') {
+        const started = this.executions.filter(({ state }) => state !== 'waiting');
+        if (!this.#pinned && started.length > 0) {
+            const [newest] = groups(started)[0].members.slice(-1);
+            if (newest.id !== this.#picked?.id) {
                 this.#pick(newest, false);
             }
-        } else if (this.executions.length === 0 && !this.outputBody.hasChildNodes()) {
+        } else if (started.length === 0 && !this.outputBody.hasChildNodes()) {
             this.outputHead.replaceChildren(el('h2', { id: 'h-output' }, say('job.output')));
             this.outputBody.replaceChildren(el('p', { class: 'muted none' }, say('job.output.none')));
         }

@@ -8,19 +8,16 @@ import { needsOf } from './chain-model.js';
 import { bdi, el, setChildren, setText } from './dom.js';
 import { icon } from './icons.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
-import { shownStatus } from './missed.js';
 import { announce, note } from './news.js';
 import { navigate } from './prefix.js';
+import { HELD, resumeLinks, situationOf } from './situation.js';
 import { chip, setChip } from './status.js';
 import { plain } from './text.js';
-import { everyZone, instant, until } from './time.js';
+import { ago, everyZone, instant, until } from './time.js';
 import { say } from './words.js';
 
 /** One job in the list; its nodes stay while its values change. */
 export class JobRow {
-    known = new Map();
-    touched = false;
-
     constructor(name, list) {
         this.name = name;
         this.list = list;
@@ -28,6 +25,10 @@ export class JobRow {
         this.link = el('a', { href: jobPage(name), class: 'job-name' });
         this.cells = new Cells(say('cells.label', plain(name)), (group) => navigate(jobPage(name, group)));
         this.chip = chip('');
+        this.resume = el('span');
+        this.message = el('p', { class: 'situation-message muted' });
+        this.alsoHeld = el('p', { class: 'muted' });
+        this.last = el('span', { class: 'last-run muted' });
         this.schedule = el('td', { role: 'cell', class: 'c-schedule' });
         this.next = el('td', { role: 'cell', class: 'c-next' });
         this.owner = el('td', { role: 'cell', class: 'c-owner' });
@@ -50,19 +51,18 @@ export class JobRow {
         this.node = el('tr', { role: 'row' },
             el('td', { role: 'cell', class: 'c-choose' }, el('label', {}, this.chosen)),
             el('td', { role: 'cell', class: 'c-name' }, this.link),
-            el('td', { role: 'cell', class: 'c-status' }, this.chip),
+            el('td', { role: 'cell', class: 'c-status' }, el('div', {}, this.chip, this.resume), this.message, this.alsoHeld),
             this.schedule,
-            el('td', { role: 'cell', class: 'c-recent' }, this.cells.node),
+            el('td', { role: 'cell', class: 'c-recent' }, this.cells.node, this.last),
             this.next, this.owner,
             el('td', { role: 'cell', class: 'c-actions' }, this.runButton, this.toggleButton, this.deleteButton));
     }
 
     update(job) {
         this.job = job;
-        this.touched = false;
         setChildren(this.link, `${job.displayname}`, () => (job.displayname
             ? [bdi(job.displayname), el('span', { class: 'muted mono below' }, bdi(this.name))] : bdi(this.name)));
-        setChip(this.chip, shownStatus(job));
+        this.#drawSituation(situationOf(job));
         setChildren(this.schedule, JSON.stringify([job.schedule, job.parent_job, job.needs, job.timezone]), () => scheduleOf(job));
         this.cells.show(job.recent ?? []);
         setChildren(this.owner, String(job.owner), () => (job.owner ? this.#ownerLink(job.owner) : []));
@@ -79,6 +79,19 @@ export class JobRow {
         this.count(Date.now());
     }
 
+    #drawSituation({ state, message, reasons, last_run: last }) {
+        setChip(this.chip, state);
+        setChildren(this.message, message, () => bdi(message));
+        this.message.hidden = !HELD.includes(state);
+        this.message.title = this.chip.title = plain(message);
+        const hold = this.message.hidden ? reasons.find((reason) => ['queued', 'suspended'].includes(reason.state))?.message ?? '' : ''; // as of a job that runs
+        setChildren(this.alsoHeld, hold, () => bdi(hold));
+        this.alsoHeld.hidden = hold === '';
+        const links = roleRefusal('run', this.job) ? [] : resumeLinks(this.name, reasons);
+        setChildren(this.resume, links[0]?.href ?? '', () => links);
+        this.last.title = last ? everyZone(instant(last.at), this.job.timezone) : '';
+    }
+
     #ownerLink(owner) {
         return el('a', { href: listPage({ ...readList(''), owner }), title: say('jobs.ofOwner', plain(owner)), on: { click: (event) => {
             if (!event.ctrlKey && !event.metaKey && !event.shiftKey) {
@@ -89,15 +102,17 @@ export class JobRow {
     }
 
     count(now) {
-        const at = instant(this.job.next);
+        const { last_run: last, next_run: next, next_retry: retry, next_message: why } = situationOf(this.job);
+        const at = instant(retry ?? next);
+        setText(this.last, last ? ago(instant(last.at), now) : '');
         if (this.job.disabled) {
             setText(this.next, say('status.disabled'));
             this.next.title = '';
         } else if (at === null) {
             setText(this.next, '\u2013');
-            this.next.title = say('jobs.next.none');
+            this.next.title = plain(why ?? say('jobs.next.none'));
         } else {
-            setText(this.next, until(at, now));
+            setText(this.next, retry ? say('jobs.next.retry', until(at, now)) : until(at, now));
             this.next.title = everyZone(at, this.job.timezone);
         }
     }

@@ -11,16 +11,15 @@ import { JobRow } from './jobs-row.js';
 import { bind } from './keys.js';
 import { announce, note } from './news.js';
 import { Page } from './page.js';
-import { applyExecution, applyJob, needsReload } from './patch.js';
 import { keepPlace, placeBefore } from './place.js';
 import { prefixed } from './prefix.js';
 import { statusWord } from './status.js';
 import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
-import { instant } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 const MOST_OWNERS = 200; // in the filter; for others, click the owner in the list
+const REFRESH = 5000; // no event tells of a run that is queued or not reached
 const COLUMNS = [[null, 'choose'], ['name', 'name'], ['status', 'status'], ['schedule', 'schedule'], [null, 'recent'], ['next', 'next'], ['owner', 'owner'], [null, 'actions']];
 
 class Jobs extends Page {
@@ -38,6 +37,7 @@ class Jobs extends Page {
             this.#readAgain();
         });
         this.#keys();
+        this.reloadEvery(REFRESH);
         keepPlace(() => [...this.#rows.values()].find((row) => row.node.contains(document.activeElement))?.name ?? null);
     }
 
@@ -119,24 +119,10 @@ class Jobs extends Page {
                 row?.gone();
                 this.bulk.jobs.delete(data?.name);
                 this.reloadSoon(3000);
-            } else if (type === 'job' && row) {
-                const edited = String(data.revision) !== String(row.revision ?? data.revision);
-                const switched = (instant(data.next) === null) !== (instant(row.job.next) === null);
-                row.revision = data.revision;
-                applyJob(row.job, data);
-                row.touched = true;
-                if (edited || switched || this.state.status) {
-                    this.reloadSoon(1500);
-                }
-            } else if (type === 'job' && Number(data.revision) === 1 && !data.status) {
-                this.reloadSoon(1500); // a new job
-            } else if (row && (type === 'missed' || (type === 'execution' && needsReload(row.job, data)))) {
-                this.reloadSoon(1500);
-            } else if (type === 'execution' && row && applyExecution(row.job, data, row.known)) {
-                row.touched = true;
+            } else if (row || type === 'maintenance' || (type === 'job' && Number(data.revision) === 1 && !data.status)) { // the last is a new job
+                this.reloadSoon(1500); // only the server knows the situation
             }
         }
-        this.#rows.forEach((row) => row.touched && row.update(row.job));
     }
 
     /** Changes the state of the list and its address. */

@@ -1,4 +1,4 @@
-// Missed runs: their words, and whether a job has run since.
+// The words and the status of missed runs.
 
 import { say, sayCount } from './words.js';
 
@@ -21,14 +21,4 @@ export function missedWords({ reason, count, made_up: madeUp }) {
 /** The status to show for a record of missed runs. @param {{made_up?: boolean}} record */
 export function missedStatus(record) {
     return record.made_up ? 'made_up' : 'missed';
-}
-
-/**
- * The status to show: "missed" if an enabled job has not run since it missed a run. It hides no failure and no running job.
- * @param {{status: string, disabled?: boolean, missed_count?: number, recent?: {missed_after?: number}[]}} job
- * @returns {string}
- */
-export function shownStatus({ status, disabled, missed_count: missedEver = 0, recent = [] }) {
-    const missed = recent.length === 0 ? missedEver > 0 : recent[recent.length - 1].missed_after > 0;
-    return missed && !disabled && ['', 'success', 'cancelled'].includes(status) ? 'missed' : status;
 }

@@ -1,4 +1,4 @@
-// What needs attention: failing, missed, hanging and late jobs, each with its cause and the next steps.
+// What needs attention: failing, missed, hanging, late and held jobs, each with its cause and the next steps.
 
 import { jobPage, listPage, readList, runPage } from './address.js';
 import { acknowledge, isSeen } from './alert-banner.js';
@@ -9,9 +9,10 @@ import { icon } from './icons.js';
 import { missedWords } from './missed.js';
 import { groupProblems } from './overview-problems.js';
 import { nodeTimeline, runsPage } from './runs-address.js';
+import { reasonLinks, resumeLinks, smallLink } from './situation.js';
 import { statusWord } from './status.js';
 import { plain } from './text.js';
-import { instant, span } from './time.js';
+import { dateWords, instant, span } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 /**
@@ -20,12 +21,19 @@ import { number, say, sayCount } from './words.js';
  */
 
 const FOLDED_ROWS = 4;
+const HOLD_LINKS = 2;
+const FAILED_DAYS = 3;
 
 /** @type {Record<string, {look: string, icon: string, parts: (problem: Problem) => RowParts, all?: string}>} */
 const KINDS = {
     quarantined: { look: 'failed', icon: 'disabled', parts: alertParts },
     failed: { look: 'failed', icon: 'failed', parts: failedParts, all: runsPage({ state: 'failed', range: '7d' }) },
-    suspended: { look: 'failed', icon: 'disabled', parts: alertParts },
+    not_reached: { look: 'missed', icon: 'never', parts: heldParts, all: '/ui/jobs?status=not_reached' },
+    backfills: { look: 'failed', icon: 'failed', parts: backfillParts },
+    queued: { look: 'waiting', icon: 'waiting', parts: heldParts, all: '/ui/jobs?status=queued' },
+    waiting: { look: 'waiting', icon: 'waiting', parts: heldParts, all: '/ui/jobs?status=waiting' },
+    retrying: { look: 'waiting', icon: 'clock', parts: heldParts, all: '/ui/jobs?status=retrying' },
+    suspended: { look: 'waiting', icon: 'disabled', parts: heldParts, all: '/ui/jobs?status=suspended' },
     missed: { look: 'missed', icon: 'missed', parts: missedParts, all: runsPage({ state: 'missed', range: '7d' }) },
     hanging: { look: 'waiting', icon: 'running', parts: hangingParts },
     late: { look: 'waiting', icon: 'clock', parts: alertParts },
@@ -42,9 +50,10 @@ export class Attention {
     /**
      * @param {Parameters<typeof groupProblems>[0]} overview
      * @param {import('./overview-problems.js').Alert[]} alerts
+     * @param {Problem[]} backfills
      */
-    show(overview, alerts) {
-        const groups = groupProblems(overview, alerts);
+    show(overview, alerts, backfills) {
+        const groups = groupProblems(overview, alerts, backfills);
         const clear = groups.length === 0;
         this.node.classList.toggle('is-clear', clear);
         setChildren(this.#head, String(clear), () => (clear
@@ -85,10 +94,11 @@ class ProblemGroup {
         }));
         setNodes(this.#list, [...this.#rows.values()]);
         setText(this.#count, number(total));
-        this.#more.parentElement.hidden = problems.length <= FOLDED_ROWS;
+        this.#more.hidden = problems.length <= FOLDED_ROWS;
+        this.#more.parentElement.hidden = this.#more.hidden && total <= problems.length;
         this.#more.setAttribute('aria-expanded', String(this.#unfolded));
         setText(this.#more, this.#unfolded ? say('overview.fewer') : say('overview.more', number(problems.length - FOLDED_ROWS)));
-        setText(this.#rest, this.#unfolded && total > problems.length ? sayCount('overview.unlisted', total - problems.length) : '');
+        setText(this.#rest, total > problems.length ? sayCount('overview.unlisted', total - problems.length) : '');
         this.#more.onclick = () => {
             this.#unfolded = !this.#unfolded;
             this.show(group);
@@ -111,14 +121,6 @@ function row({ name, displayname, owner, owner_email: email, alert }, { href, ca
         el('div', { class: 'problem-links' }, links, button));
 }
 
-/**
- * @param {string} href
- * @param {string} text
- */
-function link(href, text) {
-    return el('a', { class: 'button small', href }, text);
-}
-
 /** @param {string} name */
 function jobLink(name) {
     return el('a', { class: 'button small opens-job', href: jobPage(name) }, say('overview.openJob'));
@@ -128,7 +130,7 @@ function jobLink(name) {
 function runLinks({ name, execution, node_name: node, started_at: start, finished_at: end }) {
     const href = nodeTimeline(node, Number(instant(start)), instant(end));
     const others = el('a', { class: 'button small on-node', href, title: say('runs.onNode.then', plain(node)) }, el('span', {}, say('runs.onNode'), ' ', bdi(node)));
-    return [link(runPage(name, execution), say('job.output')), others];
+    return [smallLink(runPage(name, execution), say('job.output')), others];
 }
 
 /**
@@ -145,7 +147,7 @@ function failedParts(job) {
         href: job.execution ? runPage(job.name, job.execution) : jobPage(job.name),
         cause: job.execution ? causeNode(job.name, job.execution, { reason: job.reason }) : statusWord(job.status),
         when: timeOf(job.longer ? 'overview.failed.longer' : 'overview.failed.since', job.since),
-        links: [...(job.node_name ? runLinks(job) : []), link(`${jobPage(job.name)}?tab=changes`, say('job.tab.changes'))],
+        links: [...resumeLinks(job.name, job.situation?.reasons ?? []), ...(job.node_name ? runLinks(job) : []), smallLink(`${jobPage(job.name)}?tab=changes`, say('job.tab.changes'))],
     };
 }
 
@@ -155,7 +157,7 @@ function missedParts(job) {
         href: jobPage(job.name),
         cause: [missedWords({ reason: job.reason, count: job.count }), el('span', { class: job.ran_since ? 'muted below' : 'below not-run' }, say(job.ran_since ? 'overview.missed.ran' : 'overview.missed.notRun'))],
         when: timeOf(job.reason === 'incomplete-period' ? 'overview.missed.period' : 'overview.missed.due', job.last),
-        links: [jobLink(job.name)],
+        links: [...resumeLinks(job.name, job.situation?.reasons ?? []), smallLink(`${jobPage(job.name)}?at=${encodeURIComponent(job.last)}`, say('instant.go')), jobLink(job.name)],
     };
 }
 
@@ -170,6 +172,30 @@ function hangingParts(job) {
         cause: [say('overview.hanging.for'), ' ', el('span', { 'data-since': instant(job.started_at) }), el('span', { class: 'muted below' }, detail)],
         when: timeOf('overview.failed.since', job.started_at),
         links: runLinks(job),
+    };
+}
+
+/** @param {Problem} job */
+function heldParts(job) {
+    const { name, hold } = job;
+    if (!hold) {
+        return alertParts(job);
+    }
+    const links = reasonLinks(name, hold).slice(0, HOLD_LINKS);
+    return { href: jobPage(name), cause: bdi(hold.message), when: hold.since && timeOf('overview.failed.since', hold.since), links: links.length > 0 ? links : [jobLink(name)] };
+}
+
+/** @param {Problem} backfill */
+function backfillParts({ name, id, failed, total, since }) {
+    const href = `${jobPage(name)}?backfill=${encodeURIComponent(id)}`;
+    const days = [...new Set(/** @type {string[]} */ (failed).map((time) => time.slice(0, 10)))].sort();
+    const named = days.slice(0, FAILED_DAYS).map((day) => dateWords(day, { dateStyle: 'medium' })).join('; ');
+    return {
+        href,
+        cause: [say('overview.backfill.days', named), days.length > FAILED_DAYS ? ` ${sayCount('names.more', days.length - FAILED_DAYS)}` : null,
+            el('span', { class: 'muted below' }, sayCount('overview.backfill.runs', total, number(failed.length)))],
+        when: timeOf('overview.backfill.started', since),
+        links: [smallLink(href, say('situation.show.backfill'))],
     };
 }
 

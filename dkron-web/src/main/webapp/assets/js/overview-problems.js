@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{job: string, kind: string, text: string, opened_at: string, may_acknowledge: boolean, acknowledged: {by: string, note: string, until: string|null}|null}} Alert
- * @typedef {{name: string, owner?: string, [field: string]: any}} ListedJob an entry of `broken`, `missed` or `overdue` of the API's overview
+ * @typedef {{name: string, owner?: string, [field: string]: any}} ListedJob an entry of `broken`, `missed`, `overdue` or `held` of the API's overview
  * @typedef {{total: number, jobs: ListedJob[]}} Listed
  * @typedef {ListedJob & {alert?: Alert}} Problem
  * @typedef {{kind: string, total: number, problems: Problem[]}} Group
@@ -11,27 +11,40 @@
 const NONE = { total: 0, jobs: [] };
 
 /**
- * @param {{broken?: Listed, missed?: Listed, overdue?: Listed}} overview
+ * @param {{broken?: Listed, missed?: Listed, overdue?: Listed, held?: Listed, situations?: Record<string, number>}} overview
  * @param {Alert[]} alerts the open ones
+ * @param {ListedJob[]} [backfills] those with failed instants
  * @returns {Group[]} without empty groups
  */
-export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE }, alerts) {
+export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE, held = NONE, situations = {} }, alerts, backfills = []) {
     const hanging = overdue.jobs.map((job) => ({ ...job, alert: alerts.find((alert) => alert.job === job.name && ['longest', 'unusual'].includes(alert.kind)) }));
     const others = (/** @type {(kind: string) => boolean} */ wanted) => alerts
         .filter((alert) => wanted(alert.kind) && !hanging.some((job) => job.alert === alert))
         .map((alert) => ({ name: alert.job, alert }));
     const long = others((kind) => kind === 'longest');
     const late = others((kind) => !['longest', 'unusual', 'suspend_after', 'quarantine'].includes(kind));
-    const suspended = others((kind) => kind === 'suspend_after');
+    const heldAs = (/** @type {string} */ state) => {
+        const listed = held.jobs.flatMap(({ situation, ...job }) => {
+            const hold = situation.reasons.find((/** @type {{state: string}} */ reason) => reason.state === state);
+            return hold ? { ...job, hold } : [];
+        });
+        const alerted = others((kind) => state === 'suspended' && kind === 'suspend_after');
+        const problems = [...alerted.map((job) => ({ ...listed.find(({ name }) => name === job.name), ...job })),
+            ...listed.filter((job) => !alerted.some(({ name }) => name === job.name))];
+        const cut = listed.length > 0 && held.total > held.jobs.length; // otherwise the rest only waits for its parents, which is normal
+        return { kind: state, total: Math.max(cut ? situations[state] : 0, problems.length), problems };
+    };
     const quarantined = others((kind) => kind === 'quarantine');
     const unusual = others((kind) => kind === 'unusual');
     return [
         { kind: 'quarantined', total: quarantined.length, problems: quarantined },
         { kind: 'failed', total: broken.total, problems: broken.jobs },
-        { kind: 'suspended', total: suspended.length, problems: suspended },
+        heldAs('not_reached'),
+        { kind: 'backfills', total: backfills.length, problems: backfills },
         { kind: 'missed', total: missed.total, problems: missed.jobs },
         { kind: 'hanging', total: Math.max(overdue.total, hanging.length + long.length), problems: [...hanging, ...long] },
         { kind: 'late', total: late.length, problems: late },
         { kind: 'unusual', total: unusual.length, problems: unusual },
+        ...['queued', 'waiting', 'retrying', 'suspended'].map(heldAs),
     ].filter((group) => group.total > 0);
 }

@@ -2,13 +2,14 @@
 
 import { may } from './account.js';
 import { get } from './api.js';
-import { jobPage, listPage, newPage, readList, runPage } from './address.js';
+import { jobPage, listPage, newPage, readList, runPage, STATUSES } from './address.js';
 import { cluster } from './cluster.js';
 import { countIn } from './counting.js';
 import { bdi, el, setChildren, setNodes, setText, timeNode } from './dom.js';
 import { DurationChart } from './duration-chart.js';
 import { icon } from './icons.js';
 import { Attention } from './overview-attention.js';
+import { readFailedBackfills } from './overview-backfills.js';
 import { RunChart } from './overview-chart.js';
 import { Page } from './page.js';
 import { panel } from './panels.js';
@@ -25,11 +26,10 @@ import { number, say, sayCount } from './words.js';
 const ROWS = 6;
 const PROBLEMS = 20; // of each kind; same as in the page's preload
 const ALERTS = 100;
-const SHARES = ['success', 'partially_failed', 'failed', 'running', 'cancelled', 'untriggered'];
 const DELAYS = 40; // loaded first, since each may need a read from the store; later ones come as events
 const MOST_DELAYS = 80;
 const DELAY_RANGE = 24 * 3_600_000;
-const IDLE_REFRESH = 60_000; // a run begins to hang, and an hour ends, without an event
+const IDLE_REFRESH = 10_000; // a run is queued or begins to hang, and an hour ends, without an event
 
 class Overview extends Page {
     #delays = new Map();
@@ -38,20 +38,21 @@ class Overview extends Page {
     #chart = new RunChart();
 
     async read(signal) {
-        const [overview, alerts, running, upcoming, started] = await Promise.all([
-            get(`/v1/overview?broken=${PROBLEMS}`, { signal }),
+        const [overview, alerts, running, upcoming, backfills, started] = await Promise.all([
+            get(`/v1/overview?broken=${PROBLEMS}&explain`, { signal }),
             get(`/v1/alerts?open&_end=${ALERTS}`, { signal }),
             get(`/v1/executions?state=running&_end=${ROWS * 5}&output_size_limit=0`, { signal }),
             get(`/v1/upcoming?limit=${ROWS}`, { signal }),
+            readFailedBackfills(signal),
             this.#delaysRead ? [] : get(`/v1/executions?_end=${DELAYS}&output_size_limit=0`, { signal }),
         ]);
         this.#delaysRead = true;
         started.reverse().forEach((execution) => this.#delay(execution));
-        return { overview, alerts, running, upcoming };
+        return { overview, alerts, running, upcoming, backfills };
     }
 
     prepare() {
-        setInterval(() => document.visibilityState === 'visible' && this.reloadSoon(), IDLE_REFRESH);
+        this.reloadEvery(IDLE_REFRESH);
         document.addEventListener('dk-cluster', () => this.data && this.#cluster());
     }
 
@@ -77,16 +78,11 @@ class Overview extends Page {
     }
 
     events(list) {
-        const { running, upcoming } = this.data;
+        const { running } = this.data;
         for (const { type, data } of list) {
             if (type === 'execution') {
                 this.#execution(running, data);
                 this.#delay(data);
-            } else if (type === 'job') {
-                const next = upcoming.find((firing) => firing.job === data.name);
-                if (next && data.next) {
-                    next.at = data.next;
-                }
             }
         }
         this.#draw();
@@ -121,7 +117,8 @@ class Overview extends Page {
             return { rows, count, section: panel(id, say(words), count, rows) };
         };
         this.runningList = list('h-running', 'overview.running', el('a', { class: 'count', href: runsPage({ state: 'running', range: 'all' }) }));
-        this.upcomingList = list('h-next', 'overview.next');
+        this.queued = el('a', { class: 'count', href: '/ui/queue' });
+        this.upcomingList = list('h-next', 'overview.next', this.queued);
         this.tiles.append(this.runningList.section, this.upcomingList.section, el('div', { class: 'tile-column' }, jobs, late));
         this.empty = el('div', { class: 'panel empty' }, el('h2', {}, say('jobs.empty')), el('p', { class: 'muted' }, say('jobs.empty.what')),
             el('a', { class: 'button primary', href: newPage(), hidden: !may('edit') }, icon('add'), el('span', {}, say('jobs.new'))),
@@ -131,14 +128,17 @@ class Overview extends Page {
 
     #draw() {
         this.#cluster();
-        this.#attention.show(this.data.overview, this.data.alerts);
+        this.#attention.show(this.data.overview, this.data.alerts, this.data.backfills);
         this.#attention.node.hidden = this.#chart.node.hidden = this.data.overview.jobs.total === 0;
-        this.#jobs(this.data.overview.jobs);
+        const { jobs, situations = jobs, queued = 0 } = this.data.overview;
+        this.#jobs({ ...situations, total: jobs.total });
+        setText(this.queued, sayCount('overview.queued', queued));
+        this.queued.hidden = queued === 0;
         this.#showDelays();
         this.#rows(this.runningList, this.data.running.slice(0, ROWS), (e) => e.id, runningRow, 'overview.running.none');
         const firings = [...this.data.upcoming].sort((a, b) => instant(a.at) - instant(b.at)).slice(0, ROWS);
         this.#rows(this.upcomingList, firings, (f) => `${f.job} ${f.at}`, firingRow, 'overview.next.none');
-        const now = this.data.overview.running ?? this.data.running.length;
+        const now = this.data.running.length < ROWS * 5 ? 0 : this.data.overview.running ?? 0; // that count includes retries that wait
         setText(this.runningList.count, sayCount('overview.runs', Math.max(now, this.data.running.length)));
         this.runningList.count.hidden = this.data.running.length === 0;
         countIn(this, Date.now());
@@ -175,7 +175,7 @@ class Overview extends Page {
     #jobs(jobs) {
         this.empty.hidden = jobs.total > 0;
         setText(this.total, sayCount('overview.total', jobs.total));
-        const shown = SHARES.filter((status) => jobs[status] > 0);
+        const shown = STATUSES.filter((status) => jobs[status] > 0);
         setChildren(this.shares, shown.map((s) => s + jobs[s]).join(), () => shown.map((status) => {
             const share = el('span', { class: `share is-${lookOf(status)}` });
             share.style.flexGrow = jobs[status];
@@ -184,7 +184,7 @@ class Overview extends Page {
         const address = (filter) => listPage({ ...readList(''), ...filter });
         const entry = (status, count, filter) => el('li', {}, el('a', { href: address(filter), class: `is-${lookOf(status)}` },
             statusIcon(status), el('span', { class: 'figure' }, number(count)), el('span', { class: 'muted' }, statusWord(status))));
-        const legend = SHARES.filter((status) => jobs[status] > 0 || ['success', 'failed', 'running'].includes(status));
+        const legend = STATUSES.filter((status) => jobs[status] > 0 || ['success', 'failed', 'running'].includes(status));
         setChildren(this.legend, JSON.stringify(jobs), () => [
             ...legend.map((status) => entry(status, jobs[status] ?? 0, { status })),
             ...(jobs.disabled > 0 ? [entry('disabled', jobs.disabled, { disabled: 'true' })] : []),

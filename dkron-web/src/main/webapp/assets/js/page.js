@@ -3,9 +3,11 @@
 import { ApiError } from './api.js';
 import { bdi, el } from './dom.js';
 import { live } from './stream.js';
+import { eachSecond } from './ticker.js';
 import { say } from './words.js';
 
 const RETRY_EACH = 3000;
+const SLOW_READ = 15_000;
 
 /**
  * A page's custom element. Its markup contains the heading and a `.page-body` with the skeleton. Subclasses implement
@@ -72,7 +74,17 @@ export class Page extends HTMLElement {
 
     /** Reads again soon, at most once in this many milliseconds. */
     reloadSoon(every = 2000) {
-        this.#again ??= setTimeout(() => this.reload(), Math.max(200, this.#lastRead + every - Date.now()));
+        const due = () => {
+            this.#again = null;
+            // Steady events would otherwise cancel each read of a slow server, and the page would never change.
+            return this.#reading && Date.now() - this.#lastRead < SLOW_READ ? this.reloadSoon(every) : this.reload();
+        };
+        this.#again ??= setTimeout(due, Math.max(200, this.#lastRead + every - Date.now()));
+    }
+
+    /** Reads again whenever the data are this many milliseconds old, for changes that come without an event. */
+    reloadEvery(interval) {
+        eachSecond((now) => this.#shown && !this.#reading && live.state.kind === 'live' && now - this.#lastRead >= interval && this.reload());
     }
 
     /** For filters: marks the old content, which stays until the new one is loaded. */

@@ -1,9 +1,10 @@
-// The question before jobs are started manually. It names them, and lists what already runs.
+// The question before jobs are started manually. It names them, and lists what already runs or is queued.
 
 import { jobApi, runPage } from './address.js';
 import { ApiError, get } from './api.js';
 import { confirmAction } from './dialog.js';
 import { bdi, el } from './dom.js';
+import { HELD } from './situation.js';
 import { chip } from './status.js';
 import { instant, wholeSpan } from './time.js';
 import { say, sayCount } from './words.js';
@@ -11,10 +12,12 @@ import { say, sayCount } from './words.js';
 /**
  * @typedef {{name: string, displayname?: string, concurrency?: string, disabled?: boolean, dependent_jobs?: string[]|null}} Job
  * @typedef {import('./runs-address.js').Run} Run
+ * @typedef {import('./situation.js').Reason & {name?: string}} Hold
  */
 
 const MAX_LISTED = 12;
 const MAX_RUNS = 1000; // the API's limit
+const PENDING = ['queued', 'waiting', 'retrying']; // a run exists, and starts by itself
 const CHECK_TIMEOUT = 10_000;
 
 let asking = false;
@@ -31,7 +34,8 @@ export async function confirmRun(jobs, disabled = 0, form) {
     }
     asking = true;
     try {
-        const active = await readActive(jobs);
+        const [active, held] = await Promise.all([orUnknown((signal) => readActive(jobs, signal)), orUnknown((signal) => readHeld(jobs, signal))]);
+        const pending = held?.some(({ state }) => PENDING.includes(state));
         const busy = new Set(active?.map((run) => run.job_name));
         const forbidding = jobs.filter((job) => job.concurrency === 'forbid' && (active === null || busy.has(job.name)));
         const followed = jobs.some((job) => job.dependent_jobs?.length);
@@ -43,11 +47,12 @@ export async function confirmRun(jobs, disabled = 0, form) {
                 single && !jobs[0].displayname ? null : list(jobs, (job) => bdi(job.name, { class: 'mono' }), 'names'),
                 form?.node,
                 disabled > 0 ? el('p', {}, sayCount('confirm.run.disabled', disabled)) : null,
-                activeRuns(active, single),
+                pending && active?.length === 0 ? null : activeRuns(active, single),
+                heldRuns(held, pending),
                 forbidding.length > 0 ? forbidWarning(forbidding, single) : null,
                 followed ? el('p', { class: 'muted' }, say('confirm.run.dependents')) : null),
             send: form?.send,
-            go: say(busy.size > 0 || forbidding.length > 0 ? 'confirm.run.anyway' : 'action.run'),
+            go: say(busy.size > 0 || pending || forbidding.length > 0 ? 'confirm.run.anyway' : 'action.run'),
             look: forbidding.length > 0 ? 'danger' : 'primary',
         });
     } finally {
@@ -58,25 +63,65 @@ export async function confirmRun(jobs, disabled = 0, form) {
 /**
  * The running and waiting executions of these jobs, and a single job's newest one if it is lost; null if they are not known.
  * @param {Job[]} jobs
+ * @param {AbortSignal} signal
  * @returns {Promise<Run[]|null>}
  */
-async function readActive(jobs) {
+async function readActive(jobs, signal) {
     const names = new Set(jobs.map((job) => job.name));
-    const signal = AbortSignal.timeout(CHECK_TIMEOUT);
     const query = `_end=${MAX_RUNS}&output_size_limit=0`;
+    /** @type {Run[][]} */
+    const answers = await Promise.all(jobs.length === 1
+        ? [get(`${jobApi(jobs[0].name, 'executions')}?${query}`, { signal })]
+        : ['running', 'waiting'].map((state) => get(`/v1/executions?state=${state}&${query}`, { signal })));
+    const active = answers.flat().filter((run) => names.has(run.job_name) && (['running', 'waiting'].includes(run.state) || (run.state === 'lost' && run === answers[0][0])));
+    return active.length === 0 && answers.some((runs) => runs.length >= MAX_RUNS) ? null : active;
+}
+
+/**
+ * All that holds a single job back; of several jobs, their queued runs.
+ * @param {Job[]} jobs
+ * @param {AbortSignal} signal
+ * @returns {Promise<Hold[]>}
+ */
+async function readHeld(jobs, signal) {
+    if (jobs.length === 1) {
+        /** @type {{reasons: Hold[]}} */
+        const { reasons } = await get(jobApi(jobs[0].name, 'explain'), { signal });
+        return reasons.filter(({ state }) => HELD.includes(state));
+    }
+    /** @type {{name: string, situation?: {reasons: Hold[]}}[]} */
+    const queued = await get('/v1/jobs?situation=queued&explain', { signal });
+    return queued.filter(({ name }) => jobs.some((job) => job.name === name)).flatMap(({ name, situation }) =>
+        (situation?.reasons ?? []).filter(({ state }) => state === 'queued').map((reason) => ({ ...reason, name })));
+}
+
+/**
+ * Resolves to null if the server refuses or is too slow.
+ * @template T
+ * @param {(signal: AbortSignal) => Promise<T>} read
+ */
+async function orUnknown(read) {
+    const signal = AbortSignal.timeout(CHECK_TIMEOUT);
     try {
-        /** @type {Run[][]} */
-        const answers = await Promise.all(jobs.length === 1
-            ? [get(`${jobApi(jobs[0].name, 'executions')}?${query}`, { signal })]
-            : ['running', 'waiting'].map((state) => get(`/v1/executions?state=${state}&${query}`, { signal })));
-        const active = answers.flat().filter((run) => names.has(run.job_name) && (['running', 'waiting'].includes(run.state) || (run.state === 'lost' && run === answers[0][0])));
-        return active.length === 0 && answers.some((runs) => runs.length >= MAX_RUNS) ? null : active;
+        return await read(signal);
     } catch (failure) {
         if (!(failure instanceof ApiError) && !signal.aborted) {
             throw failure;
         }
         return null;
     }
+}
+
+/**
+ * @param {Hold[]|null} held
+ * @param {boolean} [pending]
+ */
+function heldRuns(held, pending) {
+    if (held === null) {
+        return el('p', {}, say('confirm.run.unknownQueue'));
+    }
+    return held.length === 0 ? null : el('div', {}, pending ? el('p', { class: 'strong' }, say('confirm.run.pending')) : null,
+        list(held, ({ state, name, message }) => [chip(state), name ? bdi(name, { class: 'mono' }) : null, bdi(message)], 'held-runs'));
 }
 
 /**

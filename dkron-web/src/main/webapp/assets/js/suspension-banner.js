@@ -1,5 +1,6 @@
 // Lines above the pages that say which jobs are suspended, why, and until when.
 
+import { readPath } from './address.js';
 import { request } from './api.js';
 import { summarize } from './banners.js';
 import { bdi, el, setChildren } from './dom.js';
@@ -39,26 +40,42 @@ async function read() {
     }
 }
 
+/** @param {string|undefined} id */
+export function findSuspension(id) {
+    return suspensions.find((suspension) => suspension.id === id);
+}
+
+/** Null unless the caller may end it. @param {Suspension|undefined} suspension */
+export function endButton(suspension) {
+    if (!suspension?.may_resume) {
+        return null;
+    }
+    const click = async () => (await import(`./maintenance-dialogs.js`)).resume(suspension); // backticks: not preloaded
+    return el('button', { type: 'button', class: 'button small', on: { click } }, say('suspensions.resume'));
+}
+
 function draw() {
-    setChildren(node, JSON.stringify(suspensions), () => suspensions.map(line));
-    if (suspensions.length === 0) {
+    const { page, job } = readPath(location.pathname);
+    const shown = suspensions.filter(({ jobs }) => page !== 'job' || jobs !== job); // a job's page explains its own suspension
+    setChildren(node, JSON.stringify(shown), () => shown.map(line));
+    if (shown.length === 0) {
         node.remove();
     } else if (!node.isConnected) {
         document.getElementById('alerts')?.before(node);
     }
-    const words = suspensions.some(({ jobs }) => jobs === '*') ? say('suspensions.all') : sayCount('suspensions.summary', suspensions.length);
-    summarize(node.id, { look: 'waiting', words, lines: suspensions.length });
+    const words = shown.some(({ jobs }) => jobs === '*') ? say('suspensions.all') : sayCount('suspensions.summary', shown.length);
+    summarize(node.id, { look: 'waiting', words, lines: shown.length });
+    document.dispatchEvent(new Event('dk-suspensions'));
 }
 
 /** @param {Suspension} suspension */
 function line(suspension) {
     const { jobs, reason, by, automatic } = suspension;
     const end = instant(suspension.until);
-    const resume = async () => (await import(`./maintenance-dialogs.js`)).resume(suspension); // backticks: not preloaded
     return el('p', { class: 'alert-line' },
         el('span', {},
             el('strong', {}, jobs === '*' ? say('suspensions.all') : [say('suspensions.some'), ' ', bdi(jobs)]), ' ',
             end === null ? say('suspensions.open') : say('maintenance.until', stamp(end, Date.now())), ' \u2013 ', bdi(reason),
             automatic ? null : [' (', bdi(by), ')']),
-        suspension.may_resume ? el('button', { type: 'button', class: 'button small', on: { click: resume } }, say('suspensions.resume')) : null);
+        endButton(suspension));
 }

@@ -3,10 +3,12 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.schedule.BoundSchedule;
 import io.dkron.core.schedule.CalendarSchedule;
 import io.dkron.core.schedule.Every;
+import io.dkron.core.schedule.Manual;
 import io.dkron.core.schedule.ScheduleText;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Duration;
@@ -45,6 +47,9 @@ record Firings(String description, ZoneId zone, List<Instant> next, CalendarSche
         String words = definition.schedule().isEmpty()
                 ? ""
                 : ScheduleText.describe(plain.schedule()) + definition.days().text();
+        if (plain.schedule() instanceof Manual && definition.isSet(JobFields.HOOK) && !words.isEmpty()) {
+            words = "when its webhook is called, or when started by hand";
+        }
         int known = plain.schedule() instanceof Every every && every.afterRun() ? 1 : count;
         return new Firings(words, plain.zone(), firings(job, onDays, known, timeout), onDays);
     }

@@ -112,7 +112,7 @@ public final class Dashboards {
         return new Page(
                 List.of("/v1/executions?_end=40&output_size_limit=0"),
                 () -> List.of(
-                        "/v1/overview?broken=20",
+                        "/v1/overview?broken=20&explain",
                         "/v1/alerts?open&_end=100",
                         "/v1/stats/hourly?hours=25",
                         "/v1/executions?state=running&_end=30&output_size_limit=0",
@@ -134,7 +134,9 @@ public final class Dashboards {
 
     private static Page jobs() {
         return new Page(
-                List.of(), () -> List.of("/v1/jobs?_start=0&_end=50&_sort=name&_order=ASC"), Duration.ofMillis(1_500));
+                List.of(),
+                () -> List.of("/v1/jobs?_start=0&_end=50&_sort=name&_order=ASC&explain"),
+                Duration.ofMillis(1_500));
     }
 
     private static Page members() {

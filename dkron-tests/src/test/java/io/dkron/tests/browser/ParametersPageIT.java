@@ -100,10 +100,11 @@ class ParametersPageIT {
         Locator row = visitor.at(".history tbody tr:has(time[datetime^='2020-06-01T12'])");
         assertThat(row).containsText("running");
         assertThat(visitor.at("button:has-text('Cancel runs')")).isVisible();
+        assertThat(status).hasText("running");
         visitor.photograph("rerun");
         Files.createFile(files.resolve("go"));
         assertThat(row).containsText("success");
-        Assertions.assertThat(status.textContent()).isEqualTo("failed");
+        assertThat(status).hasText("failed");
         visitor.heardNoComplaint();
     }
 

@@ -289,17 +289,17 @@ class QueueIT {
             visitor.photograph("queue-390");
 
             visitor.open("/ui/jobs/line-mine");
-            Locator waiting = visitor.at(".job-waiting");
-            assertThat(waiting).containsText("2 runs are queued. The first waits for pool line.");
+            Locator waiting = visitor.at(".history tr.queued");
+            assertThat(waiting).containsText(new String[] {"waits for pool line", "waits for pool line"});
             visitor.needsNoSidewaysScrolling();
             visitor.findsItAccessible();
             visitor.open("/ui/jobs/line-theirs");
-            assertThat(waiting).containsText("1 run is queued");
+            assertThat(waiting).hasCount(1);
             String added = enqueue("line-theirs");
-            assertThat(waiting).containsText("2 runs are queued");
+            assertThat(waiting).hasCount(2);
             visitor.photograph("job-queued-390");
             as(admin, "DELETE", "/v1/queue/" + added, "");
-            waiting.locator("a").click();
+            waiting.locator("a").last().click();
             assertThat(runs).hasCount(1);
             visitor.open("/ui/queue");
 

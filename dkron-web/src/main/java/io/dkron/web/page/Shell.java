@@ -112,10 +112,11 @@ public class Shell {
      */
     public String getFirstData() {
         return switch (route().page()) {
-            case OVERVIEW -> "/v1/overview?broken=20";
+            case OVERVIEW -> "/v1/overview?broken=20&explain";
             case MEMBERS -> "/v1/overview";
             case REFERENCE -> "/v1/openapi.json";
-            case JOBS -> request.getQueryString() == null ? "/v1/jobs?_start=0&_end=50&_sort=name&_order=ASC" : "";
+            case JOBS ->
+                request.getQueryString() == null ? "/v1/jobs?_start=0&_end=50&_sort=name&_order=ASC&explain" : "";
             case JOB -> "/v1/jobs/" + Route.encode(route().job());
             case EDITOR -> route().job().isEmpty() ? "/v1/executors" : "/v1/jobs/" + Route.encode(route().job());
             default -> "";

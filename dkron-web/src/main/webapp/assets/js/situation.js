@@ -1,0 +1,74 @@
+// A job's situation as the server explains it, and the links that its reasons lead to. Pages derive no state themselves.
+
+import { jobPage, runPage } from './address.js';
+import { may } from './account.js';
+import { bdi, el } from './dom.js';
+import { say } from './words.js';
+
+/**
+ * @typedef {{state: string, code?: string, message: string, advice?: string, since?: string, jobs?: string[], pool?: string, calendar?: string,
+ *     suspension?: string, queue_id?: string, chain_run?: string, resumable?: boolean, group?: string, execution?: string, backfill?: string}} Reason
+ * @typedef {{state: string, message: string, reasons: Reason[], next_run: string|null, next_message?: string, next_retry?: string|null,
+ *     last_run?: {at: string, status: string, group: string}|null, queued?: number, timezone?: string}} Situation
+ */
+
+/** The states in which something keeps a job from running, so that their word alone does not say enough. */
+export const HELD = ['quarantined', 'retrying', 'waiting', 'queued', 'suspended', 'not_reached', 'missed', 'skipped'];
+
+const MAX_JOB_LINKS = 3;
+const part = encodeURIComponent;
+
+/**
+ * During an upgrade, an older server may answer without a situation.
+ * @param {{situation?: Situation, status: string, next: string}} job
+ * @returns {Situation}
+ */
+export function situationOf(job) {
+    return job.situation ?? { state: job.status, message: '', reasons: [], next_run: job.next };
+}
+
+/**
+ * @param {string} href
+ * @param {...unknown} content
+ * @returns {HTMLElement}
+ */
+export function smallLink(href, ...content) {
+    return el('a', { class: 'button small', href }, el('span', {}, content));
+}
+
+/**
+ * The link to the dialog that resumes the first chain run that allows it; none for a caller who may only read.
+ * @param {string} job
+ * @param {{chain_run?: string, resumable?: boolean}[]} reasons
+ */
+export function resumeLinks(job, reasons) {
+    const id = reasons.find((reason) => reason.resumable)?.chain_run;
+    return id && may('run') ? [smallLink(`${stepPage(id, job)}&resume`, say('situation.resume'))] : [];
+}
+
+/**
+ * Links to what the reason names, the most useful first.
+ * @param {string} job
+ * @param {Reason} reason
+ */
+export function reasonLinks(job, reason) {
+    const { chain_run: chainRun, execution, group, pool, calendar, backfill, jobs = [] } = reason;
+    const targets = {
+        pipeline: chainRun && stepPage(chainRun, job),
+        run: execution ? runPage(job, execution) : group && jobPage(job, group),
+        queue: pool ? `/ui/queue?pool=${part(pool)}` : reason.queue_id && `/ui/queue?job=${part(job)}`,
+        calendar: calendar && `/ui/calendars?name=${part(calendar)}`,
+        backfill: backfill && `${jobPage(job)}?backfill=${part(backfill)}`,
+    };
+    return [...resumeLinks(job, [reason]),
+        ...Object.entries(targets).flatMap(([name, href]) => (href ? smallLink(href, say(`situation.show.${name}`)) : [])),
+        ...jobs.slice(0, MAX_JOB_LINKS).map((name) => smallLink(jobPage(name), say('situation.show.job'), ' ', bdi(name)))];
+}
+
+/**
+ * @param {string} chainRun
+ * @param {string} job
+ */
+function stepPage(chainRun, job) {
+    return `/ui/pipelines?run=${part(chainRun)}&step=${part(job)}`;
+}
