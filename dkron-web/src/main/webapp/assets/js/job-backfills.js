@@ -241,6 +241,6 @@ async function confirmAndStart(job, body, pressed) {
         el('p', {}, sayCount(`backfills.${body.only}.effect`, plan.instants.length), ' ', instants(job, plan.instants)),
         body.chain && job.dependent_jobs?.length ? el('p', {}, say('backfills.followers')) : null, warningNodes(plan));
     return plan?.instants.length > 0
-        && await confirmAction({ title: say(`backfills.${body.only}.title`), effect: effect(), go: say('action.run'), look: 'primary' })
+        && await confirmAction({ title: say(`backfills.${body.only}.title`), effect: effect(), go: say('backfills.start'), look: 'primary' })
         && await doing(pressed, 'run.failed', job.name, () => start(job.name, body)) !== null;
 }
