@@ -1,6 +1,6 @@
 package io.dkron.core.job;
 
-import java.util.List;
+import io.dkron.core.problem.Problems;
 import java.util.Map;
 
 /** Warns of likely mistakes in the configuration of {@code http} and {@code grpc} jobs. Stateless. */
@@ -9,30 +9,35 @@ final class CallDoubts {
 
     private CallDoubts() {}
 
-    static void of(JobDefinition job, List<String> doubts) {
+    static void of(JobDefinition job, Problems doubts) {
         Map<String, String> config = job.executorConfig();
         boolean http = job.executor().equals("http");
         if (!http && !job.executor().equals("grpc")) {
             return;
         }
         if (config.getOrDefault("url", "").isEmpty()) {
-            doubts.add("no url" + FAILS);
+            doubts.add("executor_config.url", "no url" + FAILS);
         }
         if (http && config.getOrDefault("method", "").isEmpty()) {
-            doubts.add("no method" + FAILS);
+            doubts.add("executor_config.method", "no method" + FAILS);
         }
-        HeaderLines.parse(config.getOrDefault("headers", ""), why -> doubts.add("headers " + why + FAILS));
+        HeaderLines.parse(
+                config.getOrDefault("headers", ""),
+                why -> doubts.add("executor_config.headers", "headers " + why + FAILS));
         CallTimeout.parse(
                 config.getOrDefault("timeout", ""),
-                why -> doubts.add("timeout " + why + (http ? ": 30 seconds apply" : FAILS)));
+                why -> doubts.add("executor_config.timeout", "timeout " + why + (http ? ": 30 seconds apply" : FAILS)));
         String codes = config.getOrDefault("expectCode", "");
         if (http) {
-            ExpectedCodes.parse(codes, why -> doubts.add("expectCode " + why + FAILS))
+            ExpectedCodes.parse(codes, why -> doubts.add("executor_config.expectCode", "expectCode " + why + FAILS))
                     .filter(expected -> expected.items().isEmpty())
                     .ifPresent(any -> doubts.add(
+                            "executor_config.expectCode",
                             "no expectCode: every status counts as success, even 500; set it to 2xx, for example"));
         } else if (!codes.isEmpty() && !codes.matches("1[0-6]|[0-9]")) {
-            doubts.add("expectCode must be a gRPC status from 0 to 16, not \"" + codes + "\"" + FAILS);
+            doubts.add(
+                    "executor_config.expectCode",
+                    "expectCode must be a gRPC status from 0 to 16, not \"" + codes + "\"" + FAILS);
         }
     }
 }

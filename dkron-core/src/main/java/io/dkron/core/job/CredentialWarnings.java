@@ -1,5 +1,7 @@
 package io.dkron.core.job;
 
+import io.dkron.core.problem.Problem;
+import io.dkron.core.problem.Problems;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -17,24 +19,24 @@ final class CredentialWarnings {
 
     private CredentialWarnings() {}
 
-    static void of(JobDefinition job, List<String> warnings) {
+    static void of(JobDefinition job, Problems warnings) {
         Map<String, String> config = job.executorConfig();
         if (SecretUse.hasVariables(job.executor())) {
             ShellEnv.parse(config.getOrDefault("env", "")).stream()
                     .filter(variable -> isCredential(variable.getKey(), variable.getValue()))
                     .forEach(variable -> warnings.add(
-                            warning("the variable " + variable.getKey(), "name it in " + SecretUse.VARIABLES)));
+                            warning("env", "the variable " + variable.getKey(), "name it in " + SecretUse.VARIABLES)));
         }
         for (String key : SecretUse.textKeys(job.executor())) {
             String value = config.getOrDefault(key, "");
             if (key.equals("headers")) {
                 HeaderLines.parse(value, reportedElsewhere -> {}).orElse(List.of()).stream()
                         .filter(header -> isCredential(header.name(), header.value()))
-                        .forEach(header -> warnings.add(warning("the header " + header.name(), AS_TEXT)));
+                        .forEach(header -> warnings.add(warning(key, "the header " + header.name(), AS_TEXT)));
             } else if (key.equals("url") && hasPassword(value)) {
-                warnings.add(warning("the password in url", AS_TEXT));
+                warnings.add(warning(key, "the password in url", AS_TEXT));
             } else if (isCredential(key, value)) {
-                warnings.add(warning(key, AS_TEXT));
+                warnings.add(warning(key, key, AS_TEXT));
             }
         }
     }
@@ -52,7 +54,9 @@ final class CredentialWarnings {
                 .anyMatch(login -> !login.group().contains(REFERENCE));
     }
 
-    private static String warning(String what, String remedy) {
-        return "everybody who may read this job can read " + what + ": store its value as a secret and " + remedy;
+    private static Problem warning(String key, String what, String remedy) {
+        return new Problem(
+                "executor_config." + key,
+                "everybody who may read this job can read " + what + ": store its value as a secret and " + remedy);
     }
 }

@@ -11,7 +11,6 @@ import io.dkron.core.schedule.ScheduleParser.FiveFields;
 import io.dkron.core.text.GoBool;
 import io.dkron.core.time.GoDuration;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -94,30 +93,31 @@ public final class JobRules {
      *
      * @param hasExecutor whether a live member has an executor of this name
      */
-    public static List<String> doubts(JobDefinition job, Predicate<String> hasExecutor) {
-        List<String> doubts = new ArrayList<>();
+    public static List<Problem> doubts(JobDefinition job, Predicate<String> hasExecutor) {
+        Problems doubts = new Problems();
         if (hasFiveFields(job)) {
             doubts.add(
+                    "schedule",
                     "the schedule has five fields, of which the first means seconds, as in Dkron 1.x; put 0 first if it"
                             + " should mean minutes");
         }
-        doubts.addAll(ScheduleDoubts.of(job.schedule()));
+        ScheduleDoubts.of(job.schedule()).forEach(text -> doubts.add("schedule", text));
         if (!hasAddresses(job.ownerEmail())) {
-            doubts.add("owner_email is not a comma-separated list of addresses: mails may not arrive");
+            doubts.add("owner_email", "owner_email is not a comma-separated list of addresses: mails may not arrive");
         }
         if (job.executor().isEmpty()) {
-            doubts.add("no executor: runs of this job fail");
+            doubts.add("executor", "no executor: runs of this job fail");
         } else if (WorkerTarget.of(job).isEmpty() && !hasExecutor.test(job.executor())) {
-            doubts.add("no live member has executor " + job.executor());
+            doubts.add("executor", "no live member has executor " + job.executor());
         }
-        Jitter.warning(job).ifPresent(doubts::add);
-        HookType.warning(job).ifPresent(doubts::add);
+        Jitter.warning(job).ifPresent(text -> doubts.add("jitter", text));
+        HookType.warning(job).ifPresent(text -> doubts.add("hook.dedupe", text));
         CallDoubts.of(job, doubts);
         ShellDoubts.of(job, doubts);
         SecretUse.doubts(job, doubts);
         ParameterUse.doubts(job, doubts);
         CredentialWarnings.of(job, doubts);
-        return doubts;
+        return doubts.list();
     }
 
     /** A rough check: a text with display names or quotes only needs an {@code @}. */

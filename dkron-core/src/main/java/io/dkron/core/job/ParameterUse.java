@@ -145,15 +145,19 @@ public final class ParameterUse {
     }
 
     /** Warns of references that nothing replaces. */
-    static void doubts(JobDefinition job, List<String> doubts) {
+    static void doubts(JobDefinition job, Problems doubts) {
         job.executorConfig().forEach((key, text) -> {
             if (text.contains(BEGIN)) {
                 if (!job.isSet(JobFields.PARAMS)) {
-                    doubts.add("nothing replaces " + BEGIN + "…} in " + key + ": the job has no params");
+                    doubts.add(
+                            "executor_config." + key,
+                            "nothing replaces " + BEGIN + "…} in " + key + ": the job has no params");
                 } else if (!commandKeys(job).contains(key)
                         && !RequestTemplate.parameterKeys(job.executor()).contains(key)) {
-                    doubts.add("nothing replaces " + BEGIN + "…} in " + key
-                            + ": parameters can stand in a command, or in what a request sends");
+                    doubts.add(
+                            "executor_config." + key,
+                            "nothing replaces " + BEGIN + "…} in " + key
+                                    + ": parameters can stand in a command, or in what a request sends");
                 }
             }
         });

@@ -167,16 +167,18 @@ public final class SecretUse {
     }
 
     /** Warns of references where nothing replaces them. */
-    static void doubts(JobDefinition job, List<String> doubts) {
+    static void doubts(JobDefinition job, Problems doubts) {
         job.executorConfig().forEach((key, text) -> {
             if (text.contains(BEGIN)
                     && !(isCall(job.executor()) && TEXTS.get(job.executor()).contains(key))) {
-                doubts.add("nothing replaces " + BEGIN + "…} in " + key
-                        + (isCall(job.executor())
-                                ? ": secrets can stand in "
-                                        + String.join(", ", TEXTS.get(job.executor()))
-                                                .replaceFirst(", ([^,]*)$", " and $1")
-                                : ": a process gets secrets in variables, by " + VARIABLES));
+                doubts.add(
+                        "executor_config." + key,
+                        "nothing replaces " + BEGIN + "…} in " + key
+                                + (isCall(job.executor())
+                                        ? ": secrets can stand in "
+                                                + String.join(", ", TEXTS.get(job.executor()))
+                                                        .replaceFirst(", ([^,]*)$", " and $1")
+                                        : ": a process gets secrets in variables, by " + VARIABLES));
             }
         });
     }

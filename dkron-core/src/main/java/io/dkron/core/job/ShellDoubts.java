@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import io.dkron.core.problem.Problems;
 import io.dkron.core.text.GoBool;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.regex.Pattern;
 
 /** Warns of likely mistakes in the configuration of {@code shell} jobs. Stateless. */
 final class ShellDoubts {
+    private static final String COMMAND = "executor_config.command";
     private static final String FAILS = ": runs of this job fail";
     private static final Pattern ASSIGNMENT = Pattern.compile("[A-Za-z_]\\w*=.*", Pattern.DOTALL);
     private static final Set<String> BUILT_INS = Set.of(
@@ -16,41 +18,44 @@ final class ShellDoubts {
 
     private ShellDoubts() {}
 
-    static void of(JobDefinition job, List<String> doubts) {
+    static void of(JobDefinition job, Problems doubts) {
         if (!job.executor().equals("shell")) {
             return;
         }
         Map<String, String> config = job.executorConfig();
         String command = config.getOrDefault("command", "");
         if (command.isBlank()) {
-            doubts.add("no command" + FAILS);
+            doubts.add(COMMAND, "no command" + FAILS);
         } else if (GoBool.isTrue(config.getOrDefault("shell", "false"))) {
             int line = ShellScript.strayReturn(command);
             if (line > 0) {
                 doubts.add(
+                        COMMAND,
                         "line " + line + " of the command ends with a carriage return (Windows), but others do not: a"
                                 + " shell treats it as part of the last word");
             }
         } else {
-            CommandLine.parse(command, why -> doubts.add("command: " + why + FAILS))
+            CommandLine.parse(command, why -> doubts.add(COMMAND, "command: " + why + FAILS))
                     .ifPresent(split -> unshelled(split, doubts));
         }
-        ShellEnv.doubts(config.getOrDefault("env", ""), doubts::add);
+        ShellEnv.doubts(config.getOrDefault("env", ""), text -> doubts.add("executor_config.env", text));
     }
 
     /** Warns of parts of the command that need a shell. */
-    private static void unshelled(CommandLine command, List<String> doubts) {
+    private static void unshelled(CommandLine command, Problems doubts) {
         String first = command.words().get(0);
         if (BUILT_INS.contains(first) || ASSIGNMENT.matcher(first).matches()) {
             String what = BUILT_INS.contains(first) ? first : first.substring(0, first.indexOf('=') + 1) + "…";
-            doubts.add("command: " + what + " works only in a shell: set \"shell\": \"true\"");
+            doubts.add(COMMAND, "command: " + what + " works only in a shell: set \"shell\": \"true\"");
         }
         List<String> unexpanded = command.unexpanded().stream()
                 .filter(text -> !text.startsWith(ParameterUse.BEGIN)) // a shell would not help
                 .toList();
         if (!unexpanded.isEmpty()) {
-            doubts.add("command: without a shell, nothing expands " + String.join(", ", unexpanded)
-                    + ": set \"shell\": \"true\", or use single quotes if it is literal text");
+            doubts.add(
+                    COMMAND,
+                    "command: without a shell, nothing expands " + String.join(", ", unexpanded)
+                            + ": set \"shell\": \"true\", or use single quotes if it is literal text");
         }
     }
 }

@@ -14,6 +14,7 @@ import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.problem.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -152,6 +153,7 @@ class JitterTest {
     void aDelayThatBreaksAnExpectationGivesAWarning() {
         assertThat(JobRules.doubts(
                         hourly().expect(new Expectations("1m", "", "", 0)).build(), executor -> true))
+                .extracting(Problem::message)
                 .anyMatch(warning -> warning.startsWith("jitter delays each scheduled run by"));
     }
 }

@@ -2,6 +2,7 @@ package io.dkron.core.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.problem.Problem;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ class CredentialWarningsTest {
                 .executorConfig(Map.of(key, value))
                 .build();
         return JobRules.doubts(job, any -> true).stream()
+                .map(Problem::message)
                 .filter(warning -> warning.contains("store its value as a secret"))
                 .toList();
     }

@@ -541,10 +541,13 @@ class JobJsonTest {
     @Test
     void doubtsNameWhatCanOnlyFail() {
         assertThat(JobRules.doubts(JobDefinition.named("a").build(), "shell"::equals))
+                .extracting(Problem::message)
                 .containsExactly("no executor: runs of this job fail");
         assertThat(JobRules.doubts(JobDefinition.named("a").executor("shell").build(), "shell"::equals))
+                .extracting(Problem::message)
                 .containsExactly("no command: runs of this job fail");
         assertThat(JobRules.doubts(JobDefinition.named("a").executor("warp").build(), "shell"::equals))
+                .extracting(Problem::message)
                 .containsExactly("no live member has executor warp");
     }
 
@@ -601,7 +604,9 @@ class JobJsonTest {
                 .executor(executor)
                 .executorConfig(config)
                 .build();
-        return JobRules.doubts(job, executor::equals);
+        return JobRules.doubts(job, executor::equals).stream()
+                .map(Problem::message)
+                .toList();
     }
 
     private interface Check {

@@ -42,7 +42,9 @@ class JobScheduleTest {
     }
 
     private static List<String> doubts(JobDefinition job) {
-        return JobRules.doubts(job, "noop"::equals);
+        return JobRules.doubts(job, "noop"::equals).stream()
+                .map(Problem::message)
+                .toList();
     }
 
     private static JobDefinition job(String schedule, String timezone) {

@@ -6,10 +6,10 @@ import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -198,9 +198,13 @@ class ParametersTest {
         Validated<JobDefinition> job =
                 parse("null", "@daily", "shell", Map.of("shell", "true", "command", "echo ${param:0:2}"));
         assertThat(job.problems()).isEmpty();
-        List<String> doubts = new ArrayList<>();
+        Problems doubts = new Problems();
         ParameterUse.doubts(job.orThrow(), doubts);
-        assertThat(doubts).singleElement().asString().endsWith("the job has no params");
+        assertThat(doubts.list())
+                .extracting(Problem::message)
+                .singleElement()
+                .asString()
+                .endsWith("the job has no params");
     }
 
     @Test

@@ -107,7 +107,7 @@ class SecretUseTest {
                 .executor(executor)
                 .executorConfig(config)
                 .build();
-        return JobRules.doubts(job, name -> true);
+        return JobRules.doubts(job, name -> true).stream().map(Problem::message).toList();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.dkron.core.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.problem.Problem;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -14,11 +15,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShellDoubtsTest {
     private static List<String> doubts(String command, String shell) {
         return JobRules.doubts(
-                JobDefinition.named("a")
-                        .executor("shell")
-                        .executorConfig(Map.of("command", command, "shell", shell))
-                        .build(),
-                "shell"::equals);
+                        JobDefinition.named("a")
+                                .executor("shell")
+                                .executorConfig(Map.of("command", command, "shell", shell))
+                                .build(),
+                        "shell"::equals)
+                .stream()
+                .map(Problem::message)
+                .toList();
     }
 
     @ParameterizedTest

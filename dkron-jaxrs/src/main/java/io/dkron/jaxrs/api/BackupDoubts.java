@@ -41,7 +41,7 @@ final class BackupDoubts {
             slip(new Problem(
                     field.startsWith(at) ? field : at + field, slip.problem().message()));
         }
-        Warnings.of(parsed, offers).forEach(warning -> warn("job " + name + ": " + warning));
+        Warnings.of(parsed, offers).forEach(warning -> warn("job " + name + ": " + warning.message()));
     }
 
     private void slip(Problem problem) {

@@ -11,6 +11,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
+import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Bodies;
@@ -305,14 +306,14 @@ public class JobsResource {
         if (outcome instanceof Outcome.Saved saved) {
             answer = answers.changed(call, saved.job(), saving.status());
             saved.group().ifPresent(group -> answer.header("Dkron-Execution-Group", group));
-            Headers.warn(answer, warnings(call, parsed, saved.job()));
+            Headers.warn(answer, Warnings.messages(warnings(call, parsed, saved.job())));
         } else if (outcome instanceof Outcome.Repeated repeated) {
             answer = answers.again(
                     call,
                     repeated,
                     saving.status(),
                     Optional.of(parsed.definition()).filter(all -> saving.whole()));
-            repeated.job().ifPresent(job -> Headers.warn(answer, warnings(call, parsed, job)));
+            repeated.job().ifPresent(job -> Headers.warn(answer, Warnings.messages(warnings(call, parsed, job))));
         } else if (outcome instanceof Outcome.Checked checked) {
             return ValidationAnswers.valid(
                             call,
@@ -353,9 +354,10 @@ public class JobsResource {
                                 : OutcomeMapper.of(call, outcome, parsed.definition())));
     }
 
-    private List<String> warnings(Call call, JobJson.Parsed parsed, Job job) {
-        List<String> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster)));
-        Firings.idleWorkDay(job, records.all(StoredKinds.CALENDARS)).ifPresent(warnings::add);
+    private List<Problem> warnings(Call call, JobJson.Parsed parsed, Job job) {
+        List<Problem> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster)));
+        Firings.idleWorkDay(job, records.all(StoredKinds.CALENDARS))
+                .ifPresent(text -> warnings.add(new Problem("schedule", text)));
         warnings.addAll(pipelines.ofSave(call, job));
         return warnings;
     }

@@ -6,6 +6,8 @@ import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobWarning;
+import io.dkron.core.problem.Problem;
+import io.dkron.core.problem.Problems;
 import io.dkron.core.processor.Processor;
 import io.dkron.core.text.NearestName;
 import io.dkron.server.service.ClusterService;
@@ -34,23 +36,25 @@ record Offers(List<Installed> executors, List<Installed> processors) {
     }
 
     /** Warnings about processors that are not installed, an executor whose name looks like a typo, and a container. */
-    List<String> doubts(JobDefinition job) {
-        List<String> doubts = new ArrayList<>();
+    List<Problem> doubts(JobDefinition job) {
+        Problems doubts = new Problems();
         String hint = hasExecutor(job.executor()) ? "" : JobWarning.hint(job.executor(), names(executors));
         if (!hint.isEmpty()) {
-            doubts.add("executor " + job.executor() + hint);
+            doubts.add("executor", "executor " + job.executor() + hint);
         }
         if (job.executor().equals(ContainerConfig.EXECUTOR) && hasBuiltInContainers()) {
             ContainerConfig.parse(job.executorConfig()).problems().stream()
                     .filter(problem -> ContainerConfig.KEYS.contains(problem.field())) // see unknownKeys for the others
-                    .forEach(problem ->
-                            doubts.add(problem.field() + " " + problem.message() + "; runs of this job fail"));
+                    .forEach(problem -> doubts.add(
+                            "executor_config." + problem.field(),
+                            problem.field() + " " + problem.message() + "; runs of this job fail"));
         }
         job.processors().keySet().stream()
                 .filter(name -> !names(processors).contains(name))
                 .forEach(name -> doubts.add(
+                        "processors",
                         "no processor " + name + " is installed" + JobWarning.hint(name, names(processors))));
-        return doubts;
+        return doubts.list();
     }
 
     private boolean hasBuiltInContainers() {

@@ -6,6 +6,7 @@ import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.store.StoreException;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.message.Call;
@@ -41,7 +42,7 @@ public class PipelineChecker {
     private BackfillService backfills;
 
     /** @param job as it was saved, or would be */
-    List<String> ofSave(Call call, Job job) {
+    List<Problem> ofSave(Call call, Job job) {
         try {
             Set<JobName> chain = withFollowers(job.name());
             if (chain.size() == 1 && !job.definition().hasParents()) {

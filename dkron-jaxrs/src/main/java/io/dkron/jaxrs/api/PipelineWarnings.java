@@ -7,7 +7,8 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Join;
-import java.util.ArrayList;
+import io.dkron.core.problem.Problem;
+import io.dkron.core.problem.Problems;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -21,23 +22,26 @@ import java.util.stream.Stream;
  */
 record PipelineWarnings(PipelineGraph graph, Predicate<Job> visible) {
     /** @param chain the job and all below it */
-    List<String> of(Job job, Set<JobName> chain) {
-        List<String> warnings = new ArrayList<>();
+    List<Problem> of(Job job, Set<JobName> chain) {
+        Problems warnings = new Problems();
         List<Job> roots = graph.roots(job.name());
         if (!roots.isEmpty() && roots.stream().allMatch(visible)) {
             if (joinsWithoutPeriod(job.definition())
                     && RoundRule.of(graph, roots).isPresent()) {
                 warnings.add(
+                        "join_period",
                         "the parents have independent schedules with equal intervals; set join_period to join them by hour, day,"
                                 + " week or month, and to be told of an incomplete period");
             }
             job.definition().get(JobFields.PARAMS).stream()
                     .filter(parameter -> parameter.inherit() && !declares(roots, parameter.name()))
-                    .forEach(parameter -> warnings.add("params." + parameter.name()
-                            + " has inherit, but no first job of the pipeline declares it: "
-                            + (parameter.defaultValue().isPresent()
-                                    ? "it gets its default"
-                                    : "runs as a follower fail")));
+                    .forEach(parameter -> warnings.add(
+                            "params",
+                            "params." + parameter.name()
+                                    + " has inherit, but no first job of the pipeline declares it: "
+                                    + (parameter.defaultValue().isPresent()
+                                            ? "it gets its default"
+                                            : "runs as a follower fail")));
         }
         chain.stream()
                 .flatMap(name -> graph.jobs().apply(name).stream())
@@ -46,9 +50,10 @@ record PipelineWarnings(PipelineGraph graph, Predicate<Job> visible) {
                 .filter(each -> visible.test(each) && graph.periodZone(each).isEmpty())
                 .forEach(
                         each -> warnings.add(
+                                "timezone",
                                 each.name()
                                         + " has join_period, but its parents share no time zone: it is skipped until it has a timezone"));
-        return warnings;
+        return warnings.list();
     }
 
     /** Parents with the same roots always end in the same chain run. */

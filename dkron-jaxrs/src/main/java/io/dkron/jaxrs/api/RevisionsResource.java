@@ -16,6 +16,7 @@ import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
+import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -130,8 +131,8 @@ public class RevisionsResource {
         return Headers.condition(call, revision, settings.bool(Setting.REQUIRE_IF_MATCH));
     }
 
-    private List<String> warnings(Call call, JobJson.Parsed parsed, Job job) {
-        List<String> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster)));
+    private List<Problem> warnings(Call call, JobJson.Parsed parsed, Job job) {
+        List<Problem> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster)));
         warnings.addAll(pipelines.ofSave(call, job));
         return warnings;
     }
@@ -139,13 +140,13 @@ public class RevisionsResource {
     private Response saved(Call call, JobJson.Parsed parsed, Outcome outcome) {
         if (outcome instanceof Outcome.Saved saved) {
             Response.ResponseBuilder answer = answers.changed(call, saved.job(), 200);
-            Headers.warn(answer, warnings(call, parsed, saved.job()));
+            Headers.warn(answer, Warnings.messages(warnings(call, parsed, saved.job())));
             return answer.build();
         } else if (outcome instanceof Outcome.Repeated repeated) {
             return answers.again(call, repeated, 200, Optional.of(parsed.definition()))
                     .build();
         } else if (outcome instanceof Outcome.Checked checked) {
-            List<String> warnings = warnings(call, parsed, checked.job());
+            List<Problem> warnings = warnings(call, parsed, checked.job());
             return ValidationAnswers.valid(call, checked.job(), warnings, records.all(StoredKinds.CALENDARS))
                     .header("Dkron-Dry-Run", "true")
                     .build();

@@ -2,6 +2,7 @@ package io.dkron.jaxrs.api;
 
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobJson;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
@@ -15,13 +16,18 @@ final class ValidationAnswers {
     private ValidationAnswers() {}
 
     static Response.ResponseBuilder valid(
-            Call call, Job job, List<String> warnings, Map<String, WorkCalendar> calendars) {
+            Call call, Job job, List<Problem> warnings, Map<String, WorkCalendar> calendars) {
         Parameters in = new Parameters(call.query());
         int count = ScheduleResource.count(in);
         in.check();
         return call.ok(Rendered.json(json -> {
             json.startObject().bool("valid", true).name("warnings").startArray();
-            warnings.forEach(json::text);
+            Warnings.messages(warnings).forEach(json::text);
+            json.endArray().name("field_warnings").startArray();
+            warnings.forEach(warning -> json.startObject()
+                    .text("field", warning.field())
+                    .text("message", warning.message())
+                    .endObject());
             json.endArray().name("job");
             JobJson.write(json, job, List.of(), call.dialect());
             json.name("schedule");

@@ -5,6 +5,7 @@ import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobRules;
 import io.dkron.core.job.JobWarning;
 import io.dkron.core.problem.InvalidInputException;
+import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.Every;
 import io.dkron.jaxrs.message.Call;
 import java.time.Instant;
@@ -12,31 +13,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Warnings about a valid job. Stateless. */
+/** Warnings about a valid job, each with the field that it concerns. Stateless. */
 final class Warnings {
     private Warnings() {}
 
     /** @param next the job's next firing; empty if it never fires */
-    static List<String> of(JobJson.Parsed parsed, Optional<Instant> next, Offers offers) {
-        List<String> warnings = of(parsed, offers);
+    static List<Problem> of(JobJson.Parsed parsed, Optional<Instant> next, Offers offers) {
+        List<Problem> warnings = of(parsed, offers);
         JobDefinition definition = parsed.definition();
         boolean scheduled = !definition.hasParents()
                 && !definition.disabledOrRetired()
                 && !definition.schedule().strip().equals("@manually")
                 && !Every.followsRuns(definition.schedule());
         if (scheduled && next.isEmpty()) {
-            warnings.add("schedule " + definition.schedule() + " will never fire");
+            warnings.add(new Problem("schedule", "schedule " + definition.schedule() + " will never fire"));
         }
         return warnings;
     }
 
     /** The warnings that do not depend on the next firing. */
-    static List<String> of(JobJson.Parsed parsed, Offers offers) {
-        List<String> warnings = new ArrayList<>();
-        slips(parsed, offers).forEach(slip -> warnings.add(slip.warning()));
+    static List<Problem> of(JobJson.Parsed parsed, Offers offers) {
+        List<Problem> warnings = new ArrayList<>();
+        slips(parsed, offers)
+                .forEach(slip -> warnings.add(new Problem(slip.problem().field(), slip.warning())));
         warnings.addAll(JobRules.doubts(parsed.definition(), offers::hasExecutor));
         warnings.addAll(offers.doubts(parsed.definition()));
         return warnings;
+    }
+
+    /** A warning's message names its subject, so it can stand without the field. */
+    static List<String> messages(List<Problem> warnings) {
+        return warnings.stream().map(Problem::message).toList();
     }
 
     /** Probable mistakes, such as unknown fields. */

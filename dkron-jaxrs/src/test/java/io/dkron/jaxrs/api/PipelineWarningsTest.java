@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class PipelineWarningsTest extends PipelineFixture {
     private List<String> warnings(String name, String... fields) {
         Job job = save(name, fields);
-        return new PipelineWarnings(graph, visible).of(job, withFollowers(job.name()));
+        return Warnings.messages(new PipelineWarnings(graph, visible).of(job, withFollowers(job.name())));
     }
 
     @BeforeEach

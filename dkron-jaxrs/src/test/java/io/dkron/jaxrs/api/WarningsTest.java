@@ -35,7 +35,28 @@ class WarningsTest {
         List<JobWarning> slips = Stream.of(unknown)
                 .map(text -> new JobWarning(new Problem("wat", text), text))
                 .toList();
-        return Warnings.of(new JobJson.Parsed(definition, slips, Optional.empty()), next, OFFERS);
+        return Warnings.messages(Warnings.of(new JobJson.Parsed(definition, slips, Optional.empty()), next, OFFERS));
+    }
+
+    @Test
+    void eachWarningNamesItsField() {
+        JobDefinition job = JobDefinition.named("a")
+                .schedule("0 0 0 30 2 *")
+                .executor("http")
+                .ownerEmail("nobody")
+                .executorConfig(Map.of("url", "http://a:b@localhost/", "timeout", "soon", "body", "${param:x}"))
+                .build();
+        assertThat(Warnings.of(new JobJson.Parsed(job, List.of(), Optional.empty()), Optional.empty(), OFFERS))
+                .extracting(Problem::field)
+                .containsOnly(
+                        "owner_email",
+                        "executor",
+                        "executor_config.method",
+                        "executor_config.timeout",
+                        "executor_config.expectCode",
+                        "executor_config.body",
+                        "executor_config.url",
+                        "schedule");
     }
 
     private static JobDefinition job(String schedule) {
