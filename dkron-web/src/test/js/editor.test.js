@@ -113,7 +113,7 @@ test('of questions that overtake each other the last one is answered', async (t)
     const results = [];
     await new Promise((resolve) => {
         const check = new Check(() => ({ name }), (result) => {
-            results.push(result.warnings[0]);
+            results.push(result.warnings[0].message);
             resolve();
         });
         check.soon();

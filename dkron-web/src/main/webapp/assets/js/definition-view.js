@@ -1,81 +1,81 @@
-// The definition of a job in words, and as JSON for the API.
+// The definition of a job in words, from the table of job fields, and as JSON for the API.
 
 import { jobPage } from './address.js';
 import { needsOf } from './chain-model.js';
-import { masked, textOf } from './definition.js';
+import { definitionOf, isMap, masked, overlapOf, textOf } from './definition.js';
 import { bdi, el, longText, timeNode } from './dom.js';
+import { keyLabel, sayOr } from './editor-layout.js';
 import { exportJob } from './export.js';
 import { icon } from './icons.js';
-import { jobField } from './job-fields.js';
+import { jobFields, shownFields } from './job-fields.js';
 import { note } from './news.js';
 import { instant } from './time.js';
-import { number, say } from './words.js';
+import { say, sayCount } from './words.js';
+
+/** @typedef {Record<string, any>} Job */
+/** @typedef {{description?: string, misfire_grace?: string}} Schedule */
 
 const LONGEST = 2000;
 
+/**
+ * Formats of the table of fields that are not shown as their type would be.
+ * @type {Record<string, (value: any, zone?: string) => unknown>}
+ */
+const FORMATS = {
+    'date-time': (time, zone) => timeNode(instant(time), zone),
+    job: (name) => el('a', { href: jobPage(name) }, bdi(name)),
+    multiline: (text) => String(text).split(/\r?\n/).map((line) => el('div', {}, bdi(line))),
+    parameters: (all) => Object.entries(all).map(parameter),
+    pools: (all) => Object.entries(all).map(([name, slots]) =>
+        el('div', {}, el('a', { href: `/ui/queue?pool=${encodeURIComponent(name)}` }, bdi(name)), ': ', sayCount('editor.pools.slots', slots))),
+    processors: (all) => Object.entries(all).map(([name, config]) => el('div', {}, bdi(name, { class: 'mono strong' }), ' ', pairs(config))),
+};
+
+/** @param {Job} job */
 async function copyJob(job) {
     try {
         await navigator.clipboard.writeText(textOf(job));
         note('done', el('p', {}, say('copied')));
     } catch (refused) { // not allowed, or not available without TLS
-        note('failed', el('p', {}, say('definition.noClipboard')), el('p', { class: 'muted' }, bdi(refused.message ?? '')));
+        note('failed', el('p', {}, say('definition.noClipboard')), el('p', { class: 'muted' }, bdi(/** @type {Error} */ (refused).message)));
     }
 }
 
-/** A row of a list of facts. */
+/**
+ * A row of a list of facts.
+ * @param {unknown} words
+ * @param {unknown[]} value
+ */
 export function fact(words, ...value) {
     return el('div', {}, el('dt', {}, words), el('dd', {}, value));
 }
 
-/** Keys and values; long ones are cut. */
+/** Keys and values; long ones are cut. @param {object|null} [map] */
 export function pairs(map) {
     return Object.entries(map ?? {}).map(([key, value]) =>
         el('span', { class: 'pair mono' }, bdi(key), '=', longText(String(value), 300, say('showAll'))));
 }
 
-/** A command or another text of several lines. */
+/** A command or another text of several lines. @param {unknown} text */
 export function code(text) {
     return el('pre', { tabindex: '0' }, longText(String(text), LONGEST, say('showAll')));
 }
 
-/** The nodes of the whole definition: groups of facts, and the JSON. Only a copy or an export has the secrets. */
+/**
+ * The nodes of the whole definition: groups of facts, and the JSON. Only a copy or an export has the secrets.
+ * @param {Job} whole
+ * @param {Schedule} schedule
+ * @param {(owner: string, key: string) => boolean} secretKeys
+ */
 export function definitionView(whole, schedule, secretKeys) {
     const job = masked(whole, secretKeys);
-    const groups = [
-        group('what', [
-            job.displayname ? ['name', bdi(job.name, { class: 'mono' })] : null,
-            ['executor', job.executor ? bdi(job.executor, { class: 'mono' }) : muted('definition.noExecutor')],
-            ...Object.entries(job.executor_config ?? {}).map(([key, value]) => setting(key, value)),
-            job.params ? ['params', Object.entries(job.params).map(parameter)] : null,
-            ...Object.entries(job.processors ?? {}).map(([name, config]) => [null, [say('fact.processor'), ' ', bdi(name, { class: 'mono' })], pairs(config).length ? pairs(config) : muted('definition.defaults')]),
-            job.keep_logs ? ['keepLogs', pairs(job.keep_logs)] : null,
-            job.keep ? ['keep', pairs(job.keep)] : null,
-        ]),
-        group('when', [
-            job.schedule ? ['schedule', [bdi(job.schedule, { class: 'mono' }), schedule?.description && schedule.description !== job.schedule ? el('span', { class: 'muted below' }, bdi(schedule.description)) : null]] : null,
-            job.parent_job || job.needs ? ['parent', [job.needs || job.join_period ? null : `${say('definition.after')} `, parentLinks(job)]] : null,
-            choice(job, 'join_period'),
-            job.schedule || job.timezone ? ['timezone', job.timezone ? bdi(job.timezone) : muted('definition.serverZone')] : null,
-            time(job, 'starts_at', 'startsAt'), time(job, 'expires_at', 'expiresAt'),
-            choice(job, 'overlap') ?? ['concurrency', say(job.concurrency === 'forbid' ? 'definition.forbid' : 'definition.allow')],
-            choice(job, 'overlap_scope'),
-            job.schedule ? ['misfire', misfireWords(job, job.misfire_grace || schedule?.misfire_grace)] : null,
-            job.disabled ? ['disabled', say('job.next.disabled')] : null,
-            job.ephemeral ? ['ephemeral', say('definition.ephemeral')] : null,
-        ]),
-        group('where', [['tags', pairs(job.tags).length ? pairs(job.tags) : muted('definition.anywhere')]]),
-        group('failure', [
-            ['retries', job.retries > 0 ? retryWords(job) : muted('definition.noRetries')],
-            ['timeout', job.timeout ? bdi(job.timeout) : muted('definition.noTimeout')],
-            job.expect ? ['expect', pairs(job.expect)] : null,
-            job.lost_after ? ['lostAfter', bdi(job.lost_after)] : null,
-            job.notify_on ? ['notifyOn', say(`definition.notify.${job.notify_on}`)] : null,
-        ]),
-        group('whose', [
-            ['owner', job.owner || job.owner_email ? [bdi(job.owner ?? ''), job.owner_email ? el('span', { class: 'muted' }, ' ', bdi(job.owner_email)) : null] : muted('definition.noOwner')],
-            ['metadata', pairs(job.metadata).length ? pairs(job.metadata) : muted('none')],
-        ]),
-    ];
+    const set = definitionOf({ ...job, overlap: overlapOf(job) });
+    const groups = jobFields().groups.flatMap(({ name, label }) => {
+        const rows = shownFields().filter(({ group }) => group === name).flatMap((field) => rowsOf(field, set, schedule));
+        return rows.length === 0 ? [] : el('section', { class: 'panel facts', 'aria-labelledby': `h-def-${name}` },
+            el('div', { class: 'panel-head' }, el('h2', { id: `h-def-${name}` }, label)), el('dl', {}, rows));
+    });
+    /** @type {(iconName: string, words: string, click: () => void) => Node} */
     const small = (iconName, words, click) => el('button', { type: 'button', class: 'button small', on: { click } }, icon(iconName), el('span', {}, words));
     const json = el('section', { class: 'panel definition-json', 'aria-labelledby': 'h-json' },
         el('div', { class: 'panel-head' }, el('h2', { id: 'h-json' }, say('definition.json')), el('span', { class: 'grow' }),
@@ -86,52 +86,90 @@ export function definitionView(whole, schedule, secretKeys) {
     return [el('div', { class: 'definition-groups' }, groups), json];
 }
 
-function group(name, rows) {
-    const shown = rows.filter(Boolean).map(([key, ...value]) => (key === null ? fact(value[0], value.slice(1)) : fact(say(`fact.${key}`), value)));
-    return el('section', { class: 'panel facts', 'aria-labelledby': `h-def-${name}` },
-        el('div', { class: 'panel-head' }, el('h2', { id: `h-def-${name}` }, say(`definition.${name}`))), el('dl', {}, shown));
+/**
+ * The rows of a field. One at its default has none, unless that default is worth knowing.
+ * @param {import('./job-fields.js').JobField} field
+ * @param {Job} job without the fields at their default
+ * @param {Schedule} [schedule]
+ */
+function rowsOf(field, job, schedule) {
+    const { name, label } = field;
+    const value = job[name] ?? '';
+    /** @type {(words: unknown, ...content: unknown[]) => Node} */
+    const row = (words, ...content) => el('div', { 'data-field': name }, el('dt', {}, words), el('dd', {}, content));
+    if (value === '') {
+        const words = defaultWords(name, job, schedule);
+        return words ? fact(label, el('span', { class: 'muted' }, words)) : [];
+    }
+    switch (name) {
+        case 'executor_config':
+            return Object.entries(value).map(([key, text]) => row(bdi(keyLabel(key)), setting(key, String(text))));
+        case 'schedule':
+            return row(label, bdi(value, { class: 'mono' }), schedule?.description && schedule.description !== value ? bdi(schedule.description, { class: 'muted below' }) : null);
+        case 'needs':
+            return row(job.parent_job ? label : say('fact.parent'), parentLinks({ needs: value, join: job.join }));
+        default:
+            return row(label, valueNodes(field, value, job.timezone));
+    }
 }
 
-/** The row of a field with fixed values, in the editor's words; null if it has its default. */
-function choice(job, name) {
-    const { label, choices, default: initial } = jobField(name);
-    return job[name] && job[name] !== initial ? [null, label, choices.find(({ value }) => value === job[name]).label] : null;
+/**
+ * What applies while a field is not set; empty if that goes without saying.
+ * @param {string} name
+ * @param {Job} job
+ * @param {Schedule} [schedule]
+ */
+function defaultWords(name, job, schedule) {
+    const scheduled = job.schedule && needsOf(job).length === 0;
+    if ((name === 'overlap' && job.schedule?.startsWith('@after')) || (name === 'tags' && job.executor === 'worker')) {
+        return ''; // such runs never overlap, and a method runs on no node
+    }
+    if (name === 'misfire_grace') {
+        return scheduled && job.misfire !== 'skip' && schedule?.misfire_grace ? say('definition.grace', schedule.misfire_grace) : '';
+    }
+    return scheduled || !['timezone', 'misfire'].includes(name) ? sayOr(`definition.default.${name}`, '') : '';
 }
 
-function setting(key, value) {
-    const text = String(value);
-    const node = key === 'command' || text.includes('\n') || text.length > 80 ? code(text) : bdi(text, { class: 'mono' });
-    return [null, key === 'command' ? say('fact.command') : bdi(key, { class: 'mono' }), node];
+/**
+ * Any value, by its format or else by its type.
+ * @param {import('./job-fields.js').ValueSchema} schema
+ * @param {any} value
+ * @param {string} [zone] of the job
+ * @returns {unknown}
+ */
+function valueNodes({ format = '', choices, keys, items }, value, zone) {
+    if (format in FORMATS) {
+        return FORMATS[format](value, zone);
+    }
+    if (keys) {
+        const given = keys.filter(({ name }) => (value[name] ?? '') !== '');
+        return given.length === 0 ? say('definition.defaults') : given.map((key) =>
+            el('div', {}, el('span', { class: 'muted' }, key.label, ': '), valueNodes(key, value[key.name], zone)));
+    }
+    if (items && Array.isArray(value)) {
+        return value.map((item, i) => [i > 0 && !items.keys ? ', ' : null, valueNodes(items, item, zone)]);
+    }
+    if (typeof value === 'boolean') {
+        return say(`definition.${value}`);
+    }
+    return isMap(value) ? pairs(value) : choices?.find((choice) => choice.value === value)?.label ?? longText(String(value), LONGEST, say('showAll'));
 }
 
+/**
+ * @param {string} key
+ * @param {string} text
+ */
+function setting(key, text) {
+    return key === 'command' || text.includes('\n') || text.length > 80 ? code(text) : bdi(text, { class: 'mono' });
+}
+
+/** @param {[string, import('./run-form.js').Parameter]} entry */
 function parameter([name, { description, values, ...keys }]) {
     return el('div', {}, bdi(name, { class: 'mono strong' }), ' ', pairs(values ? { ...keys, values: values.join(', ') } : keys),
         description ? el('span', { class: 'muted below' }, bdi(description)) : null);
 }
 
-function muted(key) {
-    return el('span', { class: 'muted' }, say(key));
-}
-
-function time(job, field, key) {
-    const at = instant(job[field]);
-    return at === null ? null : [key, timeNode(at, job.timezone)];
-}
-
-/** @param grace the job's own, or the server's */
-function misfireWords(job, grace) {
-    const policy = job.misfire || 'once';
-    const words = say(`definition.misfire.${policy}`, number(job.misfire_limit ?? 100));
-    return policy === 'skip' || !grace ? words : `${words}, ${say('definition.grace', grace)}`;
-}
-
-function retryWords(job) {
-    return job.retry_delay
-        ? say('definition.retries.delay', number(job.retries), job.retry_delay, job.retry_backoff ?? 2, job.retry_max_delay ?? '60s')
-        : say('definition.retries', number(job.retries));
-}
-
-/** Isolates the text direction of each line, so that none reorders the next. */
+/** Isolates the text direction of each line, so that none reorders the next. @param {string} text */
 function bdiLines(text) {
     return text.trimEnd().split('\n').flatMap((line, i) => [i ? '\n' : '', bdi(line)]);
 }

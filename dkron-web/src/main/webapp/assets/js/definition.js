@@ -21,7 +21,7 @@ function fieldNames() {
 function unset(field, value) {
     const initial = jobField(field)?.default;
     return value === null || value === undefined || value === initial
-        || (initial === null && (value === '' || (isMap(value) && Object.keys(value).length === 0)));
+        || (initial === null && (value === '' || (isMap(value) && Object.values(value).every((inner) => inner === null && jobField(field).keys))));
 }
 
 /** The definition of a job: without computed fields and fields at their default, in the order of the API. */
@@ -29,6 +29,11 @@ export function definitionOf(job) {
     const known = fieldNames().filter((field) => ALWAYS.includes(field) ? job[field] !== undefined && job[field] !== null : !unset(field, job[field]));
     const foreign = Object.keys(job).filter((field) => !jobField(field) && !jobFields().computed.includes(field));
     return Object.fromEntries([...known, ...foreign].map((field) => [field, job[field]]));
+}
+
+/** The value of overlap that has the effect of this job's overlap and concurrency; empty if runs may overlap. */
+export function overlapOf({ overlap = '', concurrency = '' }) {
+    return overlap || (concurrency === 'forbid' ? 'skip' : '');
 }
 
 /** The definition as JSON text, as it would be saved. */
@@ -208,8 +213,8 @@ export function headerText(rows) {
     return full.length === 0 ? '' : JSON.stringify(full.map(([key, value]) => `${key}: ${value}`));
 }
 
-/** Names of settings that probably hold a secret. */
-export const SECRET_BY_NAME = /pass|secret|token|credential|apikey|api_key|authorization/i;
+/** Names of settings that probably hold a secret. The two exceptions hold only names of secrets. */
+export const SECRET_BY_NAME = /^(?!env_secrets$|registry_secret$).*(?:pass|secret|token|credential|apikey|api_key|authorization)/is;
 
 /**
  * The job without secrets, to be stored in the browser. Removes settings that are declared secret or have a name that

@@ -84,7 +84,8 @@ export class Check {
         const clean = { faults: [], warnings: [], schedule: null, failure: null, refusal: '' };
         try {
             const { data } = await this.#post(`/v1/jobs/validate?count=${FIRINGS}`, job, signal);
-            return { ...clean, warnings: data.warnings, schedule: job.disabled ? await this.#schedule(job, [], signal) : data.schedule };
+            const warnings = data.field_warnings ?? data.warnings.map((message) => ({ field: '', message })); // an older server names no fields
+            return { ...clean, warnings, schedule: job.disabled ? await this.#schedule(job, [], signal) : data.schedule };
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
                 throw failure;

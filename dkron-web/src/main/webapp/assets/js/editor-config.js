@@ -4,6 +4,7 @@ import { environmentRows, environmentText, headerRows, headerText, mapFrom, mapO
 import { bdi, el } from './dom.js';
 import { areaField, choiceField, field, rowsField, switchField, textField } from './editor-fields.js';
 import { keyLabel, sayOr } from './editor-layout.js';
+import { secretInserter, sourceOf } from './editor-pickers.js';
 import { icon } from './icons.js';
 import { say } from './words.js';
 
@@ -12,8 +13,8 @@ const CHOICES = { method: ['', 'GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'HEAD', 
 
 /** Controls other than a line of text, by owner and key. */
 const SUITED = {
-    shell: { command: 'area', shell: 'switch', env: 'environment' },
-    docker: { command: 'area', shell: 'switch', env: 'environment', pull: 'pull' },
+    shell: { command: 'area', shell: 'switch', env: 'environment', env_secrets: 'secrets' },
+    docker: { command: 'area', shell: 'switch', env: 'environment', env_secrets: 'secrets', registry_secret: 'secret', pull: 'pull' },
     http: { method: 'method', headers: 'headers', body: 'area', tlsNoVerifyPeer: 'truth' },
     grpc: { body: 'area', headers: 'headers', tlsNoVerifyPeer: 'truth' },
     kafka: { message: 'area', tlsEnable: 'truth', tlsInsecureSkipVerify: 'truth', debug: 'truth' },
@@ -26,16 +27,24 @@ const SUITED = {
 /** Optional keys that say what is run, and so are shown with the required ones. */
 const MAIN_KEYS = { shell: ['shell'], docker: ['command', 'shell'], kafka: ['message'], nats: ['message'], rabbitmq: ['url', 'message.body'], gcppubsub: ['data'] };
 
+/** Keys in whose text a reference to a secret is replaced. */
+const SECRET_TEXTS = {
+    http: ['url', 'headers', 'body'], grpc: ['url', 'headers', 'body'], kafka: ['saslUsername', 'saslPassword', 'message'],
+    nats: ['url', 'userName', 'password', 'message'], rabbitmq: ['url', 'message.body'],
+};
+
+/** How the controls with rows read their text. */
+const ROWS = { environment: environmentRows, secrets: environmentRows, headers: headerRows };
+
 function controlOf(draft, path, owner, key, value) {
     const suited = SUITED[owner]?.[key.name] ?? (key.name === 'forward' ? 'switch' : 'text');
     const about = { label: keyLabel(key.name), help: key.required ? [el('span', { class: 'needed' }, say('editor.needed')), ' ', key.text] : key.text };
-    const rows = suited === 'environment' ? environmentRows(value) : suited === 'headers' ? headerRows(value) : null;
-    if (rows !== null) {
-        const environment = suited === 'environment';
+    if (ROWS[suited]?.(value)) {
+        const environment = suited !== 'headers';
         return rowsField({
             place: path.join('.'), label: about.label, help: say(`editor.help.${suited}`), secret: key.secret, add: say('editor.add'),
-            columns: [{ label: say('editor.column.name') }, { label: say('editor.column.value') }],
-            read: () => (environment ? environmentRows : headerRows)(String(draft.get(path) ?? '')) ?? [],
+            columns: [{ label: say('editor.column.name') }, suited === 'secrets' ? { label: say('editor.column.secret'), source: sourceOf(draft, 'secret') } : { label: say('editor.column.value') }],
+            read: () => ROWS[suited](String(draft.get(path) ?? '')) ?? [],
             write: (changed) => draft.set(path, (environment ? environmentText : headerText)(changed) || undefined),
             faults: (changed) => [...rowFaults(changed).filter(({ fault }) => environment || fault === 'missing'),
                 ...(environment ? changed.flatMap(([, text], row) => (text.includes(',') ? [{ row, fault: 'comma' }] : [])) : [])],
@@ -53,13 +62,12 @@ function controlOf(draft, path, owner, key, value) {
     if (suited in CHOICES) {
         return choiceField(draft, path, { ...about, options: CHOICES[suited].map((choice) => [choice, choice || say('editor.choose')]) });
     }
-    return textField(draft, path, { ...about, mono: true, secret: key.secret, wide: key.name === 'url' });
+    return textField(draft, path, { ...about, mono: true, secret: key.secret, wide: key.name === 'url', source: sourceOf(draft, suited) });
 }
 
 /** Identifies the layout of the form; if it changes, the form is built again. */
 function shapeOf(owner, keys, config) {
-    const odd = keys.filter(({ name }) => (SUITED[owner]?.[name] === 'environment' && environmentRows(String(config[name] ?? '')) === null)
-        || (SUITED[owner]?.[name] === 'headers' && headerRows(String(config[name] ?? '')) === null));
+    const odd = keys.filter(({ name }) => ROWS[SUITED[owner]?.[name]]?.(String(config[name] ?? '')) === null);
     return JSON.stringify([owner, keys.map(({ name }) => name), odd.map(({ name }) => name)]);
 }
 
@@ -118,6 +126,7 @@ export class ConfigForm {
 
     #build(owner, keys, config) {
         const made = keys.map((key) => controlOf(this.#draft, [...this.#path, key.name], owner, key, String(config[key.name] ?? '')));
+        made.filter((each, i) => SECRET_TEXTS[owner]?.includes?.(keys[i].name)).forEach((each) => each.node.append(secretInserter(each)));
         this.#mainKeys = keys.filter((key) => key.required || MAIN_KEYS[owner]?.includes?.(key.name)).map(({ name }) => name);
         this.#fields = [...made, this.#others(new Set(keys.map(({ name }) => name)))];
         const isMain = (i) => keys.length === 0 || this.#mainKeys.includes(keys[i]?.name);

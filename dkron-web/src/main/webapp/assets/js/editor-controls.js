@@ -6,8 +6,9 @@ import { bdi, el, setChildren } from './dom.js';
 import { ConfigForm, ProcessorsForm, executorField } from './editor-config.js';
 import { areaField, choiceField, jsonField, rowsField, switchField, textField, timeField } from './editor-fields.js';
 import { controlKind, settingsSummary, summaryOf, withLabels } from './editor-layout.js';
+import { overlap } from './editor-overlap.js';
 import { parameters } from './editor-parameters.js';
-import { calendarPicker, jobPicker } from './editor-pickers.js';
+import { calendarPicker, sourceOf } from './editor-pickers.js';
 import { schedulePreview, targetsPreview } from './editor-previews.js';
 import { say, sayCount } from './words.js';
 
@@ -42,19 +43,20 @@ const EXAMPLES = { duration: '10m', size: '200MB', 'time-of-day': '06:00' };
  * @type {Record<string, (request: Request) => Partial<Control> & {field?: Field}>}
  */
 export const CONTROLS = {
-    text: ({ draft, path, about, schema }) => ({ field: textField(draft, path, { ...about, initial: schema.default ?? '', placeholder: placeholder(schema), mono: path[0] === 'name' }) }),
+    text: ({ draft, path, about, schema }) =>
+        ({ field: textField(draft, path, { ...about, initial: schema.default ?? '', placeholder: placeholder(schema), mono: path[0] === 'name', source: sourceOf(draft, schema.format) }) }),
     number: ({ draft, path, about, schema }) => ({ field: textField(draft, path, { ...about, number: true, initial: schema.default ?? '' }) }),
     multiline: ({ draft, path, about }) => ({ field: areaField(draft, path, { ...about, mono: false }) }),
     switch: ({ draft, path, about, schema }) => ({ field: switchField(draft, path, { ...about, initial: schema.default === true, off: schema.default === true ? false : undefined }) }),
-    choice: ({ draft, path, about, schema }) =>
-        ({ field: choiceField(draft, path, { ...about, initial: schema.default ?? '', options: (schema.choices ?? []).map(({ value, label }) => [value, label]) }) }),
     'date-time': ({ draft, path, about }) => ({ field: timeField(draft, path, { ...about, label: say('editor.utc', about.label) }) }),
     json: ({ draft, path, about }) => ({ field: jsonField(draft, path, about) }),
     calendars: ({ draft, path, about }) => ({ field: calendarPicker(draft, path, about) }),
     map: (request) => ({ field: mapRows(request, [{ label: say('editor.column.key') }, { label: say('editor.column.value') }], (value) => [String(value)], ([value]) => value) }),
     list: (request) => ({ field: listRows(request, [{ label: say('editor.column.value') }], (item) => [String(item)], ([item]) => item) }),
-    pools: (request) => ({ field: mapRows(request, [{ label: say('editor.column.pool') }, { label: say('pools.column.slots'), placeholder: '1', narrow: true }],
+    pools: (request) => ({ field: mapRows(request, [{ label: say('editor.column.pool'), source: sourceOf(request.draft, 'pool') }, { label: say('pools.column.slots'), placeholder: '1', narrow: true }],
         (slots) => [String(slots)], ([slots]) => (/^\d*$/.test(slots) ? Number(slots || 1) : slots)) }),
+    choice,
+    overlap,
     records,
     parameters,
     object,
@@ -78,7 +80,7 @@ export const CONTROLS = {
  * @returns {Control}
  */
 export function controlOf(context, schema, path = [schema.name]) {
-    const { field, ...parts } = CONTROLS[controlKind(schema)]({ ...context, schema, path, about: { label: schema.label, help: withLabels(schema.help) } });
+    const { field, ...parts } = CONTROLS[schema.name === 'overlap' ? 'overlap' : controlKind(schema)]({ ...context, schema, path, about: { label: schema.label, help: withLabels(schema.help) } });
     return {
         nodes: field ? [field.node] : [],
         fields: () => (field ? [field] : []),
@@ -133,19 +135,34 @@ function listRows({ draft, path, about }, columns, toCells, toItem) {
 }
 
 /** @param {Request} request */
+function choice({ draft, path, about, schema }) {
+    const initial = schema.default ?? '';
+    const options = (schema.choices ?? []).map(({ value, label }) => [value, label]);
+    return { field: choiceField(draft, path, { ...about, initial, options: initial === '' ? [['', say('editor.unset')], ...options] : options }) };
+}
+
+/** @param {Request} request */
 function records(request) {
     const keys = request.schema.items?.keys ?? [];
-    return { field: listRows(request, keys, (item) => keys.map(({ name }) => String(mapOf(item)[name] ?? '')),
-        (cells) => Object.fromEntries(keys.map(({ name }, i) => [name, cells[i]]))) };
+    const columns = keys.map((key) => ({ ...key, source: sourceOf(request.draft, key.format), placeholder: key.format === 'condition' ? 'success' : undefined }));
+    return { field: listRows(request, columns, (item) => keys.map(({ name }) => String(mapOf(item)[name] ?? '')),
+        (cells) => Object.fromEntries(keys.map(({ name }, i) => [name, cells[i]]).filter(([, cell]) => cell !== ''))) };
 }
 
 /** @param {Request} request */
 function object(request) {
-    const { schema, path, about } = request;
+    const { draft, schema, path, about } = request;
     const inner = (schema.keys ?? []).map((key) => controlOf(request, { ...key, example: mapOf(schema.example)[key.name] }, [...path, key.name]));
+    const clear = el('button', { type: 'button', class: 'button small', on: { click: () => {
+        draft.set(path, undefined);
+        inner[0].fields()[0].control.focus();
+    } } }, say('editor.clear', about.label));
     const node = el('fieldset', { class: 'wide', 'data-field': path.join('.') }, el('legend', { class: 'label' }, about.label), el('p', { class: 'help' }, about.help),
-        el('div', { class: 'fields' }, inner.map(({ nodes }) => nodes)));
-    return { nodes: [node], fields: () => inner.flatMap((control) => control.fields()), refresh: () => inner.forEach((control) => control.refresh()) };
+        el('div', { class: 'fields' }, inner.map(({ nodes }) => nodes)), clear);
+    return { nodes: [node], fields: () => inner.flatMap((control) => control.fields()), refresh: () => {
+        inner.forEach((control) => control.refresh());
+        clear.hidden = draft.get(path) === undefined;
+    } };
 }
 
 /** @param {Request} request */
@@ -186,7 +203,7 @@ function schedule({ draft, path, about, schema }) {
 
 /** @param {Request} request */
 function job({ draft, path, about, schema, dependents }) {
-    const field = jobPicker(draft, path, about);
+    const field = textField(draft, path, { ...about, mono: true, placeholder: say('editor.jobs.search'), source: sourceOf(draft, 'job') });
     if (schema.name !== 'parent_job' || dependents.length === 0) {
         return { field };
     }

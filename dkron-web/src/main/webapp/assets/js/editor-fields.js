@@ -1,7 +1,8 @@
-// Controls of the editor, each with a label, help, and a place for its fault.
+// Controls of the editor, each with a label, help, and a place for its fault and its warning.
 
 import { numberOf, utcField, utcTime } from './definition.js';
-import { el, setNodes, setText } from './dom.js';
+import { bdi, el, setChildren, setNodes, setText } from './dom.js';
+import { combobox } from './editor-combobox.js';
 import { icon } from './icons.js';
 import { instant, stamp } from './time.js';
 import { say } from './words.js';
@@ -13,13 +14,14 @@ import { say } from './words.js';
  * @property {string} label
  * @property {string} place the server's name of the field
  * @property {(text: string) => void} fault shows a text, or removes it if empty
+ * @property {(texts: string[]) => void} warn shows these warnings
  * @property {() => void} refresh updates the control from the draft
  * @property {() => string} [own] what is wrong with input that the draft cannot hold
  * @property {(part: string) => string|undefined} [partLabel] words for a part such as [0].url
  * @property {() => void} [unfolded] called when its section is opened
  */
 /** @typedef {{label: string, help?: any, wide?: boolean} & Record<string, any>} Options */
-/** @typedef {{label: string, name?: string, narrow?: boolean, placeholder?: string}} Column */
+/** @typedef {{label: string, name?: string, narrow?: boolean, placeholder?: string, source?: import('./editor-combobox.js').Source}} Column */
 
 let count = 0;
 
@@ -32,16 +34,17 @@ export function field(options) {
     const { place, label, help, control, wide = false, group = false, beside = null, refresh = () => {} } = options;
     const id = `f-${++count}`;
     const faultLine = el('p', { class: 'fault', id: `${id}-fault`, hidden: true });
+    const warningLines = el('div', { class: 'field-warning', id: `${id}-warning` });
     const helpLine = el('p', { class: 'help', id: `${id}-help`, hidden: !help }, help);
     control.setAttribute(group ? 'data-id' : 'id', id);
-    control.setAttribute('aria-describedby', `${id}-fault ${id}-help`);
+    control.setAttribute('aria-describedby', `${id}-fault ${id}-warning ${id}-help`);
     const name = group ? el('span', { class: 'label', id: `${id}-label` }, label) : el('label', { class: 'label', for: id }, label);
     if (group) {
         control.setAttribute('role', 'group');
         control.setAttribute('aria-labelledby', `${id}-label`);
         control.setAttribute('tabindex', '-1');
     }
-    const node = el('div', { class: `f ${wide ? 'wide' : ''}`, 'data-field': place }, name, beside ? el('div', { class: 'beside' }, control, beside) : control, faultLine, helpLine);
+    const node = el('div', { class: `f ${wide ? 'wide' : ''}`, 'data-field': place }, name, beside ? el('div', { class: 'beside' }, control, beside) : control, faultLine, warningLines, helpLine);
     const fault = (text) => {
         setText(faultLine, text);
         faultLine.hidden = text === '';
@@ -50,7 +53,8 @@ export function field(options) {
             control.setAttribute('aria-invalid', String(text !== ''));
         }
     };
-    return { node, control, label, place, fault, refresh };
+    const warn = (texts) => setChildren(warningLines, JSON.stringify(texts), () => texts.map((text) => el('p', {}, bdi(text))));
+    return { node, control, label, place, fault, warn, refresh };
 }
 
 function write(control, value) {
@@ -61,10 +65,10 @@ function write(control, value) {
 
 /**
  * A field for one line of text.
- * @param {Options} options number, initial, list (id of suggestions), mono, secret, placeholder
+ * @param {Options} options number, initial, list (id of suggestions), source (of a combobox), mono, secret, placeholder
  */
 export function textField(draft, path, options) {
-    const { label, help, wide, number = false, initial = '', list, mono, secret, placeholder } = options;
+    const { label, help, wide, number = false, initial = '', list, source, mono, secret, placeholder } = options;
     const read = () => {
         const value = draft.get(path);
         return value === undefined || value === null ? String(initial) : typeof value === 'object' ? JSON.stringify(value) : String(value);
@@ -77,12 +81,16 @@ export function textField(draft, path, options) {
         type: secret ? 'password' : 'text', autocomplete: 'off', spellcheck: 'false', class: mono ? 'mono' : '', list, placeholder,
         inputmode: number ? 'decimal' : null, on: { input: change },
     });
-    return field({ place: path.join('.'), label, help, wide, control, beside: secret ? showButton([control], label) : null, refresh: () => {
+    const made = field({ place: path.join('.'), label, help, wide, control, beside: secret ? showButton([control], label) : null, refresh: () => {
         const shown = (text) => (number ? numberOf(text, initial) : text || initial);
         if (shown(control.value) !== shown(read()) || (control.value === '' && document.activeElement !== control)) {
             write(control, read());
         }
     } });
+    if (source) {
+        control.after(combobox(control, source));
+    }
+    return made;
 }
 
 /** A field for any value as JSON. */
@@ -216,7 +224,9 @@ export function rowsField(options) {
     const insert = (at) => {
         rows.splice(at, 0, columns.map(() => ''));
         draw();
-        body.children[at].querySelector('input').focus();
+        const input = body.children[at].querySelector('input');
+        input.focus();
+        input.click(); // opens its list, if it has one
     };
     const remove = (at) => {
         rows.splice(at, 1);
@@ -237,7 +247,7 @@ export function rowsField(options) {
                     on: {
                         input: () => { row[i] = input.value; changed(); },
                         keydown: (event) => {
-                            if (event.key === 'Enter' && !event.ctrlKey && !event.metaKey) {
+                            if (event.key === 'Enter' && !event.ctrlKey && !event.metaKey && !input.getAttribute('aria-activedescendant')) {
                                 event.preventDefault();
                                 insert(at + 1);
                             }
@@ -247,7 +257,7 @@ export function rowsField(options) {
                 if (masked) {
                     inputs.push(input);
                 }
-                return input;
+                return column.source ? el('div', { class: 'combobox' }, input, combobox(input, column.source)) : input;
             }),
             el('button', { type: 'button', class: 'icon-button', 'aria-label': say('editor.remove', row[0] || String(at + 1)), title: say('editor.removeRow'), on: { click: () => remove(at) } }, icon('close')))));
     }

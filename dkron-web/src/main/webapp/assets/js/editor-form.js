@@ -5,7 +5,7 @@ import { bdi, el, setChildren, setText } from './dom.js';
 import { controlOf } from './editor-controls.js';
 import { sayOr, withLabels } from './editor-layout.js';
 import { icon } from './icons.js';
-import { jobFields } from './job-fields.js';
+import { jobFields, shownFields } from './job-fields.js';
 import { cut } from './text.js';
 import { say, sayCount } from './words.js';
 
@@ -31,7 +31,7 @@ export function unfold(node) {
 class Section {
     #controls;
     #state = el('span', { class: 'section-state' });
-    #errors = el('span', { class: 'chip is-failed', hidden: true });
+    #problems = el('span', { hidden: true });
 
     /**
      * @param {import('./job-fields.js').Named} group
@@ -43,7 +43,7 @@ class Section {
         this.name = name;
         this.#controls = [...usual, ...advanced];
         this.node = el('details', { class: 'section', 'data-group': name },
-            el('summary', {}, icon('forward'), el('span', { class: 'strong' }, sayOr(`editor.section.${name}`, label)), this.#state, this.#errors), fields(usual),
+            el('summary', {}, icon('forward'), el('span', { class: 'strong' }, sayOr(`editor.section.${name}`, label)), this.#state, this.#problems), fields(usual),
             advanced.length === 0 ? null : el('details', { class: 'advanced' }, el('summary', {}, say('editor.advanced')), fields(advanced)));
         this.node.addEventListener('toggle', () => {
             if (this.node.open) {
@@ -58,8 +58,10 @@ class Section {
         const errors = this.node.querySelectorAll('.f.is-wrong').length;
         setChildren(this.#state, text, () => bdi(text || sayOr(`editor.default.${this.name}`, say('editor.default'))));
         this.#state.classList.toggle('muted', text === '');
-        setText(this.#errors, sayCount('editor.errors', errors));
-        this.#errors.hidden = errors === 0;
+        const warnings = this.node.querySelectorAll('.field-warning > p').length;
+        setText(this.#problems, errors > 0 ? sayCount('editor.errors', errors) : sayCount('editor.warnings', warnings));
+        this.#problems.className = `chip ${errors > 0 ? 'is-failed' : 'is-waiting'}`;
+        this.#problems.hidden = errors + warnings === 0;
         this.node.hidden = this.node.querySelector('.f') === null;
     }
 }
@@ -70,6 +72,7 @@ export class Form {
     #sections;
     #main;
     #visited = new Set();
+    #warned = new Set();
     #showAll = false;
 
     /**
@@ -77,8 +80,8 @@ export class Form {
      * @param {() => void} visited called when the user has left a field, whose faults are then due
      */
     constructor(context, visited) {
-        const { groups, fields } = jobFields();
-        const made = fields.map((field) => ({ ...field, control: controlOf(context, field) }));
+        const { groups } = jobFields();
+        const made = shownFields().map((field) => ({ ...field, control: controlOf(context, field) }));
         const folded = made.filter(({ name, control }) => !MAIN.includes(name) || control.mainNodes);
         const controls = (/** @type {string} */ group, /** @type {boolean} */ advanced) =>
             folded.filter((each) => each.group === group && each.advanced === advanced).map(({ control }) => control);
@@ -146,6 +149,23 @@ export class Form {
     }
 
     /**
+     * Shows warnings beside their fields. A field is unfolded only for its first one, since warnings may stay.
+     * @param {Fault[]} list
+     */
+    warnings(list) {
+        const placed = list.map(({ field, message }) => ({ at: this.placeOf(field), text: withLabels(message) }));
+        for (const field of this.#fields()) {
+            const texts = placed.filter(({ at }) => at === field).map(({ text }) => text);
+            if (texts.length > 0 && !this.#warned.has(field.place)) {
+                this.#warned.add(field.place);
+                unfold(field.node);
+            }
+            field.warn(texts);
+        }
+        this.#sections.forEach((section) => section.refresh());
+    }
+
+    /**
      * Whether to show a fault already. It waits while the user has yet to reach a main field, or first types in any field.
      * @param {Fault} fault
      */
@@ -161,7 +181,7 @@ export class Form {
      */
     placeOf(name) {
         const places = new Map(this.#fields().reverse().map((field) => [field.place, field]));
-        return places.get(placeOf(name, places) ?? '') ?? null;
+        return places.get(placeOf(name === 'concurrency' ? 'overlap' : name, places) ?? '') ?? null;
     }
 
     /**

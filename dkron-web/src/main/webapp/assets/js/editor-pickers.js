@@ -1,110 +1,107 @@
-// Controls that choose from the server's jobs and calendars.
+// The lists that the editor offers: jobs, conditions, pools, secrets and calendars.
 
-import { ApiError, get, request } from './api.js';
+import { get, request } from './api.js';
 import { bdi, el, setChildren, setText } from './dom.js';
-import { field, textField } from './editor-fields.js';
-import { plain } from './text.js';
-import { number, say } from './words.js';
+import { combobox, loadFailure } from './editor-combobox.js';
+import { field } from './editor-fields.js';
+import { roleRefusal } from './job-permissions.js';
+import { number, say, sayCount } from './words.js';
 
 /** @typedef {import('./editor-draft.js').Draft} Draft */
 /** @typedef {import('./editor-fields.js').Options} Options */
+/** @typedef {import('./editor-combobox.js').Source} Source */
+/** @typedef {import('./editor-combobox.js').Suggestion} Suggestion */
 
 const MAX_SUGGESTIONS = 8;
-const SEARCH_DELAY = 150;
+const CONDITIONS = ['success', 'failure', 'always', 'exit:1'];
 
 /**
- * A combobox for the name of another job. The server searches, so the number of jobs does not matter.
+ * The suggestions for values of a format in the table of fields; undefined if there are none.
  * @param {Draft} draft
- * @param {string[]} path
- * @param {Options} options
+ * @param {string} [format]
+ * @returns {Source|undefined}
  */
-export function jobPicker(draft, path, options) {
-    const made = textField(draft, path, { ...options, mono: true, placeholder: say('editor.jobs.search') });
-    const input = made.control;
-    const list = el('ul', { role: 'listbox', id: `${input.id}-list`, 'aria-label': say('jobs.title') });
-    const status = el('p', { class: 'help', role: 'status' });
-    const popup = el('div', { class: 'suggestions', hidden: true, on: { mousedown: (/** @type {Event} */ event) => event.preventDefault() } }, list, status);
-    input.after(el('div', { class: 'suggestions-anchor' }, popup));
-    Object.entries({ role: 'combobox', 'aria-autocomplete': 'list', 'aria-controls': list.id, 'aria-expanded': 'false' }).forEach(([name, value]) => input.setAttribute(name, value));
-    let active = -1;
-    let timer = 0;
-    let searching = new AbortController();
-
-    const activate = (/** @type {number} */ index) => {
-        active = index;
-        [...list.children].forEach((option, i) => option.setAttribute('aria-selected', String(i === index)));
-        input.setAttribute('aria-activedescendant', list.children[index]?.id ?? '');
-        list.children[index]?.scrollIntoView({ block: 'nearest' });
-    };
-    const setOpen = (/** @type {boolean} */ open) => {
-        popup.hidden = !open;
-        list.hidden = list.children.length === 0;
-        input.setAttribute('aria-expanded', String(open));
-        activate(-1);
-    };
-    const cancel = () => {
-        clearTimeout(timer);
-        searching.abort();
-    };
-    const close = () => {
-        cancel();
-        setOpen(false);
-    };
-    const option = (/** @type {{name: string, displayname?: string}} */ { name, displayname }, /** @type {number} */ i) =>
-        el('li', { role: 'option', id: `${list.id}-${i}`, on: { click: () => {
-            draft.set(path, name);
-            close();
-        } } }, bdi(name, { class: 'mono' }), displayname ? bdi(displayname, { class: 'muted' }) : null);
-    const search = async () => {
-        cancel();
-        searching = new AbortController();
-        const { signal } = searching;
-        try {
-            const { data, response } = await request(`/v1/jobs?_start=0&_end=${MAX_SUGGESTIONS}&_sort=name&search=${encodeURIComponent(input.value)}`, { signal });
-            const more = Number(response.headers.get('X-Total-Count')) - data.length;
-            list.replaceChildren(...data.filter((/** @type {{name: string}} */ job) => job.name !== draft.get(['name'])).map(option));
-            setText(status, more > 0 ? say('editor.jobs.more', number(more)) : list.children.length === 0 ? say('editor.jobs.none') : '');
-        } catch (failure) {
-            if (signal.aborted) {
-                return;
-            }
-            list.replaceChildren();
-            setText(status, loadFailure(failure));
-        }
-        setOpen(true);
-        popup.scrollIntoView({ block: 'nearest' });
-    };
-    input.addEventListener('click', search);
-    input.addEventListener('blur', close);
-    input.addEventListener('input', () => {
-        cancel();
-        activate(-1);
-        timer = setTimeout(search, SEARCH_DELAY);
-    });
-    input.addEventListener('keydown', (/** @type {KeyboardEvent} */ event) => {
-        const count = list.children.length;
-        if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
-            event.preventDefault();
-            if (popup.hidden) {
-                search();
-            } else if (count > 0) {
-                activate((event.key === 'ArrowDown' ? active + 1 : Math.max(active, 0) + count - 1) % count);
-            }
-        } else if (event.key === 'Enter') {
-            list.children[active]?.click();
-        } else if (event.key === 'Escape') {
-            close();
-        }
-    });
-    return made;
+export function sourceOf(draft, format = '') {
+    return { job: otherJobs(draft), condition: conditions, pool: pools, secret: secrets }[format];
 }
 
-/** @param {unknown} failure */
-function loadFailure(failure) {
-    if (!(failure instanceof ApiError)) {
-        throw failure;
+/**
+ * The server searches, so the number of jobs does not matter.
+ * @param {Draft} draft
+ * @returns {Source}
+ */
+function otherJobs(draft) {
+    return async (typed, signal) => {
+        const { data, response } = await request(`/v1/jobs?_start=0&_end=${MAX_SUGGESTIONS}&_sort=name&search=${encodeURIComponent(typed)}`, { signal });
+        const others = /** @type {{name: string, displayname?: string}[]} */ (data).filter(({ name }) => name !== draft.get(['name']));
+        return listed(others.map(({ name, displayname }) => ({ value: name, detail: displayname })),
+            Number(response.headers.get('X-Total-Count')) - data.length, say('editor.jobs.none'));
+    };
+}
+
+/** @type {Source} */
+async function conditions() {
+    return { options: CONDITIONS.map((value) => ({ value, detail: say(`editor.condition.${value.split(':')[0]}`) })) };
+}
+
+/** @type {Source} */
+async function pools(typed, signal) {
+    /** @type {{name: string, slots: number}[]} */
+    const all = await get('/v1/pools', { signal });
+    return matching(all.map(({ name, slots }) => ({ value: name, detail: sayCount('editor.pools.slots', slots) })), typed, say('editor.pools.none'));
+}
+
+/** @type {Source} */
+async function secrets(typed, signal) {
+    if (roleRefusal('admin', { name: '' })) {
+        return { options: [], status: say('editor.secrets.hidden') };
     }
-    return say('editor.list.failed', plain(failure.message));
+    /** @type {{name: string, jobs: string[]}[]} */
+    const all = await get('/v1/secrets', { signal });
+    return matching(all.map(({ name, jobs }) => ({ value: name, detail: jobs.length > 0 ? say('editor.secrets.scope', jobs.join(', ')) : '' })), typed, say('editor.secrets.none'));
+}
+
+/**
+ * @param {Suggestion[]} all
+ * @param {string} typed
+ * @param {string} none
+ */
+function matching(all, typed, none) {
+    const found = all.filter(({ value }) => value.toLowerCase().includes(typed.toLowerCase()));
+    return listed(found.slice(0, MAX_SUGGESTIONS), found.length - MAX_SUGGESTIONS, none);
+}
+
+/**
+ * @param {Suggestion[]} options
+ * @param {number} more how many are left out
+ * @param {string} none the status of an empty list
+ */
+function listed(options, more, none) {
+    return { options, status: more > 0 ? say('editor.list.more', number(more)) : options.length === 0 ? none : '' };
+}
+
+/**
+ * Writes a reference to a secret at the caret of a field. Of rows it takes the value that was used last.
+ * @param {import('./editor-fields.js').Field} target
+ */
+export function secretInserter({ control, label }) {
+    const values = () => (control.matches('.pairs') ? [...control.querySelectorAll('.pairs-row > input:last-of-type')] : [control]);
+    /** @type {EventTarget|null} */
+    let focused = null;
+    control.addEventListener('focusin', (/** @type {FocusEvent} */ event) => { focused = event.target; });
+    const name = el('input', { type: 'text', class: 'mono', autocomplete: 'off', spellcheck: 'false', placeholder: say('editor.column.secret'), 'aria-label': say('editor.secrets.for', label) });
+    const insert = () => {
+        const input = name.value === '' ? undefined : values().find((each) => each === focused) ?? values().at(-1);
+        if (input) {
+            input.setRangeText(`\${secret:${name.value}}`, input.selectionStart, input.selectionEnd, 'end');
+            input.dispatchEvent(new Event('input'));
+            node.open = false;
+        }
+        (input ?? name).focus();
+    };
+    const node = el('details', { class: 'secret-inserter' }, el('summary', {}, say('editor.secrets.use')), el('div', { class: 'beside' },
+        el('div', { class: 'combobox' }, name, combobox(name, secrets)), el('button', { type: 'button', class: 'button', on: { click: insert } }, say('editor.secrets.insert'))));
+    return node;
 }
 
 /** @type {Promise<{name: string}[]>|null} */

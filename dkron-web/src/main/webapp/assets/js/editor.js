@@ -21,6 +21,7 @@ import { announce, note } from './news.js';
 import { Page } from './page.js';
 import { navigate, prefixed } from './prefix.js';
 import { confirmRun } from './run-confirmation.js';
+import { runForm } from './run-form.js';
 import { plain } from './text.js';
 import { clock, viewerZone } from './time.js';
 import { say, sayCount } from './words.js';
@@ -182,6 +183,7 @@ class Editor extends Page {
         } else {
             this.form.refresh();
         }
+        this.#draw();
     }
 
     get #inJson() {
@@ -273,7 +275,7 @@ class Editor extends Page {
         this.form.faults(faults);
         this.unsaved.hidden = !dirty;
         const visible = faults.filter((fault) => this.#inJson || this.form.wants(fault));
-        const warnings = visible.length > 0 ? [] : this.#told.warnings;
+        const warnings = visible.length > 0 || (this.name === null && !dirty) ? [] : this.#told.warnings;
         const forbidden = this.#forbidden();
         const obstacle = forbidden || (this.fault !== null ? say('editor.state.json') : visible.length > 0 ? sayCount('editor.state.faults', visible.length)
             : this.#told.refusal && say('editor.state.refusal', plain(this.#told.refusal)));
@@ -285,8 +287,10 @@ class Editor extends Page {
         this.runButton.hidden = this.draft.job.disabled === true;
         setText(this.limits, plain(limitsText(editGrants(account))));
         this.#summarize(this.#insists || this.#inJson ? visible : []);
-        setChildren(this.doubts, JSON.stringify([warnings, this.name === null && !dirty]), () =>
-            (warnings.length === 0 || (this.name === null && !dirty) ? [] : [el('p', { class: 'strong' }, say('editor.doubts')), el('ul', {}, warnings.map((text) => el('li', {}, bdi(text))))]));
+        this.form.warnings(warnings);
+        const others = warnings.filter(({ field }) => this.#inJson || this.form.placeOf(field) === null);
+        setChildren(this.doubts, JSON.stringify(others), () =>
+            (others.length === 0 ? [] : [el('p', { class: 'strong' }, say('editor.doubts')), el('ul', {}, others.map(({ message }) => el('li', {}, bdi(message))))]));
     }
 
     /** The list of faults at the top, each a link to its field. */
@@ -316,9 +320,9 @@ class Editor extends Page {
 
     // ------------------------------------------------------------------ saving
 
-    /** A stored job may be running already, so that is asked first. */
+    /** A stored job may be running already, so that is asked first. One with parameters asks later, in #run. */
     async #saveAndRun() {
-        if (this.etag === null || this.#forbidden() || (await confirmRun([{ ...this.draft.job, name: this.name }]))) {
+        if (this.etag === null || this.draft.job.params || this.#forbidden() || (await confirmRun([{ ...this.draft.job, name: this.name }]))) {
             await this.#save(true);
         }
     }
@@ -417,9 +421,22 @@ class Editor extends Page {
         this.querySelector('.editor-bar a').href = prefixed(jobPage(this.name));
     }
 
+    /** Resolves to whether the run has started. Parameters are asked for after the save, since the stored job checks their values. */
     async #run() {
+        const headers = { Prefer: 'respond-async', 'Dkron-Key-Retention': 'short', 'Idempotency-Key': newKey() };
+        const start = (input) => request(jobApi(this.name, 'run'), { method: 'POST', headers, body: input && JSON.stringify(input) });
+        const { job } = this.draft;
+        if (job.params) {
+            this.#afterSave();
+            this.#busy(false);
+            const started = await confirmRun([job], 0, runForm(job.params, {}, start));
+            if (!started) {
+                note('done', about('editor.savedOnly', this.name));
+            }
+            return started;
+        }
         try {
-            await request(jobApi(this.name, 'run'), { method: 'POST', headers: { Prefer: 'respond-async', 'Dkron-Key-Retention': 'short', 'Idempotency-Key': newKey() } });
+            await start();
             return true;
         } catch (failure) {
             if (!(failure instanceof ApiError)) {

@@ -51,3 +51,10 @@ export function jobFields() {
 export function jobField(name) {
     return jobFields().fields.find((field) => field.name === name);
 }
+
+/** The fields as editor and definition show them: those of overlap take the place of concurrency, which they include. */
+export function shownFields() {
+    const { fields } = jobFields();
+    const overlap = fields.filter(({ name }) => name.startsWith('overlap'));
+    return fields.filter((field) => !overlap.includes(field)).flatMap((field) => (field.name === 'concurrency' ? overlap : field));
+}

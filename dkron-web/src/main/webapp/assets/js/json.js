@@ -2,9 +2,9 @@
 
 const STRING_OR_LONG = /"[^"\\]*(?:\\.[^"\\]*)*"|(?<![\d.eE+-])-?\d{16,}(?![\d.eE])/g;
 
-/** Parses JSON. Integers of 16 digits and more become strings. */
+/** Parses JSON. Integers that a number cannot hold become strings. */
 export function parseJson(text) {
-    return JSON.parse(text.replace(STRING_OR_LONG, (token) => (token[0] === '"' ? token : `"${token}"`)));
+    return JSON.parse(text.replace(STRING_OR_LONG, (token) => (token[0] === '"' || Number.isSafeInteger(Number(token)) ? token : `"${token}"`)));
 }
 
 /** Compares two integers, given as decimal strings or numbers: negative, zero or positive. */

@@ -20,7 +20,11 @@ final class HookType extends FieldType<Optional<JobHook>> {
     private static final Pattern HEADER_NAME = Pattern.compile("[\\w.-]{1,100}");
     private static final Pattern WRONG_ESCAPE = Pattern.compile("~(?![01])");
     private static final ValueSchema SCHEMA = ValueSchema.object(
-            new Key("secret", ValueSchema.TEXT, "Secret", "Name of the secret that the sender knows too. Required."),
+            new Key(
+                    "secret",
+                    ValueSchema.TEXT.format("secret"),
+                    "Secret",
+                    "Name of the secret that the sender knows too. Required."),
             new Key(
                     "verify",
                     ValueSchema.oneOf(List.of(

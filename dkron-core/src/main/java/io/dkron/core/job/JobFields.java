@@ -365,13 +365,13 @@ public final class JobFields {
                     choice(
                             Overlap.values(),
                             Overlap::text,
-                            "As chosen above",
+                            "As concurrency says",
                             "Skip the run",
                             "Let the newest wait",
                             "Let all wait, in order",
                             "End the running one"),
                     FieldGroup.CONCURRENCY,
-                    "Overlap")
+                    "If still running")
             .help("What a run does while an earlier one has not ended. It sets concurrency to forbid.")
             .example("queue")
             .needs(Feature.QUEUES)
@@ -423,7 +423,7 @@ public final class JobFields {
             .add();
 
     public static final JobField<List<Need>> NEEDS = field(
-                    "needs", new NeedsType(), FieldGroup.DEPENDENCIES, "More parents")
+                    "needs", new NeedsType(), FieldGroup.DEPENDENCIES, "Parents with conditions")
             .help(
                     "Jobs that this one runs after, each with the end that it needs: success, failure, always, or an exit code such as exit:3.")
             .example("[{\"job\":\"extract\"},{\"job\":\"rates\",\"on\":\"failure\"}]")

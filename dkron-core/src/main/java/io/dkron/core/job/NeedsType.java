@@ -17,7 +17,11 @@ final class NeedsType extends FieldType<List<Need>> {
     private static final int MAX_NEEDS = 100;
     private static final ValueSchema NEED = ValueSchema.object(
             new Key("job", ValueSchema.TEXT.format("job"), "Job", "The name of the parent. Required."),
-            new Key("on", ValueSchema.TEXT, "On", "success (the default), failure, always, or an exit code: exit:3."));
+            new Key(
+                    "on",
+                    ValueSchema.TEXT.format("condition"),
+                    "Condition",
+                    "success (the default), failure, always, or an exit code: exit:3."));
     private static final List<String> KEYS = NEED.keyNames();
 
     NeedsType() {

@@ -62,6 +62,10 @@ class EditorIT {
                 .locator(".fault");
     }
 
+    private Locator warning(String field) {
+        return visitor.at("[data-field='" + field + "'] > .field-warning").first();
+    }
+
     private JsonNode stored(String name) {
         return api.get("/v1/jobs/" + name).json();
     }
@@ -138,7 +142,7 @@ class EditorIT {
         }
         visitor.at(".advanced > summary").all().forEach(Locator::click);
         for (JsonNode field : table.get("fields")) {
-            String name = field.get("name").asText();
+            String name = field.get("name").asText().replace("concurrency", "overlap"); // they share a control
             List<String> places = new ArrayList<>(List.of(name));
             field.path("keys")
                     .forEach(key -> places.add(name + "." + key.get("name").asText()));
@@ -198,7 +202,7 @@ class EditorIT {
         press("ArrowDown");
         press("Enter");
         assertThat(field("Runs after")).hasValue("form-parent-b");
-        assertThat(visitor.at("[role=listbox]")).isHidden();
+        assertThat(visitor.at("[role=listbox]:visible")).hasCount(0);
         field("Runs after").fill("form-parent-");
         visitor.at("[role=option]").first().click();
         assertThat(summary("dependencies")).containsText("Runs after: form-parent-a");
@@ -212,9 +216,9 @@ class EditorIT {
         assertThat(visitor.at("h1")).hasText("New job");
         assertThat(field("Name")).isFocused();
         visitor.page.keyboard().type("form-made");
-        field("Schedule").fill("@manually");
-        field("Command").fill("echo made by a form; printenv WORD");
         field("Run in a shell").check();
+        field("Command").fill("echo made by a form; printenv WORD");
+        field("Schedule").fill("@manually");
         unfold("executor", "targets", "output");
         assertThat(field("Time zone")).hasValue("America/New_York"); // that of the browser
         assertThat(visitor.at("[data-group=targets] .preview"))
@@ -275,7 +279,7 @@ class EditorIT {
         field("Name").fill("form-made");
         field("Schedule").fill("0 0 3 * * *");
         assertThat(visitor.at(".summary")).isHidden();
-        assertThat(visitor.at(".doubts")).containsText("no command");
+        assertThat(warning("executor_config.command")).containsText("no command");
         assertThat(field("Owner")).hasValue("somebody");
 
         jobs.manual("form-taken", "true");
@@ -340,7 +344,7 @@ class EditorIT {
         assertThat(field("Name of the executor")).hasValue("pulsar");
         assertThat(field("Key, row 1")).hasValue("topic");
         field("Value, row 1").fill("changed");
-        assertThat(visitor.at(".doubts")).containsText("no live member has executor pulsar");
+        assertThat(warning("executor")).containsText("no live member has executor pulsar");
         press("Control+s");
         assertThat(visitor.at(".note")).containsText("no live member has executor pulsar");
         JsonNode job = stored("form-json");
@@ -437,6 +441,43 @@ class EditorIT {
     }
 
     @Test
+    void saveAndRunAsksForParameters() {
+        ObjectNode job = Api.shell("form-asks", "@manually", "true");
+        job.putObject("params").putObject("rows").put("type", "integer").put("max", 9);
+        jobs.save(job);
+        opened("/ui/jobs/form-asks/edit");
+        field("Command").fill("echo got $DKRON_PARAM_ROWS");
+        button("Save and run").click();
+        assertThat(visitor.at("dialog").getByLabel("rows")).isVisible();
+        press("Escape");
+        assertThat(visitor.at(".note")).containsText("form-asks is saved. No run was started.");
+
+        button("Save and run").click();
+        visitor.at("dialog").getByLabel("rows").fill("10");
+        visitor.confirmsRun("form-asks");
+        assertThat(visitor.at("dialog [data-field='params.rows'] .fault")).containsText("9");
+        visitor.at("dialog").getByLabel("rows").fill("7");
+        visitor.confirmsRun("form-asks");
+        assertThat(visitor.at(".log")).containsText("got 7");
+        Assertions.assertThat(api.executions("form-asks")).hasSize(1);
+    }
+
+    @Test
+    void aWarningOpensItsSectionAndStandsBesideItsField() {
+        jobs.save(Api.shell("form-warned", "@yearly", "true").put("owner_email", "nobody"));
+        opened("/ui/jobs/form-warned/edit");
+        assertThat(warning("owner_email")).isVisible();
+        assertThat(summary("notifications")).containsText("1 warning");
+        assertThat(visitor.at(".doubts")).isEmpty();
+        visitor.findsItAccessible();
+        button("JSON").click();
+        assertThat(visitor.at(".doubts")).containsText("mails may not arrive");
+        button("Form").click();
+        field("Mail to").fill("a@example.com");
+        assertThat(warning("owner_email")).isHidden();
+    }
+
+    @Test
     void aSaveWhoseAnswerIsLostIsSavedOnce() {
         jobs.save(Api.shell("form-lost", "@hourly", "true"));
         opened("/ui/jobs/form-lost/edit", "general");
@@ -477,7 +518,7 @@ class EditorIT {
         assertThat(visitor.at(".editor-state")).hasText("No unsaved changes.");
         field("Executor").selectOption("*");
         field("Name of the executor").fill(MARKUP);
-        assertThat(visitor.at(".doubts")).containsText(MARKUP);
+        assertThat(warning("executor")).containsText(MARKUP);
         Assertions.assertThat(visitor.at("main img, main svg[onload], main b").count())
                 .isZero();
         visitor.needsNoSidewaysScrolling();

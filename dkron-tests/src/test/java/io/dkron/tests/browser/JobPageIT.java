@@ -349,8 +349,8 @@ class JobPageIT {
         visitor.open("/ui/jobs/one-export");
         visitor.at(".tabs a:has-text('Definition')").click();
         assertThat(visitor.page).hasURL(Pattern.compile(".*tab=definition"));
-        assertThat(visitor.at(".definition")).containsText("up to 2 more attempts; delay from 5s");
-        assertThat(visitor.at(".definition")).containsText("skipped while it is running");
+        assertThat(visitor.at(".definition [data-field=retry_delay] dd")).hasText("5s");
+        assertThat(visitor.at(".definition [data-field=overlap] dd")).hasText("Skip the run");
         assertThat(visitor.at(".definition .json")).containsText("\"timezone\": \"Europe/Berlin\"");
         visitor.page.context().grantPermissions(List.of("clipboard-read", "clipboard-write"));
         visitor.at(".definition-json button:has-text('Copy')").click();

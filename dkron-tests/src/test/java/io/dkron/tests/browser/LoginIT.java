@@ -88,11 +88,16 @@ class LoginIT {
         assertThat(visitor.at(".editor-state")).hasText("Your role requires a name that matches granted-*.");
         name.fill("granted-job");
         visitor.at("[data-field=schedule] input").fill("@manually");
+        assertThat(visitor.at(".field-warning p")).containsText("no command"); // it moves the sections
         visitor.at("[data-group=targets] > summary").click();
         visitor.page.getByLabel("Value, row 1").fill("billing");
         assertThat(save).isDisabled();
         assertThat(visitor.at("[data-field=tags] .fault")).hasText("Your role requires the tags team=shop.");
         visitor.page.getByLabel("Value, row 1").fill("shop");
+        visitor.at("[data-group=webhook] > summary").press("Enter");
+        visitor.at("[data-field='hook.secret'] input").press("ArrowDown");
+        assertThat(visitor.at(".suggestions:visible")).hasText("Only admins can list the secrets. Type the name.");
+        visitor.page.keyboard().press("Escape");
         save.click();
         assertThat(visitor.at("#notes")).containsText("granted-job is saved"); // with a warning: it has no command
         visitor.open("/ui/calendars");
