@@ -4,8 +4,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lastErrorLine } from '../../main/webapp/assets/js/cause.js';
 import { groupProblems } from '../../main/webapp/assets/js/overview-problems.js';
-import { executionsApi, readFilter, runsPage } from '../../main/webapp/assets/js/runs-address.js';
+import { executionsApi, periodOf, readFilter, runsPage } from '../../main/webapp/assets/js/runs-address.js';
 import { arrange } from '../../main/webapp/assets/js/runs-lanes.js';
+import { findRuns } from '../../main/webapp/assets/js/runs-search.js';
+import { rangeWords } from '../../main/webapp/assets/js/time.js';
 
 test('a filter comes back from its address, and what is invalid becomes the default', () => {
     const filter = { ...readFilter(''), view: 'nodes', range: '1767225600000-1767229200000', owner: 'R&D #1', state: 'failed' };
@@ -17,6 +19,31 @@ test('a filter comes back from its address, and what is invalid becomes the defa
 test('failed runs include lost ones, and a named range has no end', () => {
     const query = new URLSearchParams(executionsApi(readFilter('?state=failed&range=1h'), Date.parse('2026-01-01T12:00:00Z'), 50).split('?')[1]);
     assert.deepEqual(Object.fromEntries(query), { from: '2026-01-01T11:00:00.000Z', state: 'failed,lost', limit: '50', output_size_limit: '0' });
+});
+
+test('the last 24 hours are those of the overview', () => {
+    assert.equal(periodOf('24h', Date.parse('2026-01-02T12:34:00Z')).from, Date.parse('2026-01-01T12:00:00Z'));
+});
+
+test('a range over several days has both dates, even if it ends today', () => {
+    const at = (day, hour) => new Date(2026, 11, day, hour).getTime();
+    assert.equal(rangeWords(at(23, 6), at(30, 6), at(30, 7)), 'Dec 23, 06:00:00 \u2013 Dec 30, 06:00:00');
+    assert.equal(rangeWords(at(23, 6), at(23, 8), at(30, 7)), 'Dec 23, 06:00:00 \u2013 08:00:00');
+});
+
+test('a missed run is on exactly one page, also if it lies between the executions of two', async (t) => {
+    const at = (minute) => Date.UTC(2026, 0, 1, 0, minute);
+    const runs = (minute, count) => Array(count).fill({ job_name: 'a', group: `${at(minute)}000000` });
+    const misses = [40, 30, 20, 5].map((minute) => ({ job_name: `m${minute}`, count: 1, first: new Date(at(0)), last: new Date(at(minute)) }));
+    t.mock.method(globalThis, 'fetch', async (url) => {
+        if (url.startsWith('/v1/executions')) {
+            return url.includes('cursor=') ? Response.json(runs(10, 1)) : Response.json(runs(30, 50), { headers: { Link: '<?cursor=c>; rel="next"' } });
+        }
+        return Response.json(url.startsWith('/v1/missed') ? misses : []);
+    });
+    const first = await findRuns(readFilter(''), at(50));
+    const second = await findRuns(readFilter(`?cursor=${first.next}&before=${first.before}`), at(50));
+    assert.deepEqual([first, second].map((page) => page.unstarted.map((run) => run.job_name)), [['m40', 'm30'], ['m20', 'm5']]);
 });
 
 test('runs that overlap get lanes of their own, and rows with trouble come first', () => {

@@ -33,7 +33,7 @@ import { chip, lookOf, setChip, statusIcon, statusWord, waitWords } from './stat
 import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
 import { TimeLine } from './time-line.js';
-import { instant, span, stamp } from './time.js';
+import { instant, rangeWords, span, stamp } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 const HISTORY = 200;
@@ -470,7 +470,7 @@ class Job extends Page {
         } }, words);
         const own = range !== null && range.name === null;
         return [button('', say('range.all')), ...RANGE_NAMES.map((name) => button(name, say(`range.${name}`))),
-            own ? el('span', { class: 'muted own-range' }, `${stamp(range.from, Date.now())} \u2013 ${stamp(range.to, Date.now())}`) : null].filter(Boolean);
+            own ? el('span', { class: 'muted own-range' }, rangeWords(range.from, range.to, Date.now())) : null].filter(Boolean);
     }
 
     #pickGroup(group) {
@@ -572,7 +572,7 @@ function missedRow(record, zone, action) {
     const status = missedStatus(record);
     return el('li', { class: `is-${lookOf(status)}` }, statusIcon(status),
         el('span', { class: 'grow' }, missedWords(record), el('span', { class: 'muted below' },
-            timeNode(first, zone), first === last ? null : [' \u2013 ', timeNode(last, zone)])), action);
+            first === last ? timeNode(first, zone) : rangeWords(first, last, Date.now()))), action);
 }
 
 customElements.define('dk-job', Job);

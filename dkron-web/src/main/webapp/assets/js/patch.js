@@ -75,7 +75,7 @@ export function waitsForWorker({ state, node_name: node, worker }) {
     return state === 'running' && node.startsWith('app:') && !worker;
 }
 
-/** Whether a method succeeded after its time limit. */
+/** Whether a method succeeded after its time limit. @param {{details?: Record<string, string>}} execution */
 export function endedLate({ details }) {
     return details?.late === 'true';
 }

@@ -5,18 +5,20 @@ const CONTEXT = HOUR / 2;
 
 /** @type {Record<string, number>} */
 export const RANGES = { '1h': HOUR, '6h': 6 * HOUR, '24h': 24 * HOUR, '7d': 168 * HOUR, all: Infinity };
-export const STATES = ['failed', 'missed', 'running', 'waiting', 'success', 'cancelled'];
+/** The states of runs that have no execution. */
+export const UNSTARTED = ['queued', 'not_reached', 'missed', 'suspended', 'skipped'];
+export const STATES = ['failed', 'running', 'waiting', 'success', 'cancelled', ...UNSTARTED];
 export const TRIGGERS = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook'];
 export const VIEWS = ['list', 'jobs', 'nodes'];
 
-const DEFAULTS = { view: 'list', range: '24h', state: '', q: '', job: '', owner: '', node: '', trigger: '', cursor: '' };
+const DEFAULTS = { view: 'list', range: '24h', state: '', q: '', job: '', owner: '', node: '', trigger: '', cursor: '', before: '' };
 
 /**
- * @typedef {typeof DEFAULTS} Filter `range` is a key of RANGES, or "FROM-TO" in milliseconds
+ * @typedef {typeof DEFAULTS} Filter `range` is a key of RANGES, or "FROM-TO" in milliseconds. `before` is the time at which the page before `cursor` ended
  * @typedef {{from: number|null, to: number|null}} Period null for no limit
  * @typedef {{id: string, job_name: string, node_name: string, state: string, trigger: string, attempt: number, started_at: string,
- *     finished_at: string, started_by?: string, reason?: string}} Run
- * @typedef {{job_name: string, owner: string, reason: string, count: number, first: string, last: string, made_up?: boolean}} Miss
+ *     finished_at: string, started_by?: string, reason?: string, group: string, at?: string, scheduled_at?: string, backfill?: string,
+ *     not_before?: string, chain_run?: string, details?: Record<string, string>}} Run
  */
 
 /**
@@ -32,6 +34,7 @@ export function readFilter(search) {
         view: VIEWS.includes(given.view) ? given.view : DEFAULTS.view,
         range: Object.hasOwn(RANGES, given.range) || Number(from) < Number(to) ? given.range : DEFAULTS.range,
         state: STATES.includes(given.state) ? given.state : '',
+        before: /^\d{12,13}$/.test(given.before) ? given.before : '',
         trigger: TRIGGERS.includes(given.trigger) ? given.trigger : '',
     };
 }
@@ -67,7 +70,9 @@ export function nodeTimeline(node, start, end) {
  */
 export function periodOf(range, now) {
     if (Object.hasOwn(RANGES, range)) {
-        return { from: range === 'all' ? null : now - RANGES[range], to: null };
+        // The overview has only whole hours, and both pages must count the same runs.
+        const end = range === '1h' ? now : Math.floor(now / HOUR) * HOUR;
+        return { from: range === 'all' ? null : end - RANGES[range], to: null };
     }
     const [from, to] = range.split('-').map(Number);
     return { from, to };
@@ -75,11 +80,10 @@ export function periodOf(range, now) {
 
 /**
  * @param {Filter} filter
- * @param {number} now
+ * @param {Period} period
  * @param {Record<string, string>} more
  */
-function apiQuery({ range, q, job, owner }, now, more) {
-    const { from, to } = periodOf(range, now);
+export function apiQuery({ q, job, owner }, { from, to }, more) {
     const time = (/** @type {number|null} */ at) => (at === null ? '' : new Date(at).toISOString());
     return new URLSearchParams(Object.entries({ from: time(from), to: time(to), search: q, job, owner, ...more }).filter(([, value]) => value));
 }
@@ -92,15 +96,5 @@ function apiQuery({ range, q, job, owner }, now, more) {
 export function executionsApi(filter, now, limit) {
     const { node, trigger, cursor } = filter;
     const state = filter.state === 'failed' ? 'failed,lost' : filter.state;
-    return `/v1/executions?${apiQuery(filter, now, { state, node, trigger, cursor, limit: String(limit), output_size_limit: '0' })}`;
-}
-
-/**
- * @param {Filter} filter
- * @param {number} now
- * @param {number} start
- * @param {number} end
- */
-export function missedApi(filter, now, start, end) {
-    return `/v1/missed?${apiQuery(filter, now, { _start: String(start), _end: String(end) })}`;
+    return `/v1/executions?${apiQuery(filter, periodOf(filter.range, now), { state, node, trigger, cursor, limit: String(limit), output_size_limit: '0' })}`;
 }

@@ -2,7 +2,7 @@
 
 import { bdi, el, setChildren } from './dom.js';
 import { icon } from './icons.js';
-import { RANGES, STATES, TRIGGERS, periodOf, rangeOf } from './runs-address.js';
+import { RANGES, STATES, TRIGGERS, UNSTARTED, periodOf, rangeOf } from './runs-address.js';
 import { statusWord } from './status.js';
 import { cut, plain } from './text.js';
 import { say } from './words.js';
@@ -61,8 +61,10 @@ export class RunFilters {
         this.#options('owner', filter.owner, names(owners, filter.owner));
         this.#options('node', filter.node, names(nodes, filter.node));
         this.#options('trigger', filter.trigger, TRIGGERS.map((trigger) => [trigger, say(`trigger.${trigger}`)]));
-        const missed = filter.state === 'missed';
-        [this.#selects.node, this.#selects.trigger].forEach((select) => Object.assign(select, { disabled: missed, title: missed ? say('runs.filter.notForMissed') : '' }));
+        for (const name of ['node', 'trigger']) {
+            const disabled = name in inapplicable(filter.state);
+            Object.assign(this.#selects[name], { disabled, title: disabled ? say('runs.filter.inapplicable') : '' });
+        }
         if (document.activeElement !== this.#search) {
             this.#search.value = filter.q;
         }
@@ -98,7 +100,7 @@ export class RunFilters {
             const to = Math.ceil(Date.now() / MINUTE) * MINUTE;
             this.#change({ range: rangeOf(periodOf(this.#range, to).from ?? to - RANGES['7d'], to) });
         } else {
-            this.#change(name === 'state' && value === 'missed' ? { state: value, node: '', trigger: '' } : { [name]: value });
+            this.#change(name === 'state' ? { state: value, ...inapplicable(value) } : { [name]: value });
         }
     }
 
@@ -113,6 +115,11 @@ export class RunFilters {
             this.#custom.append(el('span', { class: 'fault', role: 'alert' }, say('runs.range.invalid')));
         }
     }
+}
+
+/** The filters that runs of this state have no value for, cleared. @param {string} state */
+function inapplicable(state) {
+    return state === 'queued' ? { node: '' } : UNSTARTED.includes(state) ? { node: '', trigger: '' } : {};
 }
 
 /** The value of a datetime-local field. @param {number} at */

@@ -1,79 +1,91 @@
-// The runs as a table, and the missed runs as another.
+// The runs as a table.
 
-import { jobPage, runPage } from './address.js';
+import { runPage } from './address.js';
 import { causeNode } from './cause.js';
 import { bdi, el, setNodes, timeNode } from './dom.js';
-import { missedStatus, missedWords } from './missed.js';
 import { table } from './panels.js';
+import { endedLate } from './patch.js';
 import { nodeTimeline } from './runs-address.js';
+import { groupTime } from './runs-rows.js';
 import { chip } from './status.js';
 import { plain } from './text.js';
-import { instant, span } from './time.js';
+import { instant, rangeWords, span } from './time.js';
 import { number, say } from './words.js';
 
-/** @typedef {import('./runs-address.js').Run} Run */
-/** @typedef {import('./runs-address.js').Miss} Miss */
+/** @typedef {import('./runs-rows.js').Started} Started */
+/** @typedef {import('./runs-rows.js').Unstarted} Unstarted */
 
-/**
- * A table that keeps the rows that did not change, so that an update moves neither focus nor selection.
- * @template T
- */
-class KeyedTable {
+const COLUMNS = ['result', 'job', 'started', 'duration', 'host', 'trigger'];
+const SAME_INSTANT = 60_000;
+
+/** Keeps the rows that did not change, so that an update moves neither focus nor selection. */
+export class RunTable {
     #body = el('tbody', { role: 'rowgroup' });
     /** @type {Map<string, HTMLElement>} */
     #rows = new Map();
-    #columns;
-    #cells;
 
-    /**
-     * @param {string} kind
-     * @param {string[]} columns
-     * @param {(item: T) => any[]} cells one for each column
-     */
-    constructor(kind, columns, cells) {
-        this.#columns = columns;
-        this.#cells = cells;
-        this.node = table(kind, say(`runs.table.${kind}`), columns, 'runs.column', this.#body);
-    }
+    node = table('runs', say('runs.table.runs'), COLUMNS, 'runs.column', this.#body);
 
-    /** @param {T[]} items */
-    show(items) {
+    /** @param {(Started|Unstarted)[]} runs */
+    show(runs) {
         const before = this.#rows;
-        this.#rows = new Map(items.map((item) => {
-            const key = JSON.stringify(item);
-            return [key, before.get(key) ?? el('tr', { role: 'row' }, this.#cells(item).map((cell, i) => el('td', { role: 'cell', class: `c-${this.#columns[i]}` }, cell)))];
+        this.#rows = new Map(runs.map((run) => {
+            const key = JSON.stringify(run);
+            return [key, before.get(key) ?? el('tr', { role: 'row', class: 'why' in run ? 'unstarted' : null },
+                ('why' in run ? unstartedCells(run) : startedCells(run)).map((cell, i) => el('td', { role: 'cell', class: `c-${COLUMNS[i]}` }, cell)))];
         }));
         setNodes(this.#body, [...this.#rows.values()]);
     }
 }
 
-export function runTable() {
-    return new KeyedTable('runs', ['result', 'job', 'started', 'duration', 'host', 'trigger'], (/** @type {Run} */ run) => {
-        const [start, end] = [Number(instant(run.started_at)), instant(run.finished_at)];
-        return [
-            chip(run.state),
-            [el('a', { class: 'job-name', href: runPage(run.job_name, run.id) }, bdi(run.job_name)),
-                run.state === 'failed' || run.state === 'lost' ? causeNode(run.job_name, run.id, run) : null],
-            timeNode(start),
-            end === null ? el('span', run.state === 'running' ? { 'data-since': start } : {}) : span(end - start),
-            el('a', { href: nodeTimeline(run.node_name, start, end), title: say('runs.onNode.then', plain(run.node_name)) }, bdi(run.node_name)),
-            triggerOf(run),
-        ];
-    });
+/** @param {Started} run */
+function startedCells(run) {
+    const [start, end] = [Number(instant(run.started_at)), instant(run.finished_at)];
+    const retry = run.attempt > 1 ? instant(run.not_before) : null;
+    return [
+        chip(run.state),
+        [el('a', { class: 'job-name', href: runPage(run.job_name, run.id) }, bdi(run.job_name)),
+            run.state === 'failed' || run.state === 'lost' ? causeNode(run.job_name, run.id, run) : null,
+            retry === null ? null : note(say('runs.retry'), ' ', timeNode(retry)),
+            endedLate(run) ? note(say('runs.late')) : null,
+            run.resume ? el('a', { class: 'button small resume', href: run.resume }, say('chain.resume')) : null],
+        [timeNode(start), worksFor(run.at ?? run.scheduled_at, groupTime(run))],
+        end === null ? el('span', run.state === 'running' ? { 'data-since': start } : {}) : span(end - start),
+        el('a', { href: nodeTimeline(run.node_name, start, end), title: say('runs.onNode.then', plain(run.node_name)) }, bdi(run.node_name)),
+        triggerOf(run),
+    ];
 }
 
-/** @param {Run} run */
-function triggerOf({ trigger, attempt, started_by: caller }) {
+/** @param {Unstarted} run */
+function unstartedCells(run) {
+    const { state, first, last } = run;
+    return [
+        chip(state),
+        [el('a', { class: 'job-name', href: run.href }, bdi(run.job_name)), note(bdi(run.why))],
+        [state === 'queued' || first === last ? timeNode(first) : rangeWords(first, last, Date.now()), worksFor(run.at, first)],
+        state === 'queued' ? el('span', { class: 'muted', 'data-since': first }) : null,
+        null,
+        run.trigger ? triggerOf(run) : null,
+    ];
+}
+
+/** @param {unknown[]} content */
+function note(...content) {
+    return el('span', { class: 'muted below' }, content);
+}
+
+/**
+ * The instant that a run works for, unless its start tells it.
+ * @param {string|undefined} time
+ * @param {number} start
+ */
+function worksFor(time, start) {
+    const at = instant(time);
+    return at === null || Math.abs(start - at) < SAME_INSTANT ? null : note(say('job.worksFor'), ' ', timeNode(at));
+}
+
+/** @param {{trigger?: string, attempt?: number, started_by?: string}} run */
+function triggerOf({ trigger, attempt = 1, started_by: caller }) {
     const detail = attempt > 1 ? say('run.attempt', number(attempt)) : caller && bdi(caller);
     return [say(`trigger.${trigger}`), detail ? el('span', { class: 'muted' }, ' \u00b7 ', detail) : null];
-}
-
-export function missedTable() {
-    return new KeyedTable('misses', ['result', 'job', 'due', 'reason', 'owner'], (/** @type {Miss} */ miss) => [
-        chip(missedStatus(miss)),
-        el('a', { class: 'job-name', href: jobPage(miss.job_name) }, bdi(miss.job_name)),
-        [timeNode(instant(miss.first)), miss.first === miss.last ? null : [' \u2013 ', timeNode(instant(miss.last))]],
-        missedWords(miss),
-        bdi(miss.owner),
-    ]);
 }

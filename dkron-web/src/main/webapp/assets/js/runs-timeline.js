@@ -1,8 +1,8 @@
 // Runs on a time axis, by job or by node. A bar's length is the duration. Dragging zooms in.
 
-import { jobPage, runPage } from './address.js';
+import { runPage } from './address.js';
 import { bdi, el } from './dom.js';
-import { missedStatus, missedWords } from './missed.js';
+import { UNSTARTED } from './runs-address.js';
 import { MAX_LANES, arrange } from './runs-lanes.js';
 import { timeTicks } from './scale.js';
 import { lookOf, statusWord } from './status.js';
@@ -14,7 +14,7 @@ import { number, say, sayCount } from './words.js';
  * @typedef {import('./runs-lanes.js').Bar & {label: string, href: string, title: () => string}} Bar
  * @typedef {object} TimelineData
  * @property {import('./runs-address.js').Run[]} runs
- * @property {import('./runs-address.js').Miss[]} misses
+ * @property {import('./runs-rows.js').Unstarted[]} unstarted
  * @property {boolean} byNode
  * @property {number} from
  * @property {number} to
@@ -25,13 +25,14 @@ const TICK_WIDTH = 68;
 const MIN_DRAG = 8;
 const MIN_LABELLED = 64; // pixels of a bar with text in it
 const MIN_SPAN = 1000;
-const LEGEND = ['success', 'failed', 'running', 'cancelled', 'missed', 'made_up'];
+const LEGEND = ['success', 'failed', 'running', 'waiting', 'cancelled', ...UNSTARTED, 'made_up'];
 
 export class RunTimeline {
     /** @type {TimelineData|null} */
     #data = null;
     #width = 0;
     #zoom;
+    #legend = el('div', { class: 'lane-legend muted', 'aria-hidden': 'true' });
     #axis = el('div', { class: 'lane-axis' });
     #grid = el('div', { class: 'lane-grid' });
     #rows = el('ul', { class: 'lane-rows' });
@@ -39,9 +40,8 @@ export class RunTimeline {
     /** @param {(from: number, to: number) => void} zoom */
     constructor(zoom) {
         this.#zoom = zoom;
-        const legend = LEGEND.map((state) => el('span', {}, el('span', { class: `lane-bar is-${lookOf(state)}` }), statusWord(state)));
         this.node = el('div', { class: 'timeline' },
-            el('div', { class: 'lane-legend muted', 'aria-hidden': 'true' }, legend, el('span', { class: 'lane-hint' }, say('runs.timeline.hint'))),
+            this.#legend,
             el('div', { class: 'lane-head', 'aria-hidden': 'true' }, this.#axis),
             el('div', { class: 'lane-body', on: { pointerdown: (/** @type {PointerEvent} */ event) => this.#drag(event) } }, this.#grid, this.#rows));
         new ResizeObserver(() => this.#axis.clientWidth !== this.#width && this.#draw()).observe(this.#axis);
@@ -50,6 +50,9 @@ export class RunTimeline {
     /** @param {TimelineData} data */
     show(data) {
         this.#data = data;
+        const states = new Set([...data.runs, ...data.unstarted].map(({ state }) => (state === 'lost' ? 'failed' : state)));
+        this.#legend.replaceChildren(...LEGEND.filter((state) => states.has(state)).map((state) => el('span', {}, el('span', { class: `lane-bar is-${lookOf(state)}` }), statusWord(state))),
+            el('span', { class: 'lane-hint' }, say('runs.timeline.hint')));
         this.#draw();
     }
 
@@ -58,7 +61,7 @@ export class RunTimeline {
         if (!this.#data || this.#width === 0) {
             return;
         }
-        const { runs, misses, byNode, from, to, rowPage } = this.#data;
+        const { runs, unstarted, byNode, from, to, rowPage } = this.#data;
         const now = Date.now();
         const x = (/** @type {number} */ at) => Math.max(0, Math.min(1, (at - from) / (to - from))) * this.#width;
         const ticks = timeTicks(from, to, Math.max(1, this.#width / TICK_WIDTH)).at;
@@ -69,7 +72,7 @@ export class RunTimeline {
         this.#axis.replaceChildren(...ticks.filter((at) => x(at) > 12 && x(at) < this.#width - 12).map((at) => place(el('span', {}, tickLabel(at)), at)));
         this.#grid.replaceChildren(...ticks.map((at) => place(el('i'), at)), now < to ? place(el('i', { class: 'lane-now' }), now) : '');
         const focused = this.#rows.querySelector(':focus')?.getAttribute('href');
-        const rows = arrange([...runs.map((run) => runBar(run, byNode, now)), ...misses.map((miss) => missBar(miss, byNode, now))]);
+        const rows = arrange([...runs.map((run) => runBar(run, byNode, now)), ...unstarted.map((run) => unstartedBar(run, byNode, now))]);
         this.#rows.replaceChildren(...rows.map(({ name, lanes, bars }) => {
             const track = el('div', { class: 'lane-track', 'aria-hidden': 'true' }, bars.map((bar) => barNode(bar, x)));
             track.style.setProperty('--lanes', String(lanes));
@@ -131,16 +134,15 @@ function runBar(run, byNode, now) {
 }
 
 /**
- * @param {import('./runs-address.js').Miss} miss
+ * @param {import('./runs-rows.js').Unstarted} run
  * @param {boolean} byNode
  * @param {number} now
  * @returns {Bar}
  */
-function missBar(miss, byNode, now) {
-    const start = Number(instant(miss.first));
+function unstartedBar({ job_name: job, state, first, last, href, why }, byNode, now) {
     return {
-        row: byNode ? '' : miss.job_name, state: missedStatus(miss), start, end: Number(instant(miss.last)), href: jobPage(miss.job_name), label: '',
-        title: () => `${plain(miss.job_name)}\n${stamp(start, now)}, ${missedWords(miss)}`,
+        row: byNode ? '' : job, state, start: first, end: Math.max(first, Math.min(last, now)), href, label: '',
+        title: () => `${plain(job)}: ${statusWord(state)}\n${stamp(first, now)}, ${plain(why)}`,
     };
 }
 
@@ -159,7 +161,7 @@ function barNode(bar, x) {
 
 /** What a row says to a screen reader. @param {Bar[]} bars */
 function summary(bars) {
-    const runs = bars.filter((bar) => bar.state !== 'missed' && bar.state !== 'made_up');
+    const runs = bars.filter((bar) => !UNSTARTED.includes(bar.state) && bar.state !== 'made_up');
     const failed = runs.filter((bar) => lookOf(bar.state) === 'failed');
     return sayCount('runs.timeline.row', runs.length, number(failed.length)) + (bars.some((bar) => bar.state === 'missed') ? `; ${say('overview.missed')}` : '');
 }

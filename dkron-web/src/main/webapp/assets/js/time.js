@@ -81,15 +81,21 @@ export function viewerZone() {
 /** The time, with the date unless it is today: "14:03:11", "23 Nov, 14:03:11". The default zone is the viewer's. */
 export function stamp(at, now, zone) {
     const day = format('day', zone, { year: 'numeric', month: 'numeric', day: 'numeric' });
-    const time = clock(at, zone);
-    if (day.format(at) === day.format(now)) {
-        return time;
-    }
+    return day.format(at) === day.format(now) ? clock(at, zone) : datedStamp(at, now, zone);
+}
+
+/** A period in the viewer's zone. Its end has a date if that is another day than its start, even if it is today. */
+export function rangeWords(from, to, now) {
+    const oneDay = new Date(from).toDateString() === new Date(to).toDateString();
+    return oneDay ? `${stamp(from, now)} \u2013 ${clock(to)}` : `${datedStamp(from, now)} \u2013 ${datedStamp(to, now)}`;
+}
+
+function datedStamp(at, now, zone) {
     const near = Math.abs(at - now) < 180 * DAY;
     const date = near
         ? format('near', zone, { month: 'short', day: 'numeric' })
         : format('far', zone, { year: 'numeric', month: 'short', day: 'numeric' });
-    return `${date.format(at)}, ${time}`;
+    return `${date.format(at)}, ${clock(at, zone)}`;
 }
 
 /** The label of a tick on a time axis; its precision depends on the distance of the ticks. */

@@ -111,6 +111,7 @@ public final class ExecutionJson {
             terminationAndCallers(json, e);
             e.input().backfill().ifPresent(id -> json.text("backfill", id));
             placement(json, e);
+            e.notBefore().ifPresent(time -> json.time("not_before", time));
             WorkerClaim.of(e).ifPresent(claim -> json.text("worker", claim.worker()));
             e.replacement().ifPresent(node -> json.text("replacement", node));
             e.details().write(json);

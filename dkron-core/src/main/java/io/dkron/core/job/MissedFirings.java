@@ -84,6 +84,15 @@ public record MissedFirings(
         return first.getNano() == 0 || last.getNano() == 0;
     }
 
+    /** How many were due before this time. Only the first and last due time are known, so the others count as evenly spread. */
+    public long dueBefore(Instant time) {
+        if (!time.isAfter(first) || time.isAfter(last)) {
+            return time.isAfter(last) ? count : 0;
+        }
+        double passed = time.toEpochMilli() - first.toEpochMilli();
+        return (long) Math.ceil(passed * (count - 1) / Math.max(1, last.toEpochMilli() - first.toEpochMilli()));
+    }
+
     public MissedFirings asMadeUp() {
         return new MissedFirings(reason, count, first, last, Optional.empty(), true);
     }

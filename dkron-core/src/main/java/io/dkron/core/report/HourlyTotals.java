@@ -161,19 +161,9 @@ public final class HourlyTotals {
         void add(MissedFirings miss) {
             long last = Math.min(ClosedHours.hour(miss.last()), first + missed.length - 1);
             for (long hour = Math.max(first, ClosedHours.hour(miss.first())); hour <= last; hour++) {
-                missed[(int) (hour - first)] += dueBefore(miss, hour + 1) - dueBefore(miss, hour);
+                missed[(int) (hour - first)] +=
+                        miss.dueBefore(ClosedHours.start(hour + 1)) - miss.dueBefore(ClosedHours.start(hour));
             }
-        }
-
-        /** A record has only its first and last due time, so the runs between count as evenly spread. */
-        private static long dueBefore(MissedFirings miss, long hour) {
-            double passed =
-                    ClosedHours.start(hour).toEpochMilli() - miss.first().toEpochMilli();
-            double length = miss.last().toEpochMilli() - miss.first().toEpochMilli();
-            if (passed <= 0 || passed > length) {
-                return passed <= 0 ? 0 : miss.count();
-            }
-            return (long) Math.ceil(passed * (miss.count() - 1) / length);
         }
 
         List<HourlyCount> counts() {

@@ -2,6 +2,7 @@ package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.json.JsonOut;
 import io.dkron.jaxrs.access.JobVisibility;
@@ -19,6 +20,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** Scheduled runs of all jobs that did not start, newest first. */
 @Path("v1/missed")
@@ -26,16 +28,20 @@ import java.util.List;
 public class AllMissedResource {
     private static final int DEFAULT_ROWS = 100;
     private static final int MAX_ROW = 999_999_999;
+    private static final List<String> KINDS = List.of("missed", "suspended", "skipped");
 
     @Inject
     private JobService jobs;
 
-    private record Row(Job job, MissedFirings miss) {
+    private record Row(Job job, MissedFirings miss, long inPeriod) {
         void write(JsonOut json) {
             json.startObject()
                     .text("job_name", job.name().value())
                     .text("owner", job.definition().owner());
-            miss.write(json).endObject();
+            miss.write(json)
+                    .text("kind", kindOf(miss))
+                    .number("count_in_period", inPeriod)
+                    .endObject();
         }
     }
 
@@ -47,13 +53,15 @@ public class AllMissedResource {
         RunQuery query = RunQuery.read(call.query(), in);
         int start = in.number("_start", 0, MAX_ROW, 0);
         Parameters.Rows rows = new Parameters.Rows(start, in.number("_end", start, MAX_ROW, start + DEFAULT_ROWS));
+        Optional<String> kind =
+                in.choice("kind", text -> Optional.of(text).filter(KINDS::contains), String.join(", ", KINDS));
         in.check();
-        List<Row> all = query.jobs(jobs, JobVisibility.of(call, jobs)).stream()
+        List<Job> matching = query.jobs(jobs, JobVisibility.of(call, jobs));
+        List<Row> all = matching.stream()
                 .flatMap(job -> job.state().missed().stream()
-                        .filter(miss ->
-                                query.from().filter(miss.last()::isBefore).isEmpty())
-                        .filter(miss -> query.to().map(miss.first()::isBefore).orElse(true))
-                        .map(miss -> new Row(job, miss)))
+                        .filter(miss -> query.overlaps(miss.first(), miss.last()))
+                        .filter(miss -> kind.map(kindOf(miss)::equals).orElse(true))
+                        .map(miss -> new Row(job, miss, query.dueInPeriod(miss))))
                 .sorted(Comparator.comparing(row -> row.miss().last(), Comparator.reverseOrder()))
                 .toList();
         Response.ResponseBuilder response = Rendered.sent(call, json -> {
@@ -61,6 +69,20 @@ public class AllMissedResource {
             rows.of(all).forEach(row -> row.write(json));
             json.endArray();
         });
-        return Rendered.counted(response, call, all.size(), rows).build();
+        // By the rules of the hourly totals, so that both agree.
+        long missed = matching.stream()
+                .flatMap(job -> JobHealth.misses(job.state()))
+                .mapToLong(query::dueInPeriod)
+                .sum();
+        return Rendered.counted(response, call, all.size(), rows)
+                .header("Dkron-Missed-Count", missed)
+                .build();
+    }
+
+    private static String kindOf(MissedFirings miss) {
+        if (miss.reason() == MissedFirings.Reason.SUSPENDED) {
+            return "suspended";
+        }
+        return miss.reason().isIntended() ? "skipped" : "missed";
     }
 }

@@ -82,6 +82,24 @@ final class ChainRunView {
                 .toList();
     }
 
+    /** Each after its parents. */
+    Stream<ChainStep> visibleSteps() {
+        return Lineage.reachable(
+                        visible.keySet(),
+                        name -> parents(visible.get(name)).stream()
+                                .filter(visible::containsKey)
+                                .toList())
+                .stream()
+                .map(visible::get);
+    }
+
+    /** Why a step ended as it did; empty if its executions tell that. */
+    Optional<String> endMessage(ChainStep step) {
+        List<JobName> parents =
+                step.reason().parents().stream().filter(this::mayName).toList();
+        return message(step.state(), step.reason().code(), names(parents));
+    }
+
     boolean isEmpty() {
         return visible.isEmpty();
     }
@@ -140,12 +158,7 @@ final class ChainRunView {
                 .number("resumes", run.resumes())
                 .name("jobs")
                 .startArray();
-        Lineage.reachable(
-                        visible.keySet(),
-                        name -> parents(visible.get(name)).stream()
-                                .filter(visible::containsKey)
-                                .toList())
-                .forEach(name -> write(json, visible.get(name), waits));
+        visibleSteps().forEach(step -> write(json, step, waits));
         json.endArray().endObject();
     }
 

@@ -42,9 +42,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The runs that wait for their turn. */
@@ -69,6 +71,7 @@ public class QueueResource {
         Call call = Call.of(http);
         Parameters in = new Parameters(call.query());
         Parameters.Rows rows = in.rows();
+        RunQuery query = RunQuery.read(call.query(), in);
         in.check();
         Optional<String> job = call.query().value("job").filter(name -> !name.isEmpty());
         Optional<String> pool = call.query().value("pool").filter(name -> !name.isEmpty());
@@ -81,6 +84,7 @@ public class QueueResource {
                 .items(run -> job.map(run.job().value()::equals).orElse(true))
                 .stream()
                 .filter(item -> inPool.test(item.job()) && visible.has(item.job()))
+                .filter(searched(call, query, visible))
                 .toList();
         Stream<Item> page = rows.of(matching).stream()
                 .limit(call.query().value("_end").isPresent() ? 10L * DEFAULT_ROWS : DEFAULT_ROWS);
@@ -88,6 +92,18 @@ public class QueueResource {
                 .header("X-Total-Count", matching.size())
                 .header("Dkron-Hidden-Count", hidden)
                 .build();
+    }
+
+    /** The filters that the queue shares with the search of executions. */
+    private Predicate<Item> searched(Call call, RunQuery query, JobVisibility visible) {
+        Optional<String> trigger = call.query().value("trigger");
+        Predicate<Item> matches = item -> query.overlaps(item.run().queuedAt(), Instant.MAX)
+                && trigger.map(item.run().run().trigger().text()::equals).orElse(true);
+        if (query.owner().isEmpty() && query.search().isEmpty()) {
+            return matches;
+        }
+        Set<JobName> names = query.jobs(jobs, visible).stream().map(Job::name).collect(Collectors.toSet());
+        return matches.and(item -> names.contains(item.job().name()));
     }
 
     @GET

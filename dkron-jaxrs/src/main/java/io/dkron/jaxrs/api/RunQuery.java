@@ -1,6 +1,7 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.job.Job;
+import io.dkron.core.job.MissedFirings;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Query;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The parameters that the lists of executions and of missed runs share: which jobs, and which time. */
+/** The parameters that the lists of runs share: which jobs, and which time. */
 record RunQuery(
         Optional<String> job, Optional<String> owner, String search, Optional<Instant> from, Optional<Instant> to) {
     /** Invalid parameters are recorded in {@code in}. */
@@ -24,6 +25,16 @@ record RunQuery(
         }
         return new RunQuery(
                 query.value("job"), query.value("owner"), query.value("search").orElse(""), from, to);
+    }
+
+    /** Whether what lasted from {@code first} to {@code last} reaches into the period. */
+    boolean overlaps(Instant first, Instant last) {
+        return from.filter(last::isBefore).isEmpty() && to.map(first::isBefore).orElse(true);
+    }
+
+    /** How many runs of the record were due in the period. */
+    long dueInPeriod(MissedFirings miss) {
+        return miss.dueBefore(to.orElse(Instant.MAX)) - miss.dueBefore(from.orElse(Instant.MIN));
     }
 
     /** The matching jobs that the caller may see. */

@@ -107,6 +107,7 @@ class OpenApiTest {
                 .wave(1)
                 .journal(new WorkerClaim("w1", "12345678").journal())
                 .firstNode(Optional.of("m"))
+                .notBefore(Optional.of(Instant.EPOCH))
                 .replacement("o")
                 .details(RunDetails.NONE.with(RunDetails.CONTAINER_ID, "c1"))
                 .build()

@@ -163,6 +163,11 @@ class TeamIsolationIT {
                         expect(200, as(team, "GET", "/v1/jobs/iso-follower/chain", "")),
                         expect(403, as(team, "POST", path + "/resume", ""))))
                 .allSatisfy(answer -> assertThat(answer.text()).doesNotContain(HIDDEN));
+        assertThat(expect(200, as(team, "GET", "/v1/chain-steps", "")).text())
+                .contains("iso-follower", "another job")
+                .doesNotContain(HIDDEN);
+        assertThat(expect(200, as(stranger, "GET", "/v1/chain-steps", "")).json())
+                .isEmpty();
         expect(404, as(stranger, "GET", path, ""));
         expect(404, as(stranger, "POST", path + "/resume", ""));
         expect(404, save(team, "iso-second", "iso", "'needs':[{'job':'iso-follower'},{'job':'" + HIDDEN + "-root'}]"));

@@ -96,6 +96,8 @@ class ApplicationsPageIT {
         assertThat(visitor.at(".ended-late")).isVisible();
         assertThat(visitor.at(".log.blank[data-empty*='dkron.capture-logs']")).isVisible();
         visitor.photograph("method-late-run");
+        visitor.open("/ui/runs?job=pages-invoices");
+        assertThat(visitor.at(".run-results")).containsText("late: it succeeded after its time limit");
         visitor.heardNoComplaint();
     }
 

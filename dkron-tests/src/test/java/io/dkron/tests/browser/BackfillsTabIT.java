@@ -192,7 +192,7 @@ class BackfillsTabIT {
         assertThat(visitor.at(".missed :is(button, .is-missed)")).hasCount(0);
         visitor.photographAll("made-up");
 
-        visitor.open("/ui/runs?job=tab-missed&state=missed");
+        visitor.open("/ui/runs?job=tab-missed&state=suspended");
         assertThat(visitor.at("tbody .chip")).hasText("made up");
         visitor.photograph("made-up-list");
         visitor.open("/ui/runs?job=tab-missed&view=jobs");

@@ -67,6 +67,29 @@ class OnCallIT {
     }
 
     @Test
+    void theOverviewAndRunsCountTheSameMissedRuns() {
+        Locator total = visitor.open("/ui/").at(".legend a:has-text('missed')");
+        String count = total.locator(".figure").textContent();
+        total.click();
+        assertThat(visitor.at(".missed-notice")).hasText(count + " runs were missed in this period.");
+        for (JsonNode hour : api.get("/v1/stats/hourly?hours=25").json().path("hours")) {
+            Instant from = Instant.parse(hour.path("at").asText());
+            assertThat(api.get("/v1/missed?_end=1&from=" + from + "&to=" + from.plusSeconds(3600))
+                            .header("Dkron-Missed-Count"))
+                    .contains(hour.path("missed").asText());
+        }
+    }
+
+    @Test
+    void onlyThePartOfAnOutageWithinThePeriodCounts() {
+        String path = "/v1/missed?job=orders-import";
+        Api.Answer last =
+                api.get(path + "&from=" + api.get(path).json().at("/0/last").asText());
+        assertThat(last.header("Dkron-Missed-Count")).contains("1");
+        assertThat(last.text()).contains("\"count\":10,", "\"count_in_period\":1}");
+    }
+
+    @Test
     void whyItFailedAndWhoStartedIt() {
         assertThat(failing().locator(".cause")).hasText("exit status 1 " + CompanyHistory.ERROR);
         problem("failed", FAILING).locator("a:has-text('Output')").click();
@@ -137,9 +160,9 @@ class OnCallIT {
     @Test
     void filtersAndPagesAreInTheAddress() {
         visitor.open("/ui/runs");
-        assertThat(visitor.at(ROWS)).hasCount(50);
+        assertThat(visitor.at(ROWS + ":not(.unstarted)")).hasCount(50);
         assertThat(visitor.at(".retained")).containsText("Only retained executions are shown");
-        assertThat(visitor.at(".missed-notice")).containsText("did not start in this period");
+        assertThat(visitor.at(".missed-notice")).containsText("were missed in this period");
         visitor.at(".run-pager a:text-is('Older')").click();
         assertThat(visitor.at(".run-pager a:text-is('Newest')")).isVisible();
 
@@ -169,7 +192,7 @@ class OnCallIT {
         assertThat(visitor.page).hasURL(Pattern.compile("view=nodes&range=\\d+-\\d+$"));
         String[] range = visitor.page.url().replaceFirst(".*range=", "").split("-", -1);
         assertThat(Duration.ofMillis(Long.parseLong(range[1]) - Long.parseLong(range[0])))
-                .isCloseTo(Duration.ofHours(6), Duration.ofMinutes(10));
+                .isBetween(Duration.ofMinutes(350), Duration.ofMinutes(385)); // a quarter of 24 to 25 hours
     }
 
     @Test
