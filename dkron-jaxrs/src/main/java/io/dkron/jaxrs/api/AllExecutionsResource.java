@@ -5,9 +5,11 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.RecentGroup;
+import io.dkron.core.time.Nanos;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
@@ -18,6 +20,8 @@ import io.dkron.jaxrs.message.Rendered;
 import io.dkron.server.search.ExecutionCursor;
 import io.dkron.server.search.ExecutionFilter;
 import io.dkron.server.search.ExecutionSearch;
+import io.dkron.server.search.SearchScope;
+import io.dkron.server.service.BackfillService;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.JobQuery;
@@ -61,6 +65,9 @@ public class AllExecutionsResource {
     @Inject
     private JobService jobs;
 
+    @Inject
+    private BackfillService backfills;
+
     /**
      * A run group that may be on the page.
      *
@@ -86,8 +93,7 @@ public class AllExecutionsResource {
         in.check();
         boolean open = state.isPresent() && !state.get().ended();
         JobVisibility sight = JobVisibility.of(call, jobs);
-        List<Execution> found =
-                open ? unended(state.get(), sight) : recent(candidates(state, since, sight), state, end);
+        List<Execution> found = open ? unended(state.get(), sight) : newest(sight, state, since, end);
         Parameters.Rows rows = new Parameters.Rows(start, Math.max(start, end));
         int limit = ExecutionsResource.outputLimit(call.query());
         return Rendered.executions(http, executions.shown(rows.of(found), limit), ExecutionJson.View.LISTED)
@@ -119,11 +125,7 @@ public class AllExecutionsResource {
                         name, "cannot be combined with a filter, limit or cursor; use from, limit and cursor"));
         in.check();
         Optional<ExecutionSearch.Page> page = ExecutionSearch.find(
-                (job, from) -> executions.list(job, from).orElse(List.of()),
-                runs.jobs(jobs, JobVisibility.of(call, jobs)),
-                filter,
-                after,
-                limit);
+                this::history, scope(runs.jobs(jobs, JobVisibility.of(call, jobs))), filter, after, limit);
         if (page.isEmpty()) {
             in.wrong(
                     "job",
@@ -137,6 +139,17 @@ public class AllExecutionsResource {
                 ExecutionJson.View.LISTED);
         page.orElseThrow().next().ifPresent(next -> response.header("Link", call.nextLink(next.text())));
         return response.build();
+    }
+
+    private List<Execution> history(JobName job, long from) {
+        return executions.list(job, from).orElse(List.of());
+    }
+
+    private SearchScope scope(List<Job> searched) {
+        return SearchScope.of(
+                searched,
+                backfills.all(),
+                job -> jobs.find(job).map(CatalogJob::dependents).orElse(List.of()));
     }
 
     private static Optional<Set<ExecutionState>> states(String list) {
@@ -158,6 +171,31 @@ public class AllExecutionsResource {
                 .toList();
     }
 
+    /** The last groups of each job, and the runs of backfills, which only a search finds. */
+    private List<Execution> newest(
+            JobVisibility sight, Optional<ExecutionState> state, Optional<Instant> since, int rows) {
+        List<Job> visible = jobs.list(sight.within(JobQuery.ALL)).jobs().stream()
+                .map(CatalogJob::job)
+                .toList();
+        ExecutionFilter filter = new ExecutionFilter(
+                since, Optional.empty(), state.map(Set::of).orElse(Set.of()), Optional.empty(), Optional.empty());
+        Stream<Execution> ofBackfills = ExecutionSearch.find(
+                        this::history,
+                        scope(visible).onlyBackfilled(),
+                        filter,
+                        ExecutionCursor.START,
+                        Math.max(1, rows))
+                .stream()
+                .flatMap(page -> page.executions().stream())
+                .filter(each -> each.input().backfill().isPresent())
+                .filter(each ->
+                        since.filter(Nanos.instant(each.group())::isBefore).isEmpty());
+        return Stream.concat(recent(candidates(state, since, visible), state, rows).stream(), ofBackfills)
+                .distinct() // a job lists a backfill's run if that is its first and made up for a miss
+                .sorted(Comparator.comparingLong(Execution::group).reversed())
+                .toList();
+    }
+
     private List<Execution> recent(Queue<Candidate> candidates, Optional<ExecutionState> state, int rows) {
         List<Execution> found = new ArrayList<>();
         while (found.size() < rows && !candidates.isEmpty()) { // once, unless some executions were deleted
@@ -170,13 +208,14 @@ public class AllExecutionsResource {
         return found;
     }
 
-    private Queue<Candidate> candidates(Optional<ExecutionState> state, Optional<Instant> since, JobVisibility sight) {
+    private static Queue<Candidate> candidates(
+            Optional<ExecutionState> state, Optional<Instant> since, List<Job> visible) {
         Queue<Candidate> candidates = new PriorityQueue<>(Candidate.NEWEST_FIRST);
-        for (CatalogJob each : jobs.list(sight.within(JobQuery.ALL)).jobs()) {
-            for (RecentGroup group : each.job().state().lastGroups()) {
+        for (Job each : visible) {
+            for (RecentGroup group : each.state().lastGroups()) {
                 boolean inTime = since.isEmpty() || !group.at().isBefore(since.get());
                 if (inTime && mayHold(group.status(), state)) {
-                    candidates.add(new Candidate(each.job().name(), group.group(), candidates.size()));
+                    candidates.add(new Candidate(each.name(), group.group(), candidates.size()));
                 }
             }
         }
@@ -191,7 +230,7 @@ public class AllExecutionsResource {
         Map<JobName, Long> oldest = new HashMap<>();
         groups.forEach(each -> oldest.merge(each.job(), each.group(), Math::min));
         Map<JobName, List<Execution>> lists = new HashMap<>();
-        oldest.forEach((job, from) -> lists.put(job, executions.list(job, from).orElse(List.of())));
+        oldest.forEach((job, from) -> lists.put(job, history(job, from)));
         return groups.stream()
                 .flatMap(each -> lists.get(each.job()).stream()
                         .filter(e -> e.group() == each.group())

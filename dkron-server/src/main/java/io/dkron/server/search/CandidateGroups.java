@@ -18,9 +18,18 @@ import java.util.stream.Stream;
 /**
  * The run groups of one job that may contain a match, newest first. The job's own record has times and results of its last
  * groups, so most need no read. Of the groups before those it tells little; they are one candidate. For one search.
+ *
+ * <p>The record does not list the runs of backfills. Where there may be some, the search is exhaustive: the listed groups only
+ * divide the history into ranges, and none is skipped.
  */
 final class CandidateGroups {
     private static final int RECENT = 20; // groups in a job's record
+
+    /** Up to so many jobs are searched exhaustively, which finds the runs of forgotten backfills too. */
+    private static final int EXHAUSTIVE_JOBS = 20;
+
+    /** Among up to so many jobs, older groups are read to find a run that outlasted all recent ones. */
+    private static final int THOROUGH_JOBS = 200;
 
     /** A group's times are by the leader's clock, those of its executions by their node's. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
@@ -32,25 +41,24 @@ final class CandidateGroups {
     private final ExecutionFilter filter;
     private final long newest;
     private final boolean thorough;
-    private final boolean
-            wholeHistory; // it is one candidate, since the record lists no backfills, and only the last reruns
+    private final boolean exhaustive;
     private final List<RecentGroup> recent;
     private int index; // in recent; -1 for the groups before those, and less if none is left
     private boolean readBefore;
 
-    /**
-     * @param newest later groups are not wanted
-     * @param thorough whether to look for reruns, and for a run that outlasted all recent ones, which means reading all groups
-     */
-    CandidateGroups(Job job, ExecutionFilter filter, long newest, boolean thorough) {
+    /** @param newest later groups are not wanted */
+    CandidateGroups(Job job, ExecutionFilter filter, long newest, SearchScope scope) {
         this.job = job;
         this.filter = filter;
         this.newest = newest;
-        this.thorough = thorough;
-        boolean mayHaveReruns = !job.state().reruns().isEmpty();
-        wholeHistory = filter.trigger().equals(Optional.of(Trigger.BACKFILL)) || (thorough && mayHaveReruns);
-        recent = wholeHistory ? List.of() : job.state().lastGroups();
-        index = recent.size() - 1;
+        int jobs = scope.jobs().size();
+        boolean onlyBackfills = filter.trigger().equals(Optional.of(Trigger.BACKFILL));
+        thorough = jobs <= THOROUGH_JOBS;
+        exhaustive = scope.isBackfilled(job) || jobs <= (onlyBackfills ? ExecutionSearch.MAX_READS : EXHAUSTIVE_JOBS);
+        recent = onlyBackfills ? List.of() : job.state().lastGroups();
+        boolean noMatch = (onlyBackfills && !exhaustive)
+                || (filter.onlyUnended() && job.state().live().isEmpty());
+        index = noMatch ? -2 : recent.size() - 1;
         skipUnlikely();
     }
 
@@ -64,7 +72,10 @@ final class CandidateGroups {
 
     /** No remaining candidate has a higher number. */
     long bound() {
-        if (wholeHistory) {
+        if (exhaustive && index + 1 < recent.size()) {
+            return Math.min(newest, recent.get(index + 1).group() - 1);
+        }
+        if (exhaustive && job.state().lastNumber() > 0) {
             return Math.min(newest, job.state().lastNumber());
         }
         if (index >= 0) {
@@ -102,6 +113,9 @@ final class CandidateGroups {
     }
 
     private boolean mayMatch(RecentGroup group) {
+        if (exhaustive) {
+            return group.group() <= newest;
+        }
         boolean running = group.status() == JobStatus.RUNNING;
         Instant start = group.at().minus(CLOCK_TOLERANCE);
         return group.group() <= newest
@@ -119,14 +133,16 @@ final class CandidateGroups {
             // An attempt may have failed before the one that succeeded.
             case FAILED, LOST ->
                 group.status() != JobStatus.SUCCESS
-                        || job.state().lastError().filter(start::isBefore).isPresent();
+                        || withReruns(job.state().lastError())
+                                .filter(start::isBefore)
+                                .isPresent();
         };
     }
 
     private boolean olderMayMatch() {
         JobState state = job.state();
-        if (wholeHistory) {
-            return state.lastNumber() > 0;
+        if (exhaustive && state.lastNumber() > 0 && !filter.onlyUnended()) {
+            return true;
         }
         long first = recent.isEmpty() ? Long.MAX_VALUE : recent.get(0).group();
         if (state.live().stream().anyMatch(id -> id.number() < first)) {
@@ -148,10 +164,17 @@ final class CandidateGroups {
     private Optional<Instant> lastEnd(ExecutionState state, Optional<Instant> firstRecentEnd) {
         return switch (state) {
             case WAITING, RUNNING -> Optional.empty();
-            case SUCCESS -> job.state().lastSuccess();
-            case FAILED, LOST -> job.state().lastError();
-            case CANCELLED -> firstRecentEnd;
+            case SUCCESS -> withReruns(job.state().lastSuccess());
+            case FAILED, LOST -> withReruns(job.state().lastError());
+            case CANCELLED -> withReruns(firstRecentEnd);
         };
+    }
+
+    /** Reruns set neither the last success nor the last error, so any of them may be later. */
+    private Optional<Instant> withReruns(Optional<Instant> last) {
+        Stream<Instant> ends = job.state().reruns().stream()
+                .map(rerun -> rerun.status() == JobStatus.RUNNING ? Nanos.instant(Long.MAX_VALUE) : end(rerun));
+        return Stream.concat(last.stream(), ends).max(Instant::compareTo);
     }
 
     private static Instant end(RecentGroup group) {

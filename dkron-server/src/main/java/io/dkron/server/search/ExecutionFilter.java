@@ -35,6 +35,10 @@ public record ExecutionFilter(
         return (from.isEmpty() || !end.isBefore(from.get())) && (to.isEmpty() || start.isBefore(to.get()));
     }
 
+    boolean onlyUnended() {
+        return !states.isEmpty() && states.stream().noneMatch(ExecutionState::ended);
+    }
+
     boolean allows(ExecutionState state) {
         return states.isEmpty() || states.contains(state);
     }

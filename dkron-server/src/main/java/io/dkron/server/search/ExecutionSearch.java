@@ -1,9 +1,7 @@
 package io.dkron.server.search;
 
 import io.dkron.core.execution.Execution;
-import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -21,7 +19,6 @@ public final class ExecutionSearch {
     public static final int MAX_READS = 1_000;
 
     private static final int MAX_RECORDS = 20_000;
-    private static final int THOROUGH_JOBS = 200;
 
     /** The stored executions of a job, without outputs, from an id number on. */
     @FunctionalInterface
@@ -55,11 +52,11 @@ public final class ExecutionSearch {
      * @return empty if more than {@link #MAX_READS} histories would have to be read to know the first of them
      */
     public static Optional<Page> find(
-            Histories histories, Collection<Job> jobs, ExecutionFilter filter, ExecutionCursor after, int limit) {
+            Histories histories, SearchScope scope, ExecutionFilter filter, ExecutionCursor after, int limit) {
         ExecutionSearch search = new ExecutionSearch(histories, filter, after, limit);
         long newest = Math.min(
                 after.group(), filter.to().map(CandidateGroups::lastBefore).orElse(Long.MAX_VALUE));
-        jobs.forEach(job -> search.offer(new CandidateGroups(job, filter, newest, jobs.size() <= THOROUGH_JOBS)));
+        scope.jobs().forEach(job -> search.offer(new CandidateGroups(job, filter, newest, scope)));
         return search.run(newest);
     }
 

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ExecutionSearchTest {
@@ -38,6 +40,7 @@ class ExecutionSearchTest {
 
     private final List<Job> jobs = new ArrayList<>();
     private final Map<JobName, List<Execution>> stored = new HashMap<>();
+    private final Set<JobName> backfilled = new HashSet<>();
     private final Random random = new Random(1);
     private int reads;
 
@@ -71,7 +74,8 @@ class ExecutionSearchTest {
                             result.ended() ? Duration.between(at, end) : Duration.ZERO),
                     20);
         }
-        state.successCount(ends(all, ExecutionState.SUCCESS).count())
+        state.lastNumber(all.isEmpty() ? 0 : all.get(all.size() - 1).id().number())
+                .successCount(ends(all, ExecutionState.SUCCESS).count())
                 .errorCount(ends(all, ExecutionState.FAILED).count())
                 .lastSuccess(ends(all, ExecutionState.SUCCESS).max(Instant::compareTo))
                 .lastError(ends(all, ExecutionState.FAILED).max(Instant::compareTo))
@@ -81,6 +85,24 @@ class ExecutionSearchTest {
                         .toList());
         stored.put(name, all);
         jobs.add(new Job(JobDefinition.named(name.value()).build(), state.build()));
+    }
+
+    /** Adds 30 runs before, between and after those of the newest job. They leave its last success and error alone. */
+    private void addRunsForOldInstants(Trigger trigger) {
+        Job job = jobs.remove(jobs.size() - 1);
+        JobState.Builder state = job.state().with();
+        for (int i = 0; i < 30; i++) {
+            Instant at = BEGIN.plusSeconds(i * 1_300L - 1_307).plusNanos(jobs.size());
+            ExecutionState result = i % 4 == 0 ? ExecutionState.FAILED : ExecutionState.SUCCESS;
+            stored.get(job.name()).add(execution(job.name(), at, at, at, result, trigger));
+            state.lastNumber(Math.max(job.state().lastNumber(), Nanos.of(at)));
+            if (trigger == Trigger.MANUAL) {
+                state.addRerun(new RecentGroup(Nanos.of(at), at, JobStatus.valueOf(result.name()), Duration.ZERO));
+            } else {
+                backfilled.add(job.name());
+            }
+        }
+        jobs.add(job.with(state.build()));
     }
 
     private static Stream<Instant> ends(List<Execution> all, ExecutionState state) {
@@ -114,7 +136,8 @@ class ExecutionSearchTest {
     private List<Execution> allPages(ExecutionFilter filter, int limit) {
         List<Execution> found = new ArrayList<>();
         for (Optional<ExecutionCursor> next = Optional.of(ExecutionCursor.START); next.isPresent(); ) {
-            ExecutionSearch.Page page = ExecutionSearch.find(this::read, jobs, filter, next.get(), limit)
+            ExecutionSearch.Page page = ExecutionSearch.find(
+                            this::read, new SearchScope(jobs, backfilled), filter, next.get(), limit)
                     .orElseThrow();
             assertThat(page.executions()).hasSizeLessThanOrEqualTo(limit);
             found.addAll(page.executions());
@@ -137,10 +160,15 @@ class ExecutionSearchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {7, 50, 1_000})
-    void thePagesHaveExactlyWhatReadingEverythingFinds(int limit) {
-        for (int i = 0; i < 12; i++) {
-            addJob(random.nextInt(60));
+    @CsvSource({"12, 7", "12, 1000", "24, 7", "24, 50", "24, 1000"})
+    void thePagesHaveExactlyWhatReadingEverythingFinds(int jobCount, int limit) {
+        List<Trigger> triggers =
+                List.of(Trigger.BACKFILL, Trigger.DEPENDENT, Trigger.MANUAL, Trigger.RETRY, Trigger.SCHEDULE);
+        for (int i = 0; i < jobCount; i++) {
+            addJob(i < 3 ? 0 : random.nextInt(60));
+            if (i < 9) {
+                addRunsForOldInstants(triggers.get(i % 3));
+            }
         }
         List<Set<ExecutionState>> states = List.of(
                 Set.of(),
@@ -155,7 +183,7 @@ class ExecutionSearchTest {
                     sometimes(from.plusSeconds(1 + random.nextInt(5_000))),
                     states.get(i % states.size()),
                     sometimes("node1"),
-                    sometimes(random.nextBoolean() ? Trigger.RETRY : Trigger.SCHEDULE));
+                    sometimes(triggers.get(i % triggers.size())));
             List<Execution> expected = byReadingAll(filter);
             assertThat(allPages(filter, limit)).as(filter.toString()).isEqualTo(expected);
             found += expected.size();
@@ -164,17 +192,29 @@ class ExecutionSearchTest {
     }
 
     @Test
-    void theRunsOfBackfillsAreFoundAlthoughTheJobDoesNotListThem() {
+    void aNarrowSearchFindsTheRunsOfAForgottenBackfill() {
         addJob(3);
-        Job job = jobs.remove(0);
-        Instant at = BEGIN.plus(PITCH.multipliedBy(5));
-        Execution run = execution(job.name(), at, at, at, ExecutionState.FAILED, Trigger.BACKFILL);
-        stored.get(job.name()).add(run);
-        jobs.add(job.with(job.state().with().lastNumber(run.group()).build()));
-        ExecutionFilter backfills = new ExecutionFilter(
-                Optional.empty(), Optional.empty(), Set.of(), Optional.empty(), Optional.of(Trigger.BACKFILL));
+        addRunsForOldInstants(Trigger.BACKFILL);
+        backfilled.clear();
 
-        assertThat(allPages(backfills, 10)).containsExactly(run);
+        assertThat(allPages(ANY, 10)).hasSizeGreaterThan(30).isEqualTo(byReadingAll(ANY));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BACKFILL", "DEPENDENT", "MANUAL"})
+    void failedBackfillsTheirFollowersAndRerunsAreFoundAmongManyJobs(Trigger trigger) {
+        for (int i = 0; i < 1_500; i++) {
+            addJob(3);
+        }
+        addRunsForOldInstants(trigger);
+        ExecutionFilter failed = new ExecutionFilter(
+                Optional.empty(),
+                Optional.empty(),
+                Set.of(ExecutionState.FAILED),
+                Optional.empty(),
+                Optional.of(trigger));
+
+        assertThat(allPages(failed, 3)).hasSize(8).isEqualTo(byReadingAll(failed));
     }
 
     @Test
@@ -182,7 +222,7 @@ class ExecutionSearchTest {
         for (int i = 0; i < 2_000; i++) {
             addJob(3);
         }
-        assertThat(ExecutionSearch.find(this::read, jobs, ANY, ExecutionCursor.START, 50)
+        assertThat(ExecutionSearch.find(this::read, new SearchScope(jobs, backfilled), ANY, ExecutionCursor.START, 50)
                         .orElseThrow()
                         .executions())
                 .hasSize(50);
@@ -197,7 +237,8 @@ class ExecutionSearchTest {
         ExecutionFilter rare = new ExecutionFilter(
                 Optional.empty(), Optional.empty(), Set.of(), Optional.of("node1"), Optional.of(Trigger.RETRY));
 
-        ExecutionSearch.Page first = ExecutionSearch.find(this::read, jobs, rare, ExecutionCursor.START, 1_000)
+        ExecutionSearch.Page first = ExecutionSearch.find(
+                        this::read, new SearchScope(jobs, backfilled), rare, ExecutionCursor.START, 1_000)
                 .orElseThrow();
 
         assertThat(reads).isEqualTo(ExecutionSearch.MAX_READS);
@@ -215,9 +256,15 @@ class ExecutionSearchTest {
         ExecutionFilter early = new ExecutionFilter(
                 Optional.empty(), Optional.of(BEGIN.plus(PITCH)), Set.of(), Optional.empty(), Optional.empty());
 
-        assertThat(ExecutionSearch.find(this::read, jobs, early, ExecutionCursor.START, 10))
+        assertThat(ExecutionSearch.find(
+                        this::read, new SearchScope(jobs, backfilled), early, ExecutionCursor.START, 10))
                 .isEmpty();
-        assertThat(ExecutionSearch.find(this::read, jobs.subList(0, 100), early, ExecutionCursor.START, 10))
+        assertThat(ExecutionSearch.find(
+                        this::read,
+                        new SearchScope(jobs.subList(0, 100), backfilled),
+                        early,
+                        ExecutionCursor.START,
+                        10))
                 .isPresent();
     }
 
