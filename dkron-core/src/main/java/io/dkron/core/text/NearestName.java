@@ -30,8 +30,9 @@ public final class NearestName {
         return name.toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The Levenshtein distance, computed with two rows. */
+    /** The optimal string alignment distance: as Levenshtein's, but swapping two neighbours is one edit. */
     private static int distance(String a, String b) {
+        int[] beforeLast = {};
         int[] last = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {
             last[j] = j;
@@ -42,7 +43,11 @@ public final class NearestName {
             for (int j = 1; j <= b.length(); j++) {
                 int change = a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1;
                 row[j] = Math.min(last[j - 1] + change, 1 + Math.min(last[j], row[j - 1]));
+                if (i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1)) {
+                    row[j] = Math.min(row[j], beforeLast[j - 2] + 1);
+                }
             }
+            beforeLast = last;
             last = row;
         }
         return last[b.length()];
