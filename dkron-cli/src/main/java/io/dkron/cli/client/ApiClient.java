@@ -171,6 +171,18 @@ public final class ApiClient {
         }
     }
 
+    /** Like {@link #ask}; empty if nothing is at this path, as on a server that is too old to have the route. */
+    public Optional<Answer> askIfPresent(Call call) {
+        try {
+            return Optional.of(ask(call));
+        } catch (ApiException e) {
+            if (e.type().equals("not-found")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     private Answer send(Call call, Optional<Reading> reading) {
         try {
             HttpURLConnection connection = open(call, READ_MS);

@@ -41,6 +41,13 @@ public final class OutputFollower {
         this.call = Call.get(Call.job(job, "/executions/" + Call.encoded(execution) + "/output"));
     }
 
+    /** Like {@link #follow()}, without the bytes before this offset. */
+    public Map<String, Object> followFrom(long offset) {
+        at = offset;
+        place = Long.toString(offset);
+        return follow();
+    }
+
     /**
      * Follows the output. @return the ended execution
      *

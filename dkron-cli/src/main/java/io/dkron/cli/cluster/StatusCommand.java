@@ -4,11 +4,13 @@ import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.job.ApiCommand;
+import io.dkron.cli.job.JobText;
 import io.dkron.cli.job.Surroundings;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.TextTable;
 import io.dkron.core.json.Json;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -19,13 +21,24 @@ import picocli.CommandLine.Command;
         name = "status",
         description = "Show the state of the cluster. Exits with 1 while it has no leader or its store is unavailable.")
 public final class StatusCommand extends ApiCommand {
+    private static final List<String> COUNTED = List.of(
+            "failed",
+            "partially_failed",
+            "not_reached",
+            "missed",
+            "queued",
+            "waiting",
+            "retrying",
+            "disabled",
+            "suspended");
+
     public StatusCommand(Surroundings surroundings) {
         super(surroundings);
     }
 
     @Override
     protected int run(ApiClient api) {
-        Map<String, Object> overview = api.ask(Call.get("/v1/overview")).object();
+        Map<String, Object> overview = api.ask(Call.get("/v1/overview?explain")).object();
         Map<String, Object> cluster = Fields.object(overview, "cluster");
         List<NodeRow> nodes = NodeRow.all(api);
         String leader = Fields.text(cluster, "leader");
@@ -35,8 +48,12 @@ public final class StatusCommand extends ApiCommand {
                 row("Store", Fields.text(cluster, "store") + (storeUp ? ", available" : ", unavailable")),
                 row("Servers", alive(nodes, true) + "; " + redundancy(cluster)),
                 row("Agents", alive(nodes, false)),
-                row("Jobs", jobs(Fields.object(overview, "jobs"))),
+                row("Jobs", jobs(overview)),
                 row("Running", Fields.number(overview, "running"))));
+        if (!Fields.number(overview, "queued").matches("0?")) {
+            rows.add(row("Queued", Fields.number(overview, "queued")));
+        }
+        held(Fields.object(overview, "held")).forEach(line -> rows.add(row("Held", line)));
         List<String> cordoned =
                 nodes.stream().filter(NodeRow::cordoned).map(NodeRow::name).toList();
         if (!cordoned.isEmpty()) {
@@ -48,6 +65,18 @@ public final class StatusCommand extends ApiCommand {
         rows.add(row("As seen by", Fields.text(cluster, "node")));
         TextTable.print(rows, out());
         return leader.isEmpty() || !storeUp ? FAILED : OK;
+    }
+
+    private static List<String> held(Map<String, Object> held) {
+        List<String> lines = new ArrayList<>();
+        for (Map<String, Object> job : Fields.objects(Fields.list(held, "jobs"))) {
+            lines.add(Fields.text(job, "name") + ": " + JobText.held(Fields.object(job, "situation")));
+        }
+        int more = lines.isEmpty() ? 0 : Integer.parseInt(Fields.number(held, "total")) - lines.size();
+        if (more > 0) {
+            lines.add(more + " more; see dkron job list");
+        }
+        return lines;
     }
 
     private static String quarantined(Map<String, Object> entry) {
@@ -85,9 +114,11 @@ public final class StatusCommand extends ApiCommand {
         return spare.equals("0") ? "no redundancy" : spare + " more may fail";
     }
 
-    private static String jobs(Map<String, Object> counts) {
+    private static String jobs(Map<String, Object> overview) {
+        Map<String, Object> counts = new HashMap<>(Fields.object(overview, "situations"));
+        counts.putAll(Fields.object(overview, "jobs"));
         List<String> parts = new ArrayList<>(List.of(Fields.number(counts, "total")));
-        for (String state : List.of("failed", "partially_failed", "disabled", "suspended")) {
+        for (String state : COUNTED) {
             if (!Fields.number(counts, state).matches("0?")) {
                 parts.add(Fields.number(counts, state) + " " + state.replace('_', ' '));
             }

@@ -21,6 +21,7 @@ import io.dkron.cli.job.ApplyCommand;
 import io.dkron.cli.job.ChainCommand;
 import io.dkron.cli.job.Commands;
 import io.dkron.cli.job.JobCommand;
+import io.dkron.cli.job.RunsCommand;
 import io.dkron.cli.job.Surroundings;
 import io.dkron.cli.job.ValidateCommand;
 import io.dkron.cli.notify.NotifyCommand;
@@ -28,7 +29,6 @@ import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.StandardOutput;
 import io.dkron.cli.queue.PoolCommand;
 import io.dkron.cli.queue.QueueCommand;
-import io.dkron.core.text.NearestName;
 import java.io.ByteArrayInputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -62,6 +62,7 @@ public final class DkronCommand implements Callable<Integer> {
     private static final int USAGE_ERROR = 2;
     private static final Set<String> WITH_USAGE_ERROR = Set.of(
             "job",
+            "runs",
             "status",
             "node",
             "app",
@@ -149,6 +150,7 @@ public final class DkronCommand implements Callable<Integer> {
     private static Map<String, Class<?>> subcommands() {
         Map<String, Class<?>> commands = new LinkedHashMap<>();
         commands.put("job", JobCommand.class);
+        commands.put("runs", RunsCommand.class);
         commands.put("status", StatusCommand.class);
         commands.put("chain", ChainCommand.class);
         commands.put("node", NodeCommand.class);
@@ -230,13 +232,15 @@ public final class DkronCommand implements Callable<Integer> {
         String group = command.getCommandSpec().qualifiedName();
         Optional<String> unknown = unknownCommand(failure);
         err.println("dkron: "
-                + unknown.map(name -> "unknown command " + Safe.text(name)
-                                + NearestName.of(name, command.getSubcommands().keySet())
-                                        .map(nearest -> "; did you mean " + group + " " + nearest + "?")
-                                        .orElse(""))
+                + unknown.map(name -> "unknown command " + Safe.text(name) + suggestion(name, command))
                         .orElse(failure.getMessage()));
         err.println("dkron: see " + group + " --help");
         return hasUsageError(command) || unknown.isPresent() && command.getParent() == null ? USAGE_ERROR : FAILED;
+    }
+
+    private static String suggestion(String word, CommandLine group) {
+        List<String> meant = CommandSuggester.suggest(word, group, line());
+        return meant.isEmpty() ? "" : "; did you mean " + String.join(" or ", meant) + "?";
     }
 
     /** The word that stands where a subcommand should. */

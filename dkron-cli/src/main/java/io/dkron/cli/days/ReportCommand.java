@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,6 +28,11 @@ public final class ReportCommand extends ApiCommand {
         table,
         json,
         csv
+    }
+
+    enum Order {
+        reliability,
+        slowdown
     }
 
     @Parameters(arity = "0..1", paramLabel = "<job>", description = "one job, day by day")
@@ -42,6 +48,12 @@ public final class ReportCommand extends ApiCommand {
     private String search = "";
 
     @Option(
+            names = "--sort",
+            paramLabel = "<by>",
+            description = "reliability (default; the least reliable first) or slowdown (the mean duration grew most)")
+    private Optional<Order> sort = Optional.empty();
+
+    @Option(
             names = {"-o", "--output"},
             paramLabel = "<form>",
             description = "table (default), json or csv")
@@ -53,8 +65,12 @@ public final class ReportCommand extends ApiCommand {
 
     @Override
     protected int run(ApiClient api) {
+        if (sort.isPresent() && !job.isEmpty()) {
+            throw wrong("--sort: cannot be combined with a job, whose report is day by day");
+        }
         String path = job.isEmpty()
-                ? "/v1/reports?group=" + Call.encoded(group) + "&q=" + Call.encoded(search) + "&"
+                ? "/v1/reports?group=" + Call.encoded(group) + "&q=" + Call.encoded(search)
+                        + sort.map(order -> "&sort=" + order).orElse("") + "&"
                 : Call.job(job, "/report?");
         Answer answer =
                 api.ask(Call.get(path + "range=" + Call.encoded(range) + (form == Form.csv ? "&format=csv" : "")));

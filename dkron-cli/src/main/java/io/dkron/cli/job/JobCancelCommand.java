@@ -26,7 +26,7 @@ final class JobCancelCommand extends ApiCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "<execution>",
-            description = "its id, see dkron job history (default: all)")
+            description = "its id, or that of a queued run; see dkron runs (default: all executions)")
     private Optional<String> execution = Optional.empty();
 
     @Option(names = "--queued", description = "also drop the job's queued runs and stop its backfills")
@@ -50,6 +50,11 @@ final class JobCancelCommand extends ApiCommand {
             failed("the server does not support --queued and --settle; upgrade it");
             return FAILED;
         }
+        if (execution.filter(id -> isQueued(api, id)).isPresent()) {
+            api.ask(Call.delete("/v1/queue/" + Call.encoded(execution.get())));
+            out().println("queued run " + Safe.text(execution.get()) + " cancelled");
+            return OK;
+        }
         try {
             report(api.ask(Call.post(path())));
             return OK;
@@ -60,6 +65,14 @@ final class JobCancelCommand extends ApiCommand {
             failed(Safe.text(e.detail().replace("cancel?", "--"))); // the options are named like the API's parameters
             return FAILED;
         }
+    }
+
+    /** The id of an execution has a hyphen before its node's name. */
+    private boolean isQueued(ApiClient api, String id) {
+        return id.matches("\\p{XDigit}+")
+                && api.askIfPresent(Call.get("/v1/queue/" + id))
+                        .filter(run -> Fields.text(run.object(), "job").equals(name))
+                        .isPresent();
     }
 
     private String path() {

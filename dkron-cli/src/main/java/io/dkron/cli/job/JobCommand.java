@@ -15,6 +15,9 @@ import picocli.CommandLine.Spec;
         subcommands = {
             JobListCommand.class,
             JobGetCommand.class,
+            JobExplainCommand.class,
+            JobNextCommand.class,
+            JobCreateCommand.class,
             ApplyCommand.class,
             JobRunCommand.class,
             JobBackfillCommand.class,

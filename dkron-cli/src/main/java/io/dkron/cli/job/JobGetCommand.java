@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -23,9 +22,6 @@ import picocli.CommandLine.Parameters;
         description = {"Show a job.", "-o yaml prints it in the format that dkron apply reads."})
 final class JobGetCommand extends ApiCommand {
     private static final int FIRINGS = 3;
-    private static final String DESCRIPTION = "Description";
-    private static final String LINKS = "Links";
-    private static final String PARAMETERS = "Parameters";
 
     @Parameters(paramLabel = "<job>")
     private String name;
@@ -45,28 +41,29 @@ final class JobGetCommand extends ApiCommand {
             case yaml ->
                 out().print(YamlWriter.write(Definition.of(answer.object()).brief()));
             case name -> out().println(Fields.text(answer.object(), "name"));
-            case table -> {
-                Answer schedule = api.ask(Call.get(Call.job(name, "/schedule?count=" + FIRINGS)));
-                page(answer.object(), schedule.object());
-            }
+            case table -> page(answer.object(), JobForecast.read(api, name, FIRINGS));
         }
         out().flush();
         return OK;
     }
 
-    private void page(Map<String, Object> job, Map<String, Object> schedule) {
+    private void page(Map<String, Object> job, JobForecast forecast) {
+        Map<String, Object> situation = forecast.situation();
         Map<String, String> lines = new LinkedHashMap<>();
         JobText text = new JobText(when());
         lines.put("Name", Fields.text(job, "name"));
         lines.put("Display name", Fields.text(job, "displayname"));
-        lines.put(DESCRIPTION, Fields.text(job, "description"));
-        lines.put(LINKS, links(job));
+        lines.put("Description", Fields.text(job, "description"));
+        lines.put("Links", links(job));
         lines.put("Owner", (Fields.text(job, "owner") + " " + Fields.text(job, "owner_email")).strip());
-        lines.put("Schedule", schedule(job, schedule));
-        lines.put("Next", next(job, schedule, text));
+        lines.put("Schedule", schedule(job, forecast.schedule()));
+        lines.put("Next", next(job, forecast, text));
+        Fields.time(situation, "next_retry").ifPresent(at -> lines.put("Next retry", when().both(at)));
         lines.put("Follows", JobParents.describe(job));
         lines.put("Followed by", String.join(", ", Fields.strings(job, "dependent_jobs")));
-        lines.put("Status", text.status(job) + "  " + text.recent(job));
+        lines.put("Status", text.status(job, situation) + "  " + text.recent(job));
+        lines.put("Situation", messages(situation));
+        text.lastRun(situation).ifPresent(run -> lines.put("Last run", run));
         lines.put(
                 "Runs",
                 Fields.number(job, "success_count") + " succeeded, " + Fields.number(job, "error_count") + " failed");
@@ -75,21 +72,27 @@ final class JobGetCommand extends ApiCommand {
         lines.put("Runs on", text.targets(job));
         lines.put("Metadata", JobText.pairs(Fields.texts(job, "metadata"), ""));
         lines.put("Executor", Fields.text(job, "executor"));
-        Fields.texts(job, "executor_config").forEach((key, value) -> lines.put("  " + key, value));
-        lines.put(PARAMETERS, parameters(job));
+        Fields.texts(job, "executor_config")
+                .forEach((key, value) -> lines.put("  " + Safe.text(key), Safe.text(value)));
+        lines.put("Parameters", parameters(job));
         policies(job, lines);
         int width = lines.keySet().stream().mapToInt(String::length).max().orElse(0) + 2;
         lines.forEach((key, value) -> {
             if (!value.isBlank()) {
-                out().println(key + " ".repeat(width - key.length()) + shown(key, value.strip(), width));
+                out().println(key + " ".repeat(width - key.length()) + shown(value.strip(), width));
             }
         });
     }
 
     /** Further lines are indented, so that a user's text cannot look like another field. */
-    private static String shown(String key, String value, int indent) {
-        Stream<String> lines = List.of(DESCRIPTION, LINKS, PARAMETERS).contains(key) ? value.lines() : Stream.of(value);
-        return lines.map(Safe::text).collect(Collectors.joining(System.lineSeparator() + " ".repeat(indent)));
+    private static String shown(String value, int indent) {
+        return value.lines().map(Safe::text).collect(Collectors.joining(System.lineSeparator() + " ".repeat(indent)));
+    }
+
+    private static String messages(Map<String, Object> situation) {
+        return Fields.objects(Fields.list(situation, "reasons")).stream()
+                .map(reason -> Safe.text(Fields.text(reason, "message")))
+                .collect(Collectors.joining("\n"));
     }
 
     private static String links(Map<String, Object> job) {
@@ -117,7 +120,15 @@ final class JobGetCommand extends ApiCommand {
                 .forEach(said::remove);
         List.of("tags", "metadata", "executor", "executor_config", "description", "links", "needs", "join", "params")
                 .forEach(said::remove);
-        said.forEach((field, value) -> lines.put(field, String.valueOf(value)));
+        said.forEach((field, value) -> lines.put(field, plain(value)));
+    }
+
+    /** A list of words on one line, anything nested as in a job's file. */
+    private static String plain(Object value) {
+        if (value instanceof List<?> list && list.stream().noneMatch(Map.class::isInstance)) {
+            return list.stream().map(String::valueOf).collect(Collectors.joining(", "));
+        }
+        return value instanceof Map || value instanceof List ? YamlWriter.write(value) : String.valueOf(value);
     }
 
     private static String schedule(Map<String, Object> job, Map<String, Object> schedule) {
@@ -130,13 +141,10 @@ final class JobGetCommand extends ApiCommand {
         return written + (words.isEmpty() || words.equals(written) ? "" : "  (" + words + ")") + "  " + zone;
     }
 
-    private String next(Map<String, Object> job, Map<String, Object> schedule, JobText text) {
-        List<Map<String, Object>> firings = Fields.objects(Fields.list(schedule, "next"));
-        if (firings.isEmpty()) {
-            return text.next(job);
-        }
-        return String.join(
-                ", ",
-                firings.stream().flatMap(firing -> text.firing(firing).stream()).toList());
+    private String next(Map<String, Object> job, JobForecast forecast, JobText text) {
+        List<String> runs = forecast.runs(when());
+        return runs.isEmpty()
+                ? forecast.nextMessage().orElseGet(() -> text.next(job, forecast.situation()))
+                : String.join(", ", runs);
     }
 }

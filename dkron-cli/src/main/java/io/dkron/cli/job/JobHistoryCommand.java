@@ -7,7 +7,6 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.TextTable;
-import io.dkron.core.access.Origin;
 import io.dkron.core.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,40 +80,18 @@ final class JobHistoryCommand extends ApiCommand {
             return;
         }
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("STARTED", "NODE", "STATE", "DURATION", "ATTEMPT", "TRIGGER", "EXECUTION"));
+        rows.add(List.of("STARTED", "NODE", "STATE", "DURATION", "ATTEMPT", "TRIGGER", "FOR", "EXECUTION"));
         for (Map<String, Object> run : runs) {
             rows.add(List.of(
                     Fields.time(run, "started_at").map(when()::both).orElse("-"),
                     Safe.text(Runs.node(run)),
-                    Safe.text(state(run)),
+                    Safe.text(RunText.state(run)),
                     Runs.took(run, surroundings().clock().instant()),
                     Fields.number(run, "attempt"),
-                    Safe.text(Fields.text(run, "trigger") + by(run, "started_by")),
+                    Safe.text(RunText.trigger(run)),
+                    RunText.worksFor(run, when()),
                     Safe.text(Runs.id(run))));
         }
         out().println(TextTable.of(rows));
-    }
-
-    /** Such as {@code failed (timeout)} or {@code cancelled by anna}. */
-    private static String state(Map<String, Object> run) {
-        String state = Fields.text(run, "state");
-        String reason = Fields.text(run, "reason");
-        if (Runs.waitsForWorker(run)) {
-            return state + " (waits for a worker)";
-        }
-        if (state.equals("cancelled")) {
-            return Runs.isLeftOut(run) ? "not started" : state + by(run, "cancelled_by");
-        }
-        if (!state.equals("failed") || reason.isEmpty()) {
-            return Runs.state(run);
-        }
-        return state + " (" + (reason.equals("exit-code") ? "exit code " + Fields.number(run, "exit_code") : reason)
-                + ")";
-    }
-
-    /** Empty without a login, where all callers have the same name. */
-    private static String by(Map<String, Object> run, String field) {
-        String caller = Fields.text(run, field);
-        return caller.isEmpty() || caller.equals(Origin.ANONYMOUS) ? "" : " by " + caller;
     }
 }

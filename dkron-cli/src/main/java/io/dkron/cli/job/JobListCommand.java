@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,7 +37,9 @@ final class JobListCommand extends ApiCommand {
     @Option(
             names = "--status",
             paramLabel = "<status>",
-            description = "success, failed, partially_failed, cancelled, running, or untriggered (never ran)")
+            description =
+                    "success, failed, partially_failed, cancelled, running, untriggered (never ran); or missed, skipped,"
+                            + " not_reached, queued, waiting, retrying, suspended, quarantined, disabled, retired, expired")
     private Optional<String> status = Optional.empty();
 
     @Option(
@@ -65,6 +68,11 @@ final class JobListCommand extends ApiCommand {
 
     @Override
     protected int run(ApiClient api) {
+        if (bySituation() && !hasSituations(api)) {
+            failed("--status: this server knows only " + String.join(", ", new TreeSet<>(JobText.STATUSES))
+                    + "; upgrade it for other states");
+            return FAILED;
+        }
         Call call = Call.get("/v1/jobs" + query());
         switch (output.form()) {
             case json -> {
@@ -77,10 +85,21 @@ final class JobListCommand extends ApiCommand {
                         job -> out().print("---\n"
                                 + YamlWriter.write(Definition.of(job).brief())));
             case name -> api.each(call, job -> out().println(Fields.text(job, "name")));
-            case table -> table(api, call);
+            case table -> table(api, Call.get(call.path() + (query().isEmpty() ? "?" : "&") + "explain"));
         }
         out().flush();
         return OK;
+    }
+
+    private boolean bySituation() {
+        return status.filter(word -> !word.isEmpty() && !JobText.STATUSES.contains(word))
+                .isPresent();
+    }
+
+    /** An older server would ignore the filter, and a script would then act on all jobs. */
+    private static boolean hasSituations(ApiClient api) {
+        return api.ask(Call.get("/v1/jobs?explain&_end=1")).objects().stream()
+                .allMatch(job -> job.containsKey("situation"));
     }
 
     private void copy(InputStream body) throws IOException {
@@ -93,7 +112,8 @@ final class JobListCommand extends ApiCommand {
     private String query() {
         List<String> parts = new ArrayList<>();
         filter.ifPresent(text -> parts.add("q=" + Call.encoded(text)));
-        status.ifPresent(word -> parts.add("status=" + Call.encoded(word)));
+        status.ifPresent(word ->
+                parts.add((bySituation() ? "situation=" : "status=") + Call.encoded(word.replaceAll("[ -]", "_"))));
         disabled.ifPresent(flag -> parts.add("disabled=" + flag));
         owner.ifPresent(name -> parts.add("owner=" + Call.encoded(name)));
         labels.forEach((key, value) -> parts.add(Call.encoded("metadata[" + key + "]") + "=" + Call.encoded(value)));
@@ -103,20 +123,24 @@ final class JobListCommand extends ApiCommand {
     private void table(ApiClient api, Call call) {
         JobText text = new JobText(when());
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("NAME", "SCHEDULE", "STATUS", "RECENT", "NEXT", "RUNS ON"));
-        api.each(
-                call,
-                job -> rows.add(List.of(
-                        Safe.text(Fields.text(job, "name")),
-                        cell(text.schedule(job)),
-                        text.status(job),
-                        text.recent(job),
-                        text.next(job),
-                        cell(text.targets(job)))));
-        if (rows.size() == 1) {
+        api.each(call, job -> {
+            Map<String, Object> situation = Fields.object(job, "situation");
+            rows.add(List.of(
+                    Safe.text(Fields.text(job, "name")),
+                    cell(text.schedule(job)),
+                    text.status(job, situation),
+                    text.recent(job),
+                    text.last(job, situation),
+                    text.next(job, situation),
+                    cell(text.targets(job)),
+                    JobText.held(situation)));
+        });
+        if (rows.isEmpty()) {
             err().println(query().isEmpty() ? "no jobs" : "no jobs match");
             return;
         }
+        boolean held = rows.stream().anyMatch(row -> !row.get(row.size() - 1).isEmpty());
+        rows.add(0, List.of("NAME", "SCHEDULE", "STATUS", "RECENT", "LAST", "NEXT", "RUNS ON", held ? "WHY" : ""));
         TextTable.print(rows, out());
     }
 

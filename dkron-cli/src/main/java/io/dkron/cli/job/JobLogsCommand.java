@@ -1,6 +1,5 @@
 package io.dkron.cli.job;
 
-import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
@@ -39,19 +38,28 @@ final class JobLogsCommand extends ApiCommand {
     @Option(names = "--node", paramLabel = "<name>", description = "only output from this node")
     private Optional<String> node = Optional.empty();
 
+    @Option(
+            names = {"-n", "--tail"},
+            paramLabel = "<lines>",
+            description = "only the last lines of each execution; -f goes on from there")
+    private Optional<Integer> tail = Optional.empty();
+
     JobLogsCommand(Surroundings surroundings) {
         super(surroundings);
     }
 
     @Override
     protected int run(ApiClient api) {
+        if (tail.orElse(0) < 0) {
+            throw wrong("--tail: must be 0 or more");
+        }
         Runs runs = new Runs(api, name);
         Optional<String> single = execution.filter(id -> !isGroup(id));
         if (single.isPresent()) {
-            Map<String, Object> run = one(api, single.get());
+            Map<String, Object> run = runs.execution(single.get());
             noteWait(run);
             return follow
-                    ? new LogFollower(api, name, this::bytes, this::note).execution(single.get())
+                    ? new LogFollower(api, name, this::bytes, this::note).execution(single.get(), tail)
                     : print(api, List.of(run));
         }
         List<Map<String, Object>> found = group(api, runs);
@@ -61,7 +69,9 @@ final class JobLogsCommand extends ApiCommand {
         }
         found.forEach(this::noteWait);
         String group = Fields.number(found.get(0), "group");
-        return follow ? new LogFollower(api, name, this::bytes, this::note).group(group, node) : print(api, found);
+        return follow
+                ? new LogFollower(api, name, this::bytes, this::note).group(group, node, tail)
+                : print(api, found);
     }
 
     private void noteWait(Map<String, Object> run) {
@@ -72,11 +82,6 @@ final class JobLogsCommand extends ApiCommand {
 
     private static boolean isGroup(String id) {
         return id.matches("\\d+");
-    }
-
-    private Map<String, Object> one(ApiClient api, String id) {
-        return api.ask(Call.get(Call.job(name, "/executions/" + Call.encoded(id))))
-                .object();
     }
 
     private List<Map<String, Object>> group(ApiClient api, Runs runs) {
@@ -94,7 +99,7 @@ final class JobLogsCommand extends ApiCommand {
     private String nothing(ApiClient api) {
         if (execution.isEmpty()
                 && new Runs(api, name).newest().orElse(List.of()).isEmpty()) {
-            return hasRun(api) ? "no run of " + name + " is kept" : name + " has not run yet";
+            return noRun(api);
         }
         String where = node.map(each -> " on node " + each).orElse("");
         return execution
@@ -102,9 +107,13 @@ final class JobLogsCommand extends ApiCommand {
                 .orElseGet(() -> name + " did not run" + where);
     }
 
-    private boolean hasRun(ApiClient api) {
-        Map<String, Object> job = api.ask(Call.get(Call.job(name, ""))).object();
-        return !Fields.text(job, "status").isEmpty();
+    private String noRun(ApiClient api) {
+        Map<String, Object> job = api.ask(Call.get(Call.job(name, "?explain"))).object();
+        String held = JobText.held(Fields.object(job, "situation"));
+        if (!held.isEmpty()) {
+            return name + " has no output. " + held;
+        }
+        return Fields.text(job, "status").isEmpty() ? name + " has not run yet" : "no run of " + name + " is kept";
     }
 
     private int print(ApiClient api, List<Map<String, Object>> executions) {
@@ -121,13 +130,12 @@ final class JobLogsCommand extends ApiCommand {
     }
 
     private void print(ApiClient api, Map<String, Object> run) {
-        Answer output = api.ask(Call.get(Call.job(name, "/executions/" + Call.encoded(Runs.id(run)) + "/output"))
-                .with("Accept", "*/*"));
-        output.header("Dkron-Output-Offset")
-                .filter(cut -> !cut.equals("0"))
-                .ifPresent(cut -> note("the first " + cut + " bytes are no longer kept"));
-        bytes(output.body());
-        boolean open = output.body().length > 0 && output.body()[output.body().length - 1] != '\n';
+        OutputPart output = OutputPart.read(api, name, Runs.id(run), tail);
+        if (output.lost() > 0) {
+            note("the first " + output.lost() + " bytes are no longer kept");
+        }
+        bytes(output.bytes());
+        boolean open = output.bytes().length > 0 && output.bytes()[output.bytes().length - 1] != '\n';
         if (open && surroundings().terminal().person()) {
             bytes(System.lineSeparator().getBytes(StandardCharsets.UTF_8));
         }

@@ -5,19 +5,22 @@ import io.dkron.cli.file.JobParents;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.When;
 import io.dkron.core.job.WorkerTarget;
-import java.time.LocalDate;
-import java.time.format.DateTimeFormatter;
+import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Describes parts of a job for people. Immutable. */
-final class JobText {
+public final class JobText {
     private static final int RECENT = 10;
     private static final Map<String, String> SIGNS =
             Map.of("success", "✓", "failed", "✗", "partially_failed", "◐", "running", "▶", "cancelled", "⊘");
+
+    /** The states that are also values of a job's {@code status}. */
+    static final Set<String> STATUSES =
+            Set.of("success", "failed", "partially_failed", "cancelled", "running", "untriggered");
 
     private final When when;
 
@@ -25,14 +28,50 @@ final class JobText {
         this.when = when;
     }
 
-    /** The status, such as {@code success}, {@code never ran}, {@code missed (success)} or {@code disabled (failed)}. */
-    String status(Map<String, Object> job) {
+    /** The state, and the last result if that differs: {@code success}, {@code never ran}, {@code queued (failed)}. */
+    String status(Map<String, Object> job, Map<String, Object> situation) {
         String status = Fields.text(job, "status");
-        String words = status.isEmpty() ? "never ran" : status;
-        if (Fields.flag(job, "disabled")) {
-            return "disabled (" + words + ")";
+        String result = status.isEmpty() ? "never ran" : status;
+        String state = situation.isEmpty() ? stateOnOlderServer(job) : Fields.text(situation, "state");
+        if (state.isEmpty() || state.equals("untriggered")) {
+            return result;
         }
-        return isMissed(job) ? "missed (" + words + ")" : words;
+        if (STATUSES.contains(state)) {
+            return state;
+        }
+        // A run that waits for a retry or a node has the status running, which is no result.
+        return Safe.text(state.replace('_', ' '))
+                + (status.equals("running") && !situation.isEmpty() ? "" : " (" + result + ")");
+    }
+
+    private static String stateOnOlderServer(Map<String, Object> job) {
+        if (Fields.flag(job, "disabled")) {
+            return "disabled";
+        }
+        return isMissed(job) ? "missed" : "";
+    }
+
+    /** What holds the job back, also beside a run that is under way; empty if nothing does. */
+    public static String held(Map<String, Object> situation) {
+        return Fields.objects(Fields.list(situation, "reasons")).stream()
+                .filter(reason -> !STATUSES.contains(Fields.text(reason, "state")))
+                .map(reason -> Safe.text(Fields.text(reason, "message")))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Its time and result. */
+    Optional<String> lastRun(Map<String, Object> situation) {
+        Map<String, Object> run = Fields.object(situation, "last_run");
+        return Fields.time(run, "at").map(at -> when.both(at) + ", " + Fields.text(run, "status"));
+    }
+
+    /** How long ago the last run began. */
+    String last(Map<String, Object> job, Map<String, Object> situation) {
+        Map<String, Object> run = situation.isEmpty()
+                ? Fields.objects(Fields.list(job, "recent")).stream().reduce(Map.of(), (older, newer) -> newer)
+                : Fields.object(situation, "last_run");
+        return Fields.time(run, "at").map(when::relative).orElse("-");
     }
 
     /** Whether the job has not run since it missed a run. */
@@ -55,10 +94,14 @@ final class JobText {
                 .collect(Collectors.joining());
     }
 
-    /** The next firing; for a dependent job, its parents. */
-    String next(Map<String, Object> job) {
+    /** The next retry or run; for a dependent job, its parents. */
+    String next(Map<String, Object> job, Map<String, Object> situation) {
         String parent = JobParents.describe(job);
-        return Fields.time(job, "next").map(when::both).orElse(parent.isEmpty() ? "-" : "after " + Safe.text(parent));
+        Optional<Instant> run = situation.isEmpty() ? Fields.time(job, "next") : Fields.time(situation, "next_run");
+        return Fields.time(situation, "next_retry")
+                .map(at -> "retry " + when.both(at))
+                .or(() -> run.map(when::both))
+                .orElse(parent.isEmpty() ? "-" : "after " + Safe.text(parent));
     }
 
     String schedule(Map<String, Object> job) {
@@ -81,17 +124,5 @@ final class JobText {
                 : map.entrySet().stream()
                         .map(each -> Safe.text(each.getKey() + "=" + each.getValue()))
                         .collect(Collectors.joining(","));
-    }
-
-    /** A firing of a schedule, and the day from which it moved. */
-    Optional<String> firing(Map<String, Object> firing) {
-        String moved = Fields.text(firing, "moved_from");
-        return Fields.time(firing, "utc")
-                .map(at -> when.both(at)
-                        + (moved.isEmpty()
-                                ? ""
-                                : " moved from "
-                                        + DateTimeFormatter.ofPattern("d MMMM", Locale.ENGLISH)
-                                                .format(LocalDate.parse(moved))));
     }
 }

@@ -44,17 +44,17 @@ final class LogFollower {
     private record Ended(Optional<RuntimeException> failure) {}
 
     /** Follows one execution. @return the exit code */
-    int execution(String id) {
-        Map<String, Object> last = new OutputFollower(api, job, id, new Lines("")).follow();
+    int execution(String id, Optional<Integer> tail) {
+        Map<String, Object> last = follow(id, new Lines(""), tail);
         return end(List.of(last));
     }
 
     /** Follows all executions of a run group, including retries. @return the exit code */
-    int group(String group, Optional<String> node) {
+    int group(String group, Optional<String> node, Optional<Integer> tail) {
         BlockingQueue<Ended> ends = new LinkedBlockingQueue<>();
         Set<String> followed = new HashSet<>();
         int open = 0;
-        while (true) {
+        for (boolean first = true; ; first = false) {
             boolean ended = runs.ended(group);
             Optional<List<Map<String, Object>>> found = runs.ofGroup(group);
             List<Map<String, Object>> mine = mine(found.orElse(List.of()), node);
@@ -63,7 +63,7 @@ final class LogFollower {
                 boolean started = !Fields.text(run, "state").equals("waiting");
                 if (started && followed.add(Runs.id(run))) {
                     open++;
-                    start(run, several, ends);
+                    start(run, several, first ? tail : Optional.empty(), ends); // all of a later attempt is new
                 }
             }
             if (open == 0 && (ended || found.isEmpty())) {
@@ -79,7 +79,7 @@ final class LogFollower {
                 .toList();
     }
 
-    private void start(Map<String, Object> run, boolean several, BlockingQueue<Ended> ends) {
+    private void start(Map<String, Object> run, boolean several, Optional<Integer> tail, BlockingQueue<Ended> ends) {
         String attempt = Fields.number(run, "attempt");
         if (!attempt.equals("1")) {
             note.accept("attempt " + attempt + " on " + Safe.text(Runs.node(run)));
@@ -88,7 +88,7 @@ final class LogFollower {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        new OutputFollower(api, job, Runs.id(run), lines).follow();
+                        follow(Runs.id(run), lines, tail);
                         lines.end();
                         ends.add(new Ended(Optional.empty()));
                     } catch (RuntimeException e) { // the waiting thread throws it again
@@ -98,6 +98,23 @@ final class LogFollower {
                 "dkron-logs-" + Runs.id(run));
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Prints the output, from its last lines on if there is a tail. @return the ended execution */
+    private Map<String, Object> follow(String id, Lines lines, Optional<Integer> tail) {
+        OutputFollower follower = new OutputFollower(api, job, id, lines);
+        if (tail.isEmpty()) {
+            return follower.follow();
+        }
+        OutputPart soFar = OutputPart.read(api, job, id, tail);
+        // Asked afterwards: once it has failed, the reason precedes the output and shifts the offsets.
+        Map<String, Object> run = runs.execution(id);
+        if (!Runs.underWay(run)) {
+            lines.bytes(OutputPart.read(api, job, id, tail).bytes());
+            return run;
+        }
+        lines.bytes(soFar.bytes());
+        return follower.followFrom(soFar.end());
     }
 
     /** Waits a moment for executions to end. @return how many ended */

@@ -33,6 +33,12 @@ final class Runs {
         this.job = job;
     }
 
+    /** One execution, without its output. */
+    Map<String, Object> execution(String id) {
+        return api.ask(Call.get(Call.job(job, "/executions/" + Call.encoded(id) + "?output_size_limit=0")))
+                .object();
+    }
+
     /** The last 200 executions, newest first, without their output; empty if the job does not exist. */
     Optional<List<Map<String, Object>>> newest() {
         return newest(NEWEST);

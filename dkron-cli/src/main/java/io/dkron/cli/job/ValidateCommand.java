@@ -71,12 +71,8 @@ public final class ValidateCommand extends ApiCommand {
             return ""; // its firings depend on a calendar that is not stored yet
         }
         String words = Fields.text(schedule, "description");
-        List<Map<String, Object>> next = Fields.objects(Fields.list(schedule, "next"));
-        String at = next.stream()
-                .findFirst()
-                .flatMap(new JobText(when())::firing)
-                .map(time -> ", next " + time)
-                .orElse(", no upcoming runs");
+        String at = new JobForecast(schedule, Map.of())
+                .runs(when()).stream().findFirst().map(time -> ", next " + time).orElse(", no upcoming runs");
         return (words.isEmpty() ? "" : ", " + words) + at;
     }
 }

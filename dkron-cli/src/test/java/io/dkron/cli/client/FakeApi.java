@@ -284,6 +284,8 @@ public final class FakeApi implements AutoCloseable {
         switch (parts[3]) {
             case "schedule":
                 return json(200, Map.of("description", "in words", "timezone", "UTC", "next", List.of()));
+            case "explain": // as an older server
+                return problem(404, "not-found", "There is no such route.", List.of());
             case "toggle":
                 return saved(
                         jobs.get(job)

@@ -76,6 +76,13 @@ abstract class CommandTest {
         return new Result(code, out.toString(StandardCharsets.UTF_8), err.toString());
     }
 
+    /** Sets the server's next answers: JSON with single quotes. */
+    void answers(String... bodies) {
+        for (String body : bodies) {
+            server.answerNext(200, "application/json", body.replace('\'', '"'));
+        }
+    }
+
     String file(String name, String text) {
         try {
             Path file = folder.resolve(name);

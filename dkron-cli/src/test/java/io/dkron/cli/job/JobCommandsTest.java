@@ -120,9 +120,9 @@ class JobCommandsTest extends CommandTest {
         Result result = dkron("job", "list").ends(0);
         assertThat(result.out().lines())
                 .containsExactly(
-                        "NAME    SCHEDULE                 STATUS                RECENT  NEXT          RUNS ON",
-                        "backup  @every 1h Europe/Berlin  never ran             ✓✗      -             role=web:1",
-                        "report  -                        disabled (never ran)          after backup  all");
+                        "NAME    SCHEDULE                 STATUS                RECENT  LAST  NEXT          RUNS ON",
+                        "backup  @every 1h Europe/Berlin  never ran             ✓✗      -     -             role=web:1",
+                        "report  -                        disabled (never ran)          -     after backup  all");
         assertThat(dkron("job", "list", "-q", "nothing").ends(0).err()).contains("no jobs match");
     }
 
@@ -131,7 +131,8 @@ class JobCommandsTest extends CommandTest {
         dkron("job", "list", "--filter", "a&b", "--status", "failed", "--disabled", "-l", "team=a b", "--owner=me")
                 .ends(0);
         assertThat(server.asked())
-                .containsExactly("GET /v1/jobs?q=a%26b&status=failed&disabled=true&owner=me&metadata%5Bteam%5D=a%20b");
+                .containsExactly(
+                        "GET /v1/jobs?q=a%26b&status=failed&disabled=true&owner=me&metadata%5Bteam%5D=a%20b&explain");
         dkron("job", "list", "--disabled=false").ends(0);
         assertThat(server.asked()).contains("GET /v1/jobs?disabled=false");
         assertThat(dkron("job", "list", "-l", "team=data", "-o", "name")
@@ -327,8 +328,8 @@ class JobCommandsTest extends CommandTest {
         server.executions("backup", run("1-a", "a", "success", 1));
         assertThat(dkron("job", "history", "backup", "-n", "3").ends(0).out().lines())
                 .containsExactly(
-                        "STARTED                           NODE  STATE    DURATION  ATTEMPT  TRIGGER  EXECUTION",
-                        "2026-01-02 04:00:00 CET (4m ago)  a     success  1.5s      1        manual   1-a");
+                        "STARTED                           NODE  STATE    DURATION  ATTEMPT  TRIGGER  FOR  EXECUTION",
+                        "2026-01-02 04:00:00 CET (4m ago)  a     success  1.5s      1        manual   -    1-a");
         assertThat(server.asked()).contains("GET /v1/jobs/backup/executions?_end=3&output_size_limit=0");
     }
 

@@ -13,13 +13,6 @@ class MaintenanceCommandsTest extends CommandTest {
              {"id":"job:bad","jobs":"bad","reason":"failed"}]
             """;
 
-    /** @param bodies JSON with single quotes */
-    private void answers(String... bodies) {
-        for (String body : bodies) {
-            server.answerNext(200, "application/json", body.replace('\'', '"'));
-        }
-    }
-
     private static String running(int count) {
         return "[{'node':'a0','running':0},{'node':'a1','running':" + count + "}]";
     }

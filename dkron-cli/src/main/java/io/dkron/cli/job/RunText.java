@@ -1,0 +1,75 @@
+package io.dkron.cli.job;
+
+import io.dkron.cli.client.Fields;
+import io.dkron.cli.print.When;
+import io.dkron.core.access.Origin;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Describes executions, queued and missed runs in lists. Stateless. */
+final class RunText {
+    private RunText() {}
+
+    /** The instant that it works for; a dash for a run that was simply started. */
+    static String worksFor(Map<String, Object> run, When when) {
+        return Stream.of("at", "scheduled_at", "due_at")
+                .flatMap(field -> Fields.time(run, field).stream())
+                .findFirst()
+                .map(when::zoned)
+                .orElse("-");
+    }
+
+    static String trigger(Map<String, Object> run) {
+        return Fields.text(run, "trigger") + by(run, "started_by");
+    }
+
+    static String queued(Map<String, Object> run) {
+        List<String> reasons = Fields.strings(run, "waits_for");
+        return "queued" + (reasons.isEmpty() ? "" : " (" + String.join(", ", reasons) + ")");
+    }
+
+    /** Such as {@code missed (down), made up}. */
+    static String missed(Map<String, Object> miss) {
+        String kind = kindOf(miss);
+        String reason = Fields.text(miss, "reason");
+        return kind
+                + (reason.equals(kind) ? "" : " (" + reason + ")")
+                + (Fields.flag(miss, "made_up") ? ", made up" : "");
+    }
+
+    /** {@code missed}, {@code suspended} or {@code skipped}. An older server tells only the reason. */
+    static String kindOf(Map<String, Object> miss) {
+        if (miss.containsKey("kind")) {
+            return Fields.text(miss, "kind");
+        }
+        return switch (Fields.text(miss, "reason")) {
+            case "suspended" -> "suspended";
+            case "forbid", "cancelled" -> "skipped";
+            default -> "missed";
+        };
+    }
+
+    /** Such as {@code failed (timeout)} or {@code cancelled by anna}. */
+    static String state(Map<String, Object> run) {
+        String state = Fields.text(run, "state");
+        String reason = Fields.text(run, "reason");
+        if (Runs.waitsForWorker(run)) {
+            return state + " (waits for a worker)";
+        }
+        if (state.equals("cancelled")) {
+            return Runs.isLeftOut(run) ? "not started" : state + by(run, "cancelled_by");
+        }
+        if (!state.equals("failed") || reason.isEmpty()) {
+            return Runs.state(run);
+        }
+        return state + " (" + (reason.equals("exit-code") ? "exit code " + Fields.number(run, "exit_code") : reason)
+                + ")";
+    }
+
+    /** Empty without a login, where all callers have the same name. */
+    private static String by(Map<String, Object> run, String field) {
+        String caller = Fields.text(run, field);
+        return caller.isEmpty() || caller.equals(Origin.ANONYMOUS) ? "" : " by " + caller;
+    }
+}
