@@ -85,7 +85,7 @@ final class JobHistoryCommand extends ApiCommand {
             rows.add(List.of(
                     Fields.time(run, "started_at").map(when()::both).orElse("-"),
                     Safe.text(Runs.node(run)),
-                    Safe.text(RunText.state(run)),
+                    Safe.text(RunText.state(run, when())),
                     Runs.took(run, surroundings().clock().instant()),
                     Fields.number(run, "attempt"),
                     Safe.text(RunText.trigger(run)),

@@ -3,19 +3,25 @@ package io.dkron.cli.job;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.When;
 import io.dkron.core.access.Origin;
+import io.dkron.core.time.Nanos;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Describes executions, queued and missed runs in lists. Stateless. */
 final class RunText {
     private RunText() {}
 
-    /** The instant that it works for; a dash for a run that was simply started. */
+    /** The instant that it works for; the API leaves it out if it is the start of its group. */
     static String worksFor(Map<String, Object> run, When when) {
         return Stream.of("at", "scheduled_at", "due_at")
                 .flatMap(field -> Fields.time(run, field).stream())
                 .findFirst()
+                .or(() -> Optional.of(Fields.number(run, "group"))
+                        .filter(group -> !group.isEmpty())
+                        .map(Long::parseLong)
+                        .map(Nanos::instant))
                 .map(when::zoned)
                 .orElse("-");
     }
@@ -51,11 +57,17 @@ final class RunText {
     }
 
     /** Such as {@code failed (timeout)} or {@code cancelled by anna}. */
-    static String state(Map<String, Object> run) {
+    static String state(Map<String, Object> run, When when) {
         String state = Fields.text(run, "state");
         String reason = Fields.text(run, "reason");
         if (Runs.waitsForWorker(run)) {
             return state + " (waits for a worker)";
+        }
+        if (state.equals("waiting")) {
+            return state
+                    + Fields.time(run, "not_before")
+                            .map(at -> " (due " + when.relative(at) + ")")
+                            .orElse("");
         }
         if (state.equals("cancelled")) {
             return Runs.isLeftOut(run) ? "not started" : state + by(run, "cancelled_by");

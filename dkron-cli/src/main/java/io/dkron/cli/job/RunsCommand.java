@@ -217,7 +217,7 @@ public final class RunsCommand extends ApiCommand {
         boolean queued = kind.equals(RunSearch.QUEUED);
         return Stream.of(
                 Fields.text(run, queued ? "job" : "job_name"),
-                queued ? RunText.queued(run) : RunText.state(run),
+                queued ? RunText.queued(run) : RunText.state(run, when()),
                 Runs.took(run, surroundings().clock().instant()),
                 queued ? "-" : Runs.node(run),
                 RunText.trigger(run),

@@ -134,7 +134,7 @@ class JobCommandsTest extends CommandTest {
                 .containsExactly(
                         "GET /v1/jobs?q=a%26b&status=failed&disabled=true&owner=me&metadata%5Bteam%5D=a%20b&explain");
         dkron("job", "list", "--disabled=false").ends(0);
-        assertThat(server.asked()).contains("GET /v1/jobs?disabled=false");
+        assertThat(server.asked()).contains("GET /v1/jobs?disabled=false&explain");
         assertThat(dkron("job", "list", "-l", "team=data", "-o", "name")
                         .ends(0)
                         .out()
@@ -328,8 +328,8 @@ class JobCommandsTest extends CommandTest {
         server.executions("backup", run("1-a", "a", "success", 1));
         assertThat(dkron("job", "history", "backup", "-n", "3").ends(0).out().lines())
                 .containsExactly(
-                        "STARTED                           NODE  STATE    DURATION  ATTEMPT  TRIGGER  FOR  EXECUTION",
-                        "2026-01-02 04:00:00 CET (4m ago)  a     success  1.5s      1        manual   -    1-a");
+                        "STARTED                           NODE  STATE    DURATION  ATTEMPT  TRIGGER  FOR                      EXECUTION",
+                        "2026-01-02 04:00:00 CET (4m ago)  a     success  1.5s      1        manual   1970-01-01 01:00:00 CET  1-a");
         assertThat(server.asked()).contains("GET /v1/jobs/backup/executions?_end=3&output_size_limit=0");
     }
 

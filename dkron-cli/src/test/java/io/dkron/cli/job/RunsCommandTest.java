@@ -125,6 +125,14 @@ class RunsCommandTest extends CommandTest {
     }
 
     @Test
+    void aRetrySaysWhenItIsDue() {
+        answers("[{'state':'waiting','not_before':'2026-01-02T03:14:05Z','group':1767322800000000000}]");
+
+        assertThat(dkron("runs", "--state=waiting").ends(0).out())
+                .contains("waiting (due in 10m)", "2026-01-02 04:00:00 CET");
+    }
+
+    @Test
     void theServerSortsAReport() {
         answers("{'rows':[{'name':'slower'},{'name':'faster'}]}");
 
