@@ -127,7 +127,7 @@ final class ChainRunView {
     }
 
     /** Hidden jobs count only where the caller sees their effect anyway: in the root's backfill, or in a step that they held up. */
-    private ChainRun.State state() {
+    ChainRun.State state() {
         if (run.finishedAt().isEmpty() || sight.all()) {
             return run.state();
         }

@@ -83,6 +83,7 @@ public class ChainStepsResource {
                         && query.overlaps(run.startedAt(), run.finishedAt().orElse(Instant.MAX)))
                 .limit(MAX_EXAMINED)
                 .map(run -> new ChainRunView(run, chains.steps(run), jobs::find, visibility))
+                .filter(view -> view.state() != ChainRun.State.SUCCESS) // or it would tell of a hidden failure
                 .flatMap(view -> view.visibleSteps()
                         .filter(step -> states.contains(step.state()))
                         .flatMap(step -> Optional.ofNullable(matching.get(step.job()))
