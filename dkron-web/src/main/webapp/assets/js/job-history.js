@@ -11,7 +11,7 @@ import { number, say, sayCount } from './words.js';
 
 /**
  * @typedef {{id: string, state: string, node_name: string, attempt: number, trigger: string, started_at: string, finished_at: string,
- *     worker: string|undefined, details: object|undefined, at?: string, backfill?: string, chain_run?: string}} Execution
+ *     worker: string|undefined, details?: Record<string, string>, at?: string, backfill?: string, chain_run?: string}} Execution
  * @typedef {{group: string, status: string, members: Execution[], startedAt: number, finishedAt: number|null, resume?: HTMLElement[]}} Group
  * @typedef {{trigger: string, queued_at: string, due_at: string, at?: string, backfill?: string, waits_for: string[]}} QueuedRun
  * @typedef {object} View
