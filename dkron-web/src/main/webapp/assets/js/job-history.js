@@ -86,7 +86,7 @@ function executionRow(execution, group, view) {
     const pointed = !within && group.group === view.pointed;
     const started = Number(instant(execution.started_at));
     const ended = instant(execution.finished_at);
-    const took = ended === null ? el('span', { 'data-since': started }) : span(ended - started);
+    const took = ended === null ? el('span', execution.state === 'waiting' ? {} : { 'data-since': started }) : span(ended - started);
     const picked = execution.id === view.picked;
     const when = el('a', {
         href: runPage(view.job.name, execution.id), 'data-id': execution.id, 'aria-current': picked ? 'true' : null,

@@ -40,6 +40,7 @@ export async function confirmRun(jobs, disabled = 0, form) {
         const forbidding = jobs.filter((job) => job.concurrency === 'forbid' && (active === null || busy.has(job.name)));
         const followed = jobs.some((job) => job.dependent_jobs?.length);
         const single = jobs.length === 1;
+        const started = single && pending ? active?.filter(({ state }) => state !== 'waiting') ?? null : active; // the others are listed as held
         const [before, after] = say('confirm.run.title').split('{0}');
         return await confirmAction({
             title: single ? [before, bdi(jobs[0].displayname || jobs[0].name), after] : sayCount('confirm.run.many', jobs.length),
@@ -47,7 +48,7 @@ export async function confirmRun(jobs, disabled = 0, form) {
                 single && !jobs[0].displayname ? null : list(jobs, (job) => bdi(job.name, { class: 'mono' }), 'names'),
                 form?.node,
                 disabled > 0 ? el('p', {}, sayCount('confirm.run.disabled', disabled)) : null,
-                pending && active?.length === 0 ? null : activeRuns(active, single),
+                pending && started?.length === 0 ? null : activeRuns(started, single),
                 heldRuns(held, pending),
                 forbidding.length > 0 ? forbidWarning(forbidding, single) : null,
                 followed ? el('p', { class: 'muted' }, say('confirm.run.dependents')) : null),

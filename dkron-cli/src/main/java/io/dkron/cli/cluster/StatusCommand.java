@@ -49,7 +49,7 @@ public final class StatusCommand extends ApiCommand {
                 row("Servers", alive(nodes, true) + "; " + redundancy(cluster)),
                 row("Agents", alive(nodes, false)),
                 row("Jobs", jobs(overview)),
-                row("Running", Fields.number(overview, "running"))));
+                row("Running", running(overview))));
         if (!Fields.number(overview, "queued").matches("0?")) {
             rows.add(row("Queued", Fields.number(overview, "queued")));
         }
@@ -65,6 +65,15 @@ public final class StatusCommand extends ApiCommand {
         rows.add(row("As seen by", Fields.text(cluster, "node")));
         TextTable.print(rows, out());
         return leader.isEmpty() || !storeUp ? FAILED : OK;
+    }
+
+    /** The overview's count includes executions that wait, such as retries. */
+    private static String running(Map<String, Object> overview) {
+        String all = Fields.number(overview, "running");
+        String waiting = Fields.number(overview, "waiting");
+        return waiting.matches("0?")
+                ? all
+                : (Long.parseLong(all) - Long.parseLong(waiting)) + ", and " + waiting + " waiting";
     }
 
     private static List<String> held(Map<String, Object> held) {

@@ -103,12 +103,16 @@ public class OverviewResource {
                         all.stream().filter(job -> job.definition().disabled()).count())
                 .number("suspended", all.stream().filter(this::isSuspended).count())
                 .endObject();
-        json.number(
-                "running",
-                executions.unended().stream()
-                        .filter(each -> sight.has(each.job()))
-                        .count());
+        List<Execution> unended = executions.unended().stream()
+                .filter(each -> sight.has(each.job()))
+                .toList();
+        json.number("running", unended.size());
         quarantined(json.name("quarantined"), sight);
+        json.number(
+                "waiting",
+                unended.stream()
+                        .filter(each -> each.state() == ExecutionState.WAITING)
+                        .count());
         explained.writeSummary(json, all);
         members(json);
         cluster(json);
