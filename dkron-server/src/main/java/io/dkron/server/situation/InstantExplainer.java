@@ -66,19 +66,25 @@ final class InstantExplainer {
     /** People name minutes. So a whole minute stands for the schedule's first instant in it, or else for any run in it. */
     List<Reason> explain(Job job, Instant at) {
         Window asked = new Window(at.truncatedTo(ChronoUnit.SECONDS), at.getEpochSecond() % 60 == 0 ? 60 : 1);
-        Optional<Instant> due = roots(job)
+        Optional<Instant> first = roots(job)
                 .map(root -> schedules.asOf(root, at).orElse(root))
                 .flatMap(then -> schedules.firstFrom(then, asked.from()).stream())
-                .filter(asked::has)
                 .min(Comparator.naturalOrder());
+        Optional<Instant> due = first.filter(asked::has);
         List<Reason> reasons =
                 explain(job, due.map(instant -> new Window(instant, 1)).orElse(asked));
+        if (due.isPresent()
+                || !Set.of(NOT_SCHEDULED, UNKNOWN).contains(reasons.get(0).state())) {
+            return reasons;
+        }
         // A follower or a queued run starts later than the instant that it works for.
-        List<Reason> started = due.isPresent()
-                        || !Set.of(NOT_SCHEDULED, UNKNOWN)
-                                .contains(reasons.get(0).state())
-                ? List.of()
-                : runs(job, run -> asked.has(run.startedAt()), List.of());
+        List<Reason> started = runs(job, run -> asked.has(run.startedAt()), List.of());
+        // Midnight is what a date without a time becomes, so that day's first run is added.
+        first.filter(next -> next.atZone(times.zone(job))
+                        .truncatedTo(ChronoUnit.DAYS)
+                        .toInstant()
+                        .equals(at))
+                .ifPresent(next -> reasons.addAll(explain(job, new Window(next, 1))));
         return started.isEmpty() ? reasons : started;
     }
 

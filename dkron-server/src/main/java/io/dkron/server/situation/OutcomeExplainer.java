@@ -100,7 +100,7 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
             case STORE -> "the store was unavailable";
             case MISFIRE -> "it was too late by the job's misfire policy";
             case ROLLBACK -> DropReason.ROLLBACK.description();
-            case FORBID -> "an earlier run had not ended";
+            case FORBID -> "another run of the job was running, or took its place in the queue";
             case SUSPENDED -> "the job was suspended";
             case CORDONED -> "its nodes were cordoned";
             case QUEUE_FULL -> "the queue was full";

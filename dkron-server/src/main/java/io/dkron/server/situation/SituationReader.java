@@ -14,6 +14,7 @@ import static io.dkron.server.situation.SituationState.UNTRIGGERED;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.MissedFirings;
 import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.store.StoreException;
 import io.dkron.server.situation.ChainRunCache.Chain;
@@ -97,14 +98,17 @@ public final class SituationReader {
         }
         return new Reason(
                 UNTRIGGERED,
-                job.state().successCount() + job.state().errorCount() == 0
+                job.state().lastNumber() == 0
                         ? "It has not run yet."
-                        : "It has run only for earlier instants, as in a backfill.");
+                        : "It has had no regular run yet; backfills and reruns do not count here.");
     }
 
     /** A success is left out once a later run did not happen, so that no filter or count shows the job as healthy. */
     private List<Reason> past(Job job) {
-        Optional<Reason> miss = OutcomeExplainer.openMiss(job).map(open -> outcomes.ofMiss(job, open));
+        Optional<Reason> miss = OutcomeExplainer.openMiss(job)
+                .filter(open -> open.reason() != MissedFirings.Reason.SUSPENDED
+                        || facts.suspensionsOf(job).isEmpty())
+                .map(open -> outcomes.ofMiss(job, open));
         Optional<Reason> step = step(job);
         if (miss.isPresent() && step.filter(its -> its.state() == SKIPPED).isPresent()) { // two records of one skip
             Map<String, Object> details = new LinkedHashMap<>(miss.get().details());

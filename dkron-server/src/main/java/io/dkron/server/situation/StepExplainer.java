@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Explains why a job of a pipeline has not started. For one request. */
 final class StepExplainer {
@@ -138,7 +139,8 @@ final class StepExplainer {
                                 + (facts.isVisible(above)
                                         ? ", since "
                                                 + OutcomeExplainer.cause(
-                                                        miss.record().reason())
+                                                                miss.record().reason())
+                                                        .replace("the job was", "it was")
                                         : "")
                                 + ".")
                 .with("jobs", facts.visible(List.of(above)));
@@ -161,11 +163,20 @@ final class StepExplainer {
                 && run.state() != ChainRun.State.SUCCESS
                 && !Set.of(SUCCESS, WAITING).contains(reason.state())
                 && !reason.code().equals(NOT_NEEDED)
-                && facts.caller().may(Role.RUN, job.definition());
+                && mayRestart(job, reason);
         Reason linked = reason.with("chain_run", run.id());
         return resumable
                 ? linked.with("resumable", true).withAdvice("Once the cause is fixed: dkron chain resume " + run.id())
                 : linked;
+    }
+
+    /** A resume starts at the jobs that broke the chain run, so it needs the role for one of those. */
+    private boolean mayRestart(Job job, Reason reason) {
+        Stream<Job> broken = reason.state() == NOT_REACHED && reason.details().get("jobs") instanceof List<?> names
+                ? names.stream().flatMap(name -> facts.jobs().apply(new JobName(name.toString())).stream())
+                : Stream.of(job);
+        return facts.caller().mayAlways(Role.RUN)
+                || broken.anyMatch(each -> facts.caller().may(Role.RUN, each.definition()));
     }
 
     /** Empty if the job has a run in this chain run, or takes no part in it. */

@@ -143,7 +143,7 @@ class ExplainIT {
         send("POST", "jobs/why-queued-mine/run", "");
         suspend("'jobs':'why-secret','reason':'secret'");
         created.push("tokens/why");
-        String team = send("POST", "tokens", "{'name':'why','grants':['read:why-*-mine']}")
+        String team = send("POST", "tokens", "{'name':'why','grants':['run:why-*-mine']}")
                 .path("token")
                 .asText();
 
@@ -183,6 +183,9 @@ class ExplainIT {
                                 && miss.path("reason").asText().equals("suspended"))
                 .path("last")
                 .asText();
+        assertThat(explain("why-tick", "").findValuesAsText("state"))
+                .contains("suspended")
+                .doesNotContain("skipped");
         String said = message("why-tick", missed);
         assertThat(said).startsWith("Suspended by token:admin").endsWith(": note: a move.");
 

@@ -132,6 +132,7 @@ class SituationIT {
                                     "{'from':'2024-02-29','to':'2024-02-29','chain':true}");
                         },
                         WaitReason.SUSPENSION),
+                live("early-work", "untriggered", "It has had no regular run yet; *.", job -> {}),
                 live(
                         "flaky",
                         "retrying",
@@ -204,7 +205,10 @@ class SituationIT {
                 missed(MissedFirings.Reason.STORE, "Missed", "the store was unavailable"),
                 missed(MissedFirings.Reason.MISFIRE, "Missed", "it was too late*"),
                 missed(MissedFirings.Reason.ROLLBACK, "Missed", "the store went back in time*"),
-                missed(MissedFirings.Reason.FORBID, "Skipped", "an earlier run had not ended"),
+                missed(
+                        MissedFirings.Reason.FORBID,
+                        "Skipped",
+                        "another run of the job was running, or took its place*"),
                 missed(MissedFirings.Reason.SUSPENDED, "Skipped", "the job was suspended"),
                 missed(MissedFirings.Reason.CORDONED, "Missed", "its nodes were cordoned"),
                 missed(MissedFirings.Reason.QUEUE_FULL, "Missed", "the queue was full"),
@@ -348,6 +352,12 @@ class SituationIT {
                 .hasText(message);
         visitor.open("/ui/jobs/" + row.job());
         PlaywrightAssertions.assertThat(visitor.at(".situation-message")).hasText(message);
+        if (row.state().equals("retrying")) { // a retry in its pause does not count as running
+            assertThat(dkron("status")).contains(", and 1 waiting");
+            visitor.at(".job-head .actions button").first().click();
+            PlaywrightAssertions.assertThat(visitor.at("dialog .held-runs")).containsText(message);
+            PlaywrightAssertions.assertThat(visitor.at("dialog .active-runs")).hasCount(0);
+        }
         assertThat(dkron("job", "explain", row.job())).containsPattern(message);
         if (firstOfState) {
             assertThat(dkron("job", "get", row.job())).containsPattern(message);
@@ -361,6 +371,8 @@ class SituationIT {
         assertThat(at("nightly", night(-2))).startsWith("unknown: The records no longer tell");
         assertThat(at("nightly", NIGHT)).startsWith("missed: Missed 3 runs").endsWith("no server was up.");
         assertThat(at("nightly", NIGHT.plusSeconds(3_600))).startsWith("not_scheduled");
+        assertThat(dkron("job", "explain", "nightly", "--at", THEN.substring(0, 10)))
+                .contains("Missed 3 runs");
         assertThat(at("nightly", night(-400))).startsWith("unknown: The job did not exist");
         assertThat(at("after-nightly", NIGHT))
                 .startsWith("not_reached: Not reached for " + THEN + ": nightly has no run. Missed 3 runs");
