@@ -1,8 +1,11 @@
 package io.dkron.server.situation;
 
+import static io.dkron.server.situation.SituationState.MISSED;
 import static io.dkron.server.situation.SituationState.NOT_REACHED;
 import static io.dkron.server.situation.SituationState.NOT_SCHEDULED;
 import static io.dkron.server.situation.SituationState.SCHEDULED;
+import static io.dkron.server.situation.SituationState.SKIPPED;
+import static io.dkron.server.situation.SituationState.SUSPENDED;
 import static io.dkron.server.situation.SituationState.UNKNOWN;
 import static io.dkron.server.situation.SituationState.WAITING;
 
@@ -15,6 +18,7 @@ import io.dkron.core.execution.GroupResult;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.Jitter;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.MissedFirings;
@@ -31,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Says what became of an instant of a job. Records of runs count before anything that follows from the schedule. For one request. */
@@ -105,12 +110,13 @@ final class InstantExplainer {
                         item.run().run().input().at().orElse(item.run().run().dueAt())))
                 .toList()));
         reasons.addAll(runs(job, run -> window.has(run.worksFor()), chains));
+        Predicate<MissedFirings> exact = miss ->
+                window.has(miss.worksFor().orElse(miss.first())) || (miss.count() > 1 && window.has(miss.last()));
+        // Queued runs are dropped out of order, so a range can span an instant that has a record of its own.
+        boolean byRange = notDue.isEmpty() && job.state().missed().stream().noneMatch(exact);
         for (MissedFirings miss : job.state().missed()) {
-            boolean inside =
-                    miss.isScheduled() && notDue.isEmpty() && at.isAfter(miss.first()) && at.isBefore(miss.last());
-            if (inside
-                    || window.has(miss.worksFor().orElse(miss.first()))
-                    || (miss.count() > 1 && window.has(miss.last()))) {
+            if (exact.test(miss)
+                    || (byRange && miss.isScheduled() && at.isAfter(miss.first()) && at.isBefore(miss.last()))) {
                 if (miss.reason() == MissedFirings.Reason.SUSPENDED && !miss.madeUp()) {
                     suspension(then.orElse(job), miss.count() == 1 ? miss.first() : at)
                             .ifPresent(reasons::add);
@@ -146,10 +152,14 @@ final class InstantExplainer {
                 .apply(job.name())
                 .forEach(run -> groups.computeIfAbsent(run.group(), any -> new ArrayList<>())
                         .add(run));
-        return groups.values().stream()
+        List<List<Execution>> found = groups.values().stream()
                 .filter(group -> group.stream().anyMatch(wanted))
                 .limit(MAX_RUNS)
-                .flatMap(group -> ofGroup(job, group, chains))
+                .toList();
+        // Only the newest links to its chain run: resuming an older one would do the work twice.
+        return IntStream.range(0, found.size())
+                .boxed()
+                .flatMap(i -> ofGroup(job, found.get(i), i == 0 ? chains : List.of()))
                 .toList();
     }
 
@@ -207,7 +217,7 @@ final class InstantExplainer {
                             UNKNOWN,
                             "deferred",
                             "For " + times.format(job, at)
-                                    + " the job waited for other parents. Ask about the time of the parent that came last.")
+                                    + " the job waited for other parents. These records do not tell whether they came; ask about their times.")
                     .with("chain_run", chain.run().id()));
         }
         Optional<JobStatus> ended = Optional.ofNullable(Map.of(
@@ -225,35 +235,58 @@ final class InstantExplainer {
 
     /** A follower without a chain run for that instant: the answer lies with the first jobs of its pipeline. */
     private Optional<Reason> ofRoots(Job job, Window window) {
-        String time = times.format(job, window.from());
-        for (Job root :
-                roots(job).filter(each -> !each.name().equals(job.name())).toList()) {
-            Reason above = explain(root, window).get(0);
-            String name = facts.name(root.name());
-            Optional<Reason> own = switch (above.state()) {
-                case SCHEDULED ->
-                    Optional.of(new Reason(SCHEDULED, "It follows the run of " + name + " for " + time + "."));
-                case QUEUED, WAITING ->
-                    Optional.of(new Reason(WAITING, StepReason.PARENTS, "Waiting for " + name + "."));
-                case QUARANTINED, RETIRED, DISABLED, EXPIRED, SUSPENDED, MISSED, SKIPPED, EXCLUDED ->
-                    Optional.of(new Reason(
-                            NOT_REACHED,
-                            "parent-not-run",
-                            "Not reached for " + time + ": " + name + " has no run."
-                                    + (facts.isVisible(root.name()) ? " " + above.message() : "")));
-                default -> Optional.empty();
-            };
-            if (above.state() != NOT_SCHEDULED) {
-                return own.map(reason -> reason.with("jobs", facts.visible(List.of(root.name()))));
+        Set<JobName> required = Lineage.reachable(facts.requiredParents(job.name()), facts::requiredParents);
+        List<Reason> verdicts = new ArrayList<>();
+        for (Job above :
+                lineage(job).filter(each -> !each.name().equals(job.name())).toList()) {
+            boolean isRequired = required.contains(above.name());
+            Optional<Reason> its = above.definition().hasParents()
+                    ? ofFutureStop(above, window.from()).filter(any -> isRequired)
+                    : Optional.of(ofRoot(above, window));
+            Optional<Reason> own = its.map(reason -> below(job, above.name(), reason, window.from()));
+            if (isRequired
+                    && own.filter(reason -> reason.state() == NOT_REACHED).isPresent()) {
+                return own;
             }
+            own.ifPresent(verdicts::add);
         }
-        return Optional.of(new Reason(NOT_SCHEDULED, "No run of its pipeline was scheduled for " + time + "."))
-                .filter(any -> job.definition().hasParents());
+        return verdicts.stream()
+                .min(Comparator.comparingInt(reason -> List.of(WAITING, SCHEDULED, UNKNOWN, NOT_REACHED, NOT_SCHEDULED)
+                        .indexOf(reason.state())));
+    }
+
+    /** Its miss counts even if it was made up, since that happened without a chain run. */
+    private Reason ofRoot(Job root, Window window) {
+        List<Reason> all = explain(root, window);
+        return all.stream()
+                .filter(each -> Set.of(SUSPENDED, MISSED, SKIPPED).contains(each.state()))
+                .findFirst()
+                .orElse(all.get(0));
+    }
+
+    /** What the fate of an ancestor means for the job. */
+    private Reason below(Job job, JobName above, Reason its, Instant at) {
+        String time = times.format(job, at);
+        String name = facts.name(above);
+        Reason own = switch (its.state()) {
+            case NOT_SCHEDULED -> new Reason(NOT_SCHEDULED, "No run of its pipeline was scheduled for " + time + ".");
+            case SCHEDULED -> new Reason(SCHEDULED, "It follows the run of " + name + " for " + time + ".");
+            case QUEUED, WAITING -> new Reason(WAITING, StepReason.PARENTS, "Waiting for " + name + ".");
+            case QUARANTINED, RETIRED, DISABLED, EXPIRED, SUSPENDED, MISSED, SKIPPED, EXCLUDED ->
+                new Reason(
+                        NOT_REACHED,
+                        "parent-not-run",
+                        "Not reached for " + time + ": " + name + " has no run at that time."
+                                + (facts.isVisible(above) ? " " + its.message() : ""));
+            default -> unknown(job, at, true);
+        };
+        return own.with("jobs", facts.visible(List.of(above)));
     }
 
     private Optional<Reason> ofFutureStop(Job job, Instant at) {
         return at.isAfter(facts.now())
                 ? outcomes.ofQuarantine(job)
+                        .or(() -> schedules.whyNotDue(job, at))
                         .or(() -> presentSuspension(job, at).map(its -> outcomes.ofSuspension(job, its)))
                 : Optional.empty();
     }
@@ -266,8 +299,8 @@ final class InstantExplainer {
                         .filter(any -> at.isBefore(facts.now()))
                         .orElseGet(() -> new Reason(
                                 SCHEDULED,
-                                "The run will start at " + times.format(job, at.plus(Jitter.delay(job.definition())))
-                                        + ".")));
+                                "The run is scheduled to start at "
+                                        + times.format(job, at.plus(Jitter.delay(job.definition()))) + ".")));
     }
 
     private Optional<Suspension> presentSuspension(Job job, Instant at) {

@@ -8,7 +8,9 @@ import io.dkron.core.engine.WorkFault;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Join;
 import io.dkron.core.job.RecentGroup;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.schedule.WorkCalendar;
@@ -53,6 +55,16 @@ record JobFacts(
 
     List<JobName> parents(JobName name) {
         return jobs.apply(name).map(job -> job.definition().parents()).orElse(List.of());
+    }
+
+    /** Those without which it cannot run: none if any one of several starts it. */
+    List<JobName> requiredParents(JobName name) {
+        return jobs.apply(name).filter(JobFacts::hasAlternatives).isPresent() ? List.of() : parents(name);
+    }
+
+    static boolean hasAlternatives(Job job) {
+        return job.definition().get(JobFields.JOIN) == Join.ANY
+                && job.definition().parents().size() > 1;
     }
 
     Timetable timetable(Job job) {

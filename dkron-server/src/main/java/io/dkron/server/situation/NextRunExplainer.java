@@ -31,7 +31,7 @@ final class NextRunExplainer {
         outcomes = new OutcomeExplainer(facts, times);
         inactive = new AncestorFold<>(
                 facts,
-                facts::parents,
+                facts::requiredParents,
                 job -> stop(job).filter(any -> facts.isVisible(job.name())).map(any -> job),
                 (nearest, other) -> nearest);
     }
@@ -96,7 +96,11 @@ final class NextRunExplainer {
         JobDefinition definition = job.definition();
         boolean hook = definition.isSet(JobFields.HOOK);
         if (definition.hasParents()) {
-            return "It runs after " + facts.names(definition.parents())
+            return "It runs after " + (JobFacts.hasAlternatives(job) ? "any of " : "")
+                    + facts.names(definition.parents())
+                    + (definition.needs().stream().allMatch(need -> need.on().isMetBySuccess())
+                            ? ""
+                            : ", if its conditions are met")
                     + (hook ? ", and when its webhook is called" : "")
                     + inactive.above(job.name())
                             .map(above -> ", but " + above.name() + " is "

@@ -89,8 +89,8 @@ record OutcomeExplainer(JobFacts facts, TimeFormatter times) {
         return reason.withAdvice(
                 job.definition().hasParents()
                         ? "To make it up, rerun or backfill the missing parent for that time."
-                        : "To make it up: dkron job backfill " + Phrases.argument(job.name()) + " --from "
-                                + miss.first() + " --to " + miss.last() + " --only missed");
+                        : "To make it up, with any dependent jobs: dkron job backfill " + Phrases.argument(job.name())
+                                + " --from " + miss.first() + " --to " + miss.last() + " --only missed --chain");
     }
 
     static String cause(MissedFirings.Reason reason) {

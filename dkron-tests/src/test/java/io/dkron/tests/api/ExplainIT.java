@@ -127,6 +127,8 @@ class ExplainIT {
         runPipeline("{'at':'2024-03-02T00:00:00Z'}");
         assertThat(message("why-load-mine", "2024-03-02T00:00:00Z")).contains("succeeded");
         assertThat(state("why-load-mine")).isEqualTo("not_reached");
+        assertThat(explain("why-secret", "?at=2024-03-02T00:00:00Z").findValues("resumable"))
+                .isEmpty();
 
         send("POST", "chain-runs/" + id + "/resume", "");
         await().atMost(TIMEOUT)
@@ -204,7 +206,7 @@ class ExplainIT {
         assertThat(message("why-daily", "2090-12-25T02:00:00Z"))
                 .isEqualTo("No run for 2090-12-25 02:00:30 UTC: calendar why excludes it.");
         assertThat(message("why-daily", "2090-12-26T02:00:00Z"))
-                .isEqualTo("The run will start at 2090-12-26 02:00:30 UTC.");
+                .isEqualTo("The run is scheduled to start at 2090-12-26 02:00:30 UTC.");
         send("POST", "jobs/why-daily/toggle", "");
         assertThat(message("why-daily", "2090-12-26T02:00:00Z")).endsWith("the job is disabled.");
         assertThat(message("why-daily", "0001-01-01T00:00:01Z")).contains("did not exist");
@@ -212,5 +214,23 @@ class ExplainIT {
         Stream.of("jobs/why-daily/explain?at=yesterday", "jobs/why-daily/explain?upcoming=101", "jobs?situation=odd")
                 .forEach(path ->
                         assertThat(as(admin, "GET", path, "").status()).as(path).isEqualTo(400));
+    }
+
+    @Test
+    void aFutureInstantDependsOnEveryRequiredAncestor() {
+        String at = "2090-01-01T00:00:00Z";
+        String yearly = "'schedule':'@yearly','timezone':'UTC'";
+        save("why-on", "true", yearly);
+        save("why-off", "true", yearly + ",'disabled':true");
+        save("why-all", "true", "'needs':[{'job':'why-on'},{'job':'why-off'}]");
+        save("why-any", "true", "'needs':[{'job':'why-off'},{'job':'why-on'}],'join':'any'");
+        save("why-last", "true", "'parent_job':'why-any'");
+        assertThat(message("why-all", at)).startsWith("Not reached").contains("why-off");
+        assertThat(message("why-last", at)).startsWith("It follows the run of why-on");
+        assertThat(explain("why-any", "").path("next_message").asText())
+                .contains("any of")
+                .doesNotContain("but");
+        suspend("'jobs':'why-any','reason':'move'");
+        assertThat(message("why-last", at)).startsWith("Not reached").contains("why-any");
     }
 }

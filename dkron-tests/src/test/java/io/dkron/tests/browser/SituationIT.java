@@ -373,9 +373,16 @@ class SituationIT {
         assertThat(at("nightly", NIGHT.plusSeconds(3_600))).startsWith("not_scheduled");
         assertThat(dkron("job", "explain", "nightly", "--at", THEN.substring(0, 10)))
                 .contains("Missed 3 runs");
+        String advice = server.api()
+                .get("/v1/jobs/nightly/explain?at=" + NIGHT)
+                .json()
+                .at("/reasons/0/advice")
+                .asText();
+        assertThat(advice).endsWith("--only missed --chain");
         assertThat(at("nightly", night(-400))).startsWith("unknown: The job did not exist");
         assertThat(at("after-nightly", NIGHT))
-                .startsWith("not_reached: Not reached for " + THEN + ": nightly has no run. Missed 3 runs");
+                .startsWith(
+                        "not_reached: Not reached for " + THEN + ": nightly has no run at that time. Missed 3 runs");
         assertThat(at("after-nightly", NIGHT.plusSeconds(3_600))).startsWith("not_scheduled");
     }
 
