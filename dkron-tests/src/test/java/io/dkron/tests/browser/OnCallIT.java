@@ -68,7 +68,7 @@ class OnCallIT {
 
     @Test
     void theOverviewAndRunsCountTheSameMissedRuns() {
-        Locator total = visitor.open("/ui/").at(".legend a:has-text('missed')");
+        Locator total = visitor.open("/ui/").at(".legend a[href*='/runs']:has-text('missed')");
         String count = total.locator(".figure").textContent();
         total.click();
         assertThat(visitor.at(".missed-notice")).hasText(count + " runs were missed in this period.");
