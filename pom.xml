@@ -78,9 +78,11 @@
         <version.jgroups>5.5.7.Final</version.jgroups>
         <version.jgroups-raft>1.1.4.Final</version.jgroups-raft>
         <version.jackson>2.23.1</version.jackson>
+        <version.jackson3>3.1.8</version.jackson3>
         <version.jetcd>0.8.7</version.jetcd>
         <version.jakarta>10.0.0</version.jakarta>
         <version.jollyday>2.19.0</version.jollyday>
+        <version.jsonb>3.0.0</version.jsonb>
         <version.kafka>4.4.0</version.kafka>
         <version.keycloak>26.7.3</version.keycloak>
         <version.lettuce>7.7.0.RELEASE</version.lettuce>

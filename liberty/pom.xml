@@ -101,12 +101,16 @@
                                 <copy todir="${dist.server}">
                                     <fileset dir="${project.basedir}/.." includes="server.xml,https.xml,https-clients.xml,microprofile.xml"/>
                                 </copy>
-                                <!-- Unpacked, so that the launcher shares its libraries and nothing is unpacked at a start. -->
+                                <!-- Unpacked, so that nothing is unpacked at a start. -->
                                 <delete dir="${app}"/>
                                 <unzip src="${ear}" dest="${app}"/>
+                                <!-- The launcher puts them on the class path. In the application, Liberty would search each at every start. -->
+                                <move todir="${dist.dir}/lib" preservelastmodified="true">
+                                    <fileset dir="${app}/lib" excludes="dkron-ejb-*,microprofile-health-*"/>
+                                </move>
                                 <checksum algorithm="SHA-256" totalproperty="build.sum">
                                     <fileset file="${ear}"/>
-                                    <fileset dir="${dist.dir}/lib"/>
+                                    <fileset dir="${dist.dir}/lib" includes="dkron-cli-*.jar,picocli-*.jar,cron-utils-*.jar"/>
                                 </checksum>
                                 <echo file="${dist.server}/build.id" message="${build.sum}${line.separator}"/>
                                 <chmod file="${dist.dir}/bin/dkron" perm="755"/>

@@ -30,6 +30,7 @@ import io.dkron.server.service.Readiness;
 import io.dkron.server.service.RecordService;
 import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.StoreService;
+import io.dkron.server.service.TaskService;
 import io.dkron.server.service.WorkerService;
 import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -64,6 +65,11 @@ public class Producers {
     @Produces
     HookReceiver hooks() {
         return node.server().hooks();
+    }
+
+    @Produces
+    TaskService tasks() {
+        return node.server().tasks();
     }
 
     @Produces

@@ -3,14 +3,11 @@ package io.dkron.raft;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.Keys;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -22,45 +19,41 @@ final class BatchCodec {
     private static final int FORM = 1;
     private static final int COMMITTED = 0;
     private static final int REFUSED = 1;
-    private static final int USUAL_KEYS = 96; // bytes of a write beside its value
 
     private BatchCodec() {}
 
     /** @throws IllegalArgumentException if a store would not accept a key */
     static byte[] write(Batch batch) {
-        int about = batch.writes().values().stream()
-                .mapToInt(value -> USUAL_KEYS + (value.isPresent() ? value.get().length : 0))
-                .sum();
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(about);
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(FORM);
-            number(out, batch.expected().size());
-            for (Map.Entry<String, Long> expected : batch.expected().entrySet()) {
-                key(out, expected.getKey());
-                number(out, expected.getValue());
-            }
-            number(out, batch.writes().size());
-            for (Map.Entry<String, Optional<byte[]>> write : batch.writes().entrySet()) {
-                key(out, write.getKey());
-                byte[] value = write.getValue().orElse(null);
-                number(out, value == null ? 0 : value.length + 1L);
-                if (value != null) {
-                    out.write(value);
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // of memory
+        // Measured first, so that the values are copied only once.
+        long size = 1L + sizeOf(batch.expected().size()) + sizeOf(batch.writes().size());
+        for (Map.Entry<String, Long> expected : batch.expected().entrySet()) {
+            size += sizeOf(expected.getKey()) + sizeOf(expected.getValue());
         }
-        return bytes.toByteArray();
+        for (Map.Entry<String, Optional<byte[]>> write : batch.writes().entrySet()) {
+            byte[] value = write.getValue().orElse(null);
+            size += sizeOf(write.getKey()) + (value == null ? 1L : sizeOf(value.length + 1L) + value.length);
+        }
+        ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size)).put((byte) FORM);
+        number(out, batch.expected().size());
+        batch.expected().forEach((key, version) -> number(key(out, key), version));
+        number(out, batch.writes().size());
+        batch.writes().forEach((key, value) -> {
+            number(key(out, key), value.isPresent() ? value.get().length + 1L : 0);
+            if (value.isPresent()) {
+                out.put(value.get());
+            }
+        });
+        return out.array();
     }
 
     /** @throws IllegalStateException if this version cannot read the bytes */
     static Batch read(byte[] bytes, int offset, int length) {
         Batch batch = new Batch();
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes, offset, length))) {
-            int form = in.readUnsignedByte();
+        ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
+        try {
+            int form = Byte.toUnsignedInt(in.get());
             if (form != FORM) {
-                throw new IOException("unknown format " + form);
+                throw new IllegalArgumentException("unknown format " + form);
             }
             for (long i = number(in); i > 0; i--) {
                 String key = text(in);
@@ -76,82 +69,95 @@ final class BatchCodec {
                 }
             }
             return batch;
-        } catch (IOException e) {
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            String reason = Objects.requireNonNullElse(e.getMessage(), "cut short");
             throw new IllegalStateException(
-                    "a log entry cannot be read; another version may have written it: " + e.getMessage(), e);
+                    "a log entry cannot be read; another version may have written it: " + reason, e);
         }
     }
 
     /** @throws IllegalArgumentException if the batch was not applied */
     static byte[] result(CommitResult result) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(16);
-        try (DataOutputStream out = new DataOutputStream(bytes)) {
-            if (result instanceof CommitResult.Committed committed) {
-                out.writeByte(COMMITTED);
-                number(out, committed.version());
-            } else if (result instanceof CommitResult.Refused refused) {
-                out.writeByte(REFUSED);
-                key(out, refused.key());
-                number(out, refused.actual());
-            } else {
-                throw new IllegalArgumentException("not the result of an applied batch: " + result);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // of memory
+        if (result instanceof CommitResult.Committed committed) {
+            ByteBuffer out = ByteBuffer.allocate(1 + sizeOf(committed.version()));
+            return number(out.put((byte) COMMITTED), committed.version()).array();
         }
-        return bytes.toByteArray();
+        if (result instanceof CommitResult.Refused refused) {
+            ByteBuffer out = ByteBuffer.allocate(1 + sizeOf(refused.key()) + sizeOf(refused.actual()));
+            return number(key(out.put((byte) REFUSED), refused.key()), refused.actual())
+                    .array();
+        }
+        throw new IllegalArgumentException("not the result of an applied batch: " + result);
     }
 
     static CommitResult result(byte[] bytes) {
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-            if (in.readByte() == COMMITTED) {
-                return new CommitResult.Committed(number(in));
-            }
-            String key = text(in);
-            return new CommitResult.Refused(key, number(in));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // of memory
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        if (in.get() == COMMITTED) {
+            return new CommitResult.Committed(number(in));
         }
+        String key = text(in);
+        return new CommitResult.Refused(key, number(in));
     }
 
-    private static void key(DataOutputStream out, String key) throws IOException {
+    private static int sizeOf(String key) {
         Keys.check(key);
-        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-        number(out, bytes.length);
-        out.write(bytes);
-    }
-
-    private static String text(DataInputStream in) throws IOException {
-        return new String(exactly(in, number(in)), StandardCharsets.UTF_8);
-    }
-
-    private static byte[] exactly(DataInputStream in, long length) throws IOException {
-        if (length < 0 || length > in.available()) {
-            throw new IOException("cut short");
+        int length = key.length();
+        for (int i = 0; i < key.length(); i++) {
+            if (key.charAt(i) > 0x7f) {
+                length = key.getBytes(StandardCharsets.UTF_8).length;
+                break;
+            }
         }
-        byte[] bytes = new byte[(int) length];
-        in.readFully(bytes);
+        return sizeOf(length) + length;
+    }
+
+    private static int sizeOf(long number) {
+        return Math.max(1, (Long.SIZE - Long.numberOfLeadingZeros(number) + 6) / 7);
+    }
+
+    private static ByteBuffer key(ByteBuffer out, String key) {
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        return number(out, bytes.length).put(bytes);
+    }
+
+    private static String text(ByteBuffer in) {
+        int length = available(in, number(in));
+        String text = new String(in.array(), in.position(), length, StandardCharsets.UTF_8);
+        in.position(in.position() + length);
+        return text;
+    }
+
+    private static byte[] exactly(ByteBuffer in, long length) {
+        byte[] bytes = new byte[available(in, length)];
+        in.get(bytes);
         return bytes;
     }
 
-    private static void number(DataOutputStream out, long value) throws IOException {
-        long rest = value;
-        while ((rest & ~0x7fL) != 0) {
-            out.writeByte((int) (rest & 0x7f | 0x80));
-            rest >>>= 7;
+    private static int available(ByteBuffer in, long length) {
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
         }
-        out.writeByte((int) rest);
+        return (int) length;
     }
 
-    private static long number(DataInputStream in) throws IOException {
+    private static ByteBuffer number(ByteBuffer out, long value) {
+        long rest = value;
+        while ((rest & ~0x7fL) != 0) {
+            out.put((byte) (rest & 0x7f | 0x80));
+            rest >>>= 7;
+        }
+        return out.put((byte) rest);
+    }
+
+    private static long number(ByteBuffer in) {
         long value = 0;
         for (int shift = 0; shift < 64; shift += 7) {
-            int part = in.readUnsignedByte();
+            int part = in.get();
             value |= (long) (part & 0x7f) << shift;
             if ((part & 0x80) == 0) {
                 return value;
             }
         }
-        throw new IOException("a number has too many bytes");
+        throw new IllegalArgumentException("a number has too many bytes");
     }
 }

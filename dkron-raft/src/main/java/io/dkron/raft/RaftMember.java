@@ -304,7 +304,7 @@ final class RaftMember implements AutoCloseable {
 
     /** Appends a command to the log, see {@link GroupRaft#propose}. */
     CompletableFuture<byte[]> submit(byte[] command) {
-        return raft.propose(command);
+        return raft.proposeBlocking(command);
     }
 
     /** Completes once all earlier commits are applied here. Only the leader can do this. */

@@ -8,8 +8,10 @@ import io.dkron.core.store.Page;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -53,6 +55,11 @@ public final class ReplicatedStore implements Store {
     @Override
     public Optional<Entry> get(String key) {
         return copy().store().get(key);
+    }
+
+    @Override
+    public List<Entry> getAll(Set<String> keys) {
+        return copy().store().getAll(keys);
     }
 
     @Override

@@ -304,7 +304,9 @@ final class ServerLifecycle {
             maintenance.orElseThrow().lead(now);
         }
         rememberAddresses(now);
-        Maintenance.bound(now, serverState.machine().orElseThrow().store());
+        LocalStore store = serverState.machine().orElseThrow().store();
+        Maintenance.bound(now, store);
+        store.checkpoint();
     }
 
     /** Decides what this server does after its member stopped by itself. */

@@ -17,6 +17,7 @@ import io.dkron.core.history.ChangeRepository;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.store.ExecutionRepository;
 import io.dkron.core.store.Layout;
+import io.dkron.core.store.Store;
 import io.dkron.server.leader.ChainRunCleanup;
 import io.dkron.server.leader.Dispatcher;
 import io.dkron.server.leader.Election;
@@ -41,6 +42,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -123,10 +125,19 @@ final class LeaderComponents {
         history = new HistoryCleanup(
                 new ChangeRepository(guard, layout.keys()), settings, this::leads, parts.workers(), clock, loop::tell);
         perform(performers, layout.executions(guard), outputs);
+        performers.on(Effect.ReadRecords.class, read -> read(read, guard));
     }
 
     ChannelTester channelTester() {
         return notifier.tester();
+    }
+
+    private void read(Effect.ReadRecords read, Store store) {
+        try {
+            parts.workers().execute(() -> loop.tell(read.from(store)));
+        } catch (RejectedExecutionException e) {
+            loop.tell(read.failed("the node stops"));
+        }
     }
 
     private void perform(Performers performers, ExecutionRepository stored, NodeOutputs outputs) {

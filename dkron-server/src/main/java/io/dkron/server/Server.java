@@ -29,6 +29,7 @@ import io.dkron.server.leader.OutputCleanup;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.JobMetrics;
 import io.dkron.server.metrics.ServerMetrics;
+import io.dkron.server.metrics.TaskMetrics;
 import io.dkron.server.notify.ChannelTester;
 import io.dkron.server.notify.Heartbeat;
 import io.dkron.server.rpc.DirectRoute;
@@ -62,6 +63,8 @@ import io.dkron.server.service.ReportingService;
 import io.dkron.server.service.SettlingRoute;
 import io.dkron.server.service.StallWatch;
 import io.dkron.server.service.StoreService;
+import io.dkron.server.service.TaskBacklogReader;
+import io.dkron.server.service.TaskService;
 import io.dkron.server.service.WorkerOutputs;
 import io.dkron.server.service.WorkerService;
 import io.dkron.server.situation.SituationService;
@@ -91,6 +94,7 @@ public final class Server {
     private static final Duration BEAT_LOOK = Duration.ofMillis(500);
     private static final Duration MEMORY_EACH = Duration.ofSeconds(10);
     private static final Duration LOOK_EACH = Duration.ofMillis(100);
+    private static final Duration QUIET_LOOK_EACH = Duration.ofMillis(500);
     private static final Duration ENGINE_STUCK = Duration.ofSeconds(10);
     private static final Duration ENGINE_GONE = Duration.ofSeconds(30);
     private static final Duration ANSWER_FIRST = Duration.ofMillis(300);
@@ -114,6 +118,7 @@ public final class Server {
     private final SituationService situations;
     private final HookReceiver hooks;
     private final BackfillService backfills;
+    private final TaskService tasks;
     private final ReportingService reports;
     private final Restores restores;
     private final BackupComponents backups;
@@ -130,6 +135,7 @@ public final class Server {
     private final StallWatch stalls = new StallWatch(System::nanoTime);
     private final Deadlines deadlines;
     private final CaughtUp caughtUp;
+    private volatile Duration pauseOfChecks = LOOK_EACH;
     private volatile int killed;
     private volatile boolean leaving;
 
@@ -205,6 +211,7 @@ public final class Server {
         jobs = new JobService(copy.model(), route);
         records = new RecordService(copy.records(), route);
         backfills = new BackfillService(copy.records(), guard, layout.keys(), route);
+        tasks = new TaskService(copy.records(), guard, layout.keys(), route);
         hooks = new HookReceiver(
                 jobs,
                 copy.secrets(),
@@ -257,8 +264,21 @@ public final class Server {
                 parts.answers(),
                 parts.limits());
         metrics.add(queue::writeMetrics);
+        TaskBacklogReader backlogs =
+                new TaskBacklogReader(tasks, () -> guard.trouble().isEmpty(), clocks.engine());
+        metrics.tasks(
+                () -> new TaskMetrics(backlogs.backlogs(1), clocks.engine().instant()));
         situations = new SituationService(
-                jobs, records, queue, placement, executions, store.history(), copy.chainRuns(), clocks.engine());
+                jobs,
+                records,
+                queue,
+                placement,
+                executions,
+                store.history(),
+                backfills,
+                backlogs,
+                copy.chainRuns(),
+                clocks.engine());
     }
 
     /**
@@ -303,8 +323,10 @@ public final class Server {
         List<Runnable> checks = List.of(
                 new RepeatedTask("copy", caughtUp),
                 new RepeatedTask("live output", follower),
-                new RepeatedTask("polls", direct::watchLeader));
-        every("checks", LOOK_EACH, () -> checks.forEach(Runnable::run), () -> {});
+                new RepeatedTask("polls", direct::watchLeader),
+                new RepeatedTask("pace", () -> pauseOfChecks = nextPauseOfChecks()));
+        PacedTask paced = new PacedTask(parts.later(), () -> checks.forEach(Runnable::run), () -> pauseOfChecks);
+        life.start("checks", paced::start, paced::stop);
         every(
                 "kept logs",
                 OutputCleanup.EACH,
@@ -325,6 +347,17 @@ public final class Server {
         life.start("runs", () -> {}, this::stopAgent);
         life.running();
         parts.agent().telemetry().start(() -> metrics.collect(job -> true));
+    }
+
+    /** A single server that leads has no other leader to notice, so it checks often only while output is watched. */
+    private Duration nextPauseOfChecks() {
+        boolean quiet = caughtUp.trouble().isEmpty()
+                && copy.outputs().watched().isEmpty()
+                && parts.cluster().peers().all().stream()
+                                .filter(peer -> peer.member().server())
+                                .count()
+                        <= 1;
+        return quiet ? QUIET_LOOK_EACH : LOOK_EACH;
     }
 
     /** Repeats the work while the server runs. @param end called after the last time */
@@ -375,6 +408,10 @@ public final class Server {
 
     public HookReceiver hooks() {
         return hooks;
+    }
+
+    public TaskService tasks() {
+        return tasks;
     }
 
     public BackfillService backfills() {

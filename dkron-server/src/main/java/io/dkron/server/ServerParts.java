@@ -82,6 +82,7 @@ public record ServerParts(
         SortedMap<String, String> attributes = new TreeMap<>(RpcSecurity.attributes(settings));
         attributes.put(
                 Peer.EXECUTORS, agent.executors().keySet().stream().sorted().collect(Collectors.joining(",")));
+        attributes.put(Peer.TASKS, "yes");
         attributes.put(Peer.FEATURES, FeatureSet.SUPPORTED.text());
         attributes.put(Peer.JOBS_HEAP, Long.toString(Heap.forJobs()));
         return new Peer(member, identity.starts(), Optional.empty(), attributes);

@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 
 /** The body of the request that creates a run's container. It asks for no privilege, device or namespace of the host. */
 final class ContainerDescription {
+    /** In the container's root, which is never a volume: so no other container sees it, and it ends with this one. */
+    static final String PAYLOAD_FILE = "dkron-payload.json";
 
     private final RunContext context;
     private final ContainerConfig config;
@@ -58,6 +60,9 @@ final class ContainerDescription {
         Map<String, String> variables =
                 new LinkedHashMap<>(context.order().variables().environment());
         context.traceParent().ifPresent(span -> variables.put("TRACEPARENT", span));
+        if (context.order().variables().isTask()) {
+            variables.put(RunVariables.PAYLOAD, "/" + PAYLOAD_FILE);
+        }
         if (hasInit()) {
             variables.putAll(ContainerCommand.INIT_VARIABLES);
         }

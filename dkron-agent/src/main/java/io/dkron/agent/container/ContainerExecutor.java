@@ -2,6 +2,7 @@ package io.dkron.agent.container;
 
 import io.dkron.agent.process.DaemonThreads;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.ConfigKey;
@@ -57,6 +58,11 @@ public final class ContainerExecutor implements Executor, AutoCloseable {
     @Override
     public String name() {
         return ContainerConfig.EXECUTOR;
+    }
+
+    @Override
+    public boolean takesPayload(RunOrder order) {
+        return true;
     }
 
     @Override

@@ -224,6 +224,10 @@ final class ContainerStarter {
             return;
         }
         host.mounts().verify(sources); // only now: a rival may have ended a moment ago
+        Optional<byte[]> payload = context.order().variables().payloadFile();
+        if (payload.isPresent()) { // not in create(): the node may have ended right after that request
+            engine.putFile(container.id(), ContainerDescription.PAYLOAD_FILE, payload.get());
+        }
         record.startRequested(true);
         try {
             engine.start(container.id());

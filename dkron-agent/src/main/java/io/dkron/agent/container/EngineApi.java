@@ -195,7 +195,7 @@ final class EngineApi {
 
     void create(String name, Map<String, Object> description) throws EngineException {
         EngineCall request = request("POST", "/containers/create?name=" + name, timeout);
-        request.json(Json.write(description));
+        request.body("application/json", Json.write(description));
         transport.send(request, (head, body) -> head);
     }
 
@@ -235,6 +235,13 @@ final class EngineApi {
                         "/containers/" + id + "/archive?path=" + encoded(path),
                         (head, body) -> TarReader.firstFile(body, limit))
                 .flatMap(found -> found);
+    }
+
+    /** Writes or replaces a file in the root of a container, which need not have started. */
+    void putFile(String id, String name, byte[] content) throws EngineException {
+        EngineCall request = request("PUT", "/containers/" + id + "/archive?path=" + encoded("/"), timeout);
+        request.body("application/x-tar", TarWriter.singleFile(name, content));
+        transport.send(request, (head, body) -> head);
     }
 
     /** Removes it with its anonymous volumes, and kills it first if it runs. Does nothing if it is gone. */

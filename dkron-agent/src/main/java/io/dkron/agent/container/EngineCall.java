@@ -48,8 +48,8 @@ final class EngineCall implements AutoCloseable {
         request.setHeader(name, value);
     }
 
-    void json(byte[] body) {
-        request.setHeader("Content-Type", "application/json");
+    void body(String type, byte[] body) {
+        request.setHeader("Content-Type", type);
         request.setHeader("Content-Length", Integer.toString(body.length));
         request.setEntity(new ByteArrayEntity(body, null));
     }

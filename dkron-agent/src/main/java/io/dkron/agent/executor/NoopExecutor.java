@@ -1,6 +1,7 @@
 package io.dkron.agent.executor;
 
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunOrder;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.Executor;
 import io.dkron.core.executor.Run;
@@ -22,6 +23,11 @@ public final class NoopExecutor implements Executor {
     @Override
     public String name() {
         return "noop";
+    }
+
+    @Override
+    public boolean takesPayload(RunOrder order) {
+        return true;
     }
 
     @Override

@@ -56,11 +56,15 @@ final class OrderScript {
     }
 
     String of(ShellCommand command) throws IOException {
-        return of(command, List.of());
+        return of(command, List.of(), false);
     }
 
-    /** @param wrapped see {@link SecretScript} @throws IOException if this machine's {@code env} cannot set them */
-    String of(ShellCommand command, List<String> wrapped) throws IOException {
+    /**
+     * @param wrapped see {@link SecretScript}
+     * @param task whether the run has the file {@code payload}
+     * @throws IOException if this machine's {@code env} cannot set the variables
+     */
+    String of(ShellCommand command, List<String> wrapped, boolean task) throws IOException {
         StringBuilder script = new StringBuilder(512)
                 .append("IFS= read -r _dk_me </proc/self/stat\n")
                 .append("echo \"$_dk_me\" >>\"$_dk_d/claim\" || exit 125\n")
@@ -72,6 +76,12 @@ final class OrderScript {
             // process.
             script.append("exec 8<\"$_dk_d/result\"\n")
                     .append("export " + RunVariables.RESULT + "=\"/proc/${_dk_me%% *}/fd/8\"\n");
+        }
+        if (task && command.user().isPresent()) { // likewise; not 9, which scripts take for flock
+            script.append("exec 7<\"$_dk_d/payload\"\n")
+                    .append("export " + RunVariables.PAYLOAD + "=\"/proc/${_dk_me%% *}/fd/7\"\n");
+        } else if (task) {
+            script.append("export " + RunVariables.PAYLOAD + "=\"$_dk_d/payload\"\n");
         }
         String env = variables(command, wrapped, script);
         script.append("exec 4>&-").append(env).append(' ').append(quote(setsid.toString()));

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 
 /**
  * The files by which a node and a run's supervisor communicate, in the run's directory: {@code order}, what to execute;
- * {@code input}; {@code claim}, which only the one that starts the run can create; {@code status}, how it ended,
+ * {@code input}; {@code payload}, of a task; {@code claim}, which only the one that starts the run can create; {@code status}, how it ended,
  * preallocated; {@code pipe}, if the output has to go through one, and {@code copier}, the pid of its reader;
  * {@code stop}, once the node has signalled the run;
  * {@code result}, which the process creates unless it runs as another user. They outlive both.
@@ -82,8 +82,14 @@ final class RunFiles {
      * start the run meanwhile: either none knows of it yet, or the caller holds the claim.
      *
      * @param opensOutput whether the output has to go through a pipe for the command's sake
+     * @param taskPayload empty if the run is no task
      */
-    void prepare(ShellCommand command, boolean opensOutput, OrderScript script, SecretScript secret)
+    void prepare(
+            ShellCommand command,
+            boolean opensOutput,
+            OrderScript script,
+            SecretScript secret,
+            Optional<byte[]> taskPayload)
             throws IOException {
         boolean piped = opensOutput || secret.isPresent();
         if (secret.isPresent()) {
@@ -96,6 +102,9 @@ final class RunFiles {
         if (command.payload().isPresent()) {
             writeForUser("input", command.payload().get(), command.user());
         }
+        if (taskPayload.isPresent()) {
+            writeForUser("payload", taskPayload.get(), command.user());
+        }
         if (command.user().isPresent()) {
             writeForUser("result", new byte[0], command.user());
         }
@@ -106,7 +115,8 @@ final class RunFiles {
             SystemPrograms.mkfifo(pipe, "622"); // the job may run as any user; others cannot get into the directory
         }
         PrivateFiles.write(
-                directory.resolve("order"), script.of(command, secret.wrapped()).getBytes(StandardCharsets.UTF_8));
+                directory.resolve("order"),
+                script.of(command, secret.wrapped(), taskPayload.isPresent()).getBytes(StandardCharsets.UTF_8));
     }
 
     /** What the supervisor reads from its pipe: secrets, which stand in no file, then the directory. */

@@ -49,6 +49,11 @@ public final class ShellExecutor implements Executor, AutoCloseable {
     }
 
     @Override
+    public boolean takesPayload(RunOrder order) {
+        return true;
+    }
+
+    @Override
     public List<ConfigKey> keys() {
         return List.of(
                 new ConfigKey("command", true, false, "What to run."),
@@ -88,7 +93,12 @@ public final class ShellExecutor implements Executor, AutoCloseable {
             ScriptInspection inspection = scripts.read(command.text(), command.scripts());
             ShellRun run = run(context, files, command, inspection.windows());
             SecretScript secrets = SecretScript.of(context.order());
-            files.prepare(command, inspection.opensOutput(), shells.orderScript(), secrets);
+            files.prepare(
+                    command,
+                    inspection.opensOutput(),
+                    shells.orderScript(),
+                    secrets,
+                    context.order().variables().payloadFile());
             if (claimed) {
                 files.unclaim();
             }

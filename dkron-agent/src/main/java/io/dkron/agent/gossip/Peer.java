@@ -37,6 +37,8 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     public static final String FEATURES = "features";
     /** Attribute of a server: the bytes that it has for jobs. Older versions lack it. */
     public static final String JOBS_HEAP = "jobs-heap";
+    /** Attribute of a node that runs tasks. Not a tag, since users can give an older node any tag. */
+    public static final String TASKS = "tasks";
 
     /** Attribute of a node whose RPC port speaks TLS; older versions lack it, and also nodes without key or certificate. */
     public static final String RPC_TLS = "rpc-tls";
@@ -83,7 +85,8 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
      * for one that was not heard of since this node started, {@code left} only for one that left for good.
      */
     public Member outlook() {
-        Member known = member.withExecutors(executors()).withJobsHeap(jobsHeap());
+        Member known =
+                member.withExecutors(executors()).withJobsHeap(jobsHeap()).withTasks(attributes.containsKey(TASKS));
         if (attributes.containsKey(UNHEARD)) {
             return known.in(MemberStatus.NONE);
         }

@@ -12,26 +12,31 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The node's memory across restarts. A method that changes something returns after the change is on the disk; callers
- * hand over many changes at once, which cost one force together. Safe for many threads. Results are in the file, not in
- * memory.
+ * The node's memory across restarts. A method that changes something returns after the change is on the disk, except {@link #forget}; callers
+ * hand over many changes at once, which cost one force together. Safe for many threads. Results are in the file; only a few small ones
+ * wait in memory for their first report.
  *
  * <p>A run is <em>open</em> from its acceptance to its result, <em>unreported</em> until the result is acknowledged,
  * then a tombstone for 24 hours.
  */
 public final class Journal implements AutoCloseable {
     private static final Logger LOG = System.getLogger(Journal.class.getName());
+    private static final int MAX_FRESH_RESULTS = 1_000;
+    private static final int MAX_FRESH_BYTES = 1 << 10; // of each
 
     private final Path path;
     private final InstantSource clock;
     private final JournalDirectory directory;
     private final JournalState state = new JournalState();
+    private final Map<RunKey, RunReport> freshResults = new HashMap<>();
 
     private Journal(Path path, InstantSource clock) throws IOException {
         this.path = path;
@@ -122,11 +127,13 @@ public final class Journal implements AutoCloseable {
     /** Writes down results of open runs; those of other runs are left out. */
     public synchronized void finish(List<RunReport> reports) {
         List<AcceptedRun> ended = new ArrayList<>();
+        List<RunReport> results = new ArrayList<>();
         List<byte[]> records = new ArrayList<>();
         for (RunReport report : reports) {
             AcceptedRun run = state.open().get(report.key());
             if (run != null) {
                 ended.add(run);
+                results.add(report);
                 records.add(JournalRecords.ended(run, report));
             }
         }
@@ -134,11 +141,18 @@ public final class Journal implements AutoCloseable {
         for (int i = 0; i < ended.size(); i++) {
             state.ended(ended.get(i), offsets.get(i));
         }
+        for (RunReport report : results) {
+            if (freshResults.size() < MAX_FRESH_RESULTS
+                    && report.size() + report.error().length() <= MAX_FRESH_BYTES) {
+                freshResults.put(report.key(), report);
+            }
+        }
         compactWhenLarge();
     }
 
     /**
-     * Forgets results that were acknowledged; their keys stay as tombstones. Unknown keys are ignored.
+     * Forgets results that were acknowledged; their keys stay as tombstones. Unknown keys are ignored. This is
+     * not forced: after a power failure the results are reported again, which changes nothing (protocol P19).
      *
      * @return the runs that were forgotten: their files may be deleted
      */
@@ -155,8 +169,9 @@ public final class Journal implements AutoCloseable {
                 records.add(JournalRecords.over(print, now.toEpochMilli(), Optional.of(key)));
             });
         }
-        directory.append(records);
+        directory.append(records, false);
         gone.forEach(run -> state.acknowledged(run.order().key()));
+        keys.forEach(freshResults::remove);
         prints.forEach(print -> state.over().add(print, now));
         state.over().expire(now);
         compactWhenLarge();
@@ -203,6 +218,10 @@ public final class Journal implements AutoCloseable {
         JournalState.Unreported result = state.unreported().get(key);
         if (result == null) {
             return Optional.empty();
+        }
+        RunReport fresh = freshResults.remove(key);
+        if (fresh != null) {
+            return Optional.of(fresh);
         }
         try {
             return Optional.of(JournalRecords.report(directory.read(result.offset())));

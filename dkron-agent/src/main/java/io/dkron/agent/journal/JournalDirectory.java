@@ -79,18 +79,23 @@ final class JournalDirectory implements AutoCloseable {
      * @throws JournalException when that failed; nothing is written then
      */
     List<Long> append(List<byte[]> records) {
+        return append(records, true);
+    }
+
+    /** @param force false if a power failure may lose the records until the next ones are forced */
+    List<Long> append(List<byte[]> records, boolean force) {
         if (records.isEmpty()) {
             return List.of();
         }
         try {
             try {
-                return file.append(records);
+                return file.append(records, force);
             } catch (IOException e) {
                 if (!Files.deleteIfExists(path.resolve("reserve"))) {
                     throw e;
                 }
                 LOG.log(Level.WARNING, "journal reserve used, the disk is full directory={0}", path);
-                return file.append(records);
+                return file.append(records, force);
             }
         } catch (IOException e) {
             throw new JournalException("journal " + path + ": cannot be written: " + e.getMessage(), e);

@@ -140,6 +140,11 @@ final class JournalFile implements AutoCloseable {
      * @return the offset of each record
      */
     List<Long> append(List<byte[]> records) throws IOException {
+        return append(records, true);
+    }
+
+    /** @param force false if a power failure may lose the records until the next group is forced */
+    List<Long> append(List<byte[]> records, boolean force) throws IOException {
         int bytes = 0;
         for (byte[] record : records) {
             bytes = Math.addExact(bytes, HEAD + record.length);
@@ -162,8 +167,10 @@ final class JournalFile implements AutoCloseable {
             for (long at = end; buffer.hasRemaining(); ) {
                 at += channel.write(buffer, at);
             }
-            channel.force(false);
-            forceName();
+            if (force) {
+                channel.force(false);
+                forceName();
+            }
         } catch (IOException e) {
             takeBack(e);
             throw e;

@@ -70,23 +70,32 @@ final class JournalRecords {
 
     /**
      * Older versions stop reading before the variables. If the run needs them, those versions find a deadline that has passed:
-     * they follow its process, but do not start it.
+     * they follow its process, but do not start it. The same holds for versions that stop before the payload of a task.
      */
     static byte[] accepted(AcceptedRun run) {
         RunOrder order = run.order();
         return record(keeps(run) ? ACCEPTED_KEEPING : ACCEPTED, out -> {
             write(out, order.variables().required() ? with(run, order.until(Instant.EPOCH)) : run);
             if (!order.variables().equals(RunVariables.NONE)) {
-                ValueCodec.write(out, order.deadline());
+                ValueCodec.write(out, order.variables().isTask() ? Instant.EPOCH : order.deadline());
                 ValueCodec.write(out, order.variables());
+            }
+            if (order.variables().isTask()) {
+                ValueCodec.write(out, order.deadline());
+                ValueCodec.text(out, order.variables().payload());
             }
         });
     }
 
     private static AcceptedRun withVariables(AcceptedRun run, DataInputStream in) throws IOException {
-        return in.available() > 0
-                ? with(run, run.order().until(ValueCodec.instant(in)).with(ValueCodec.variables(in)))
-                : run;
+        RunOrder order = run.order();
+        if (in.available() > 0) {
+            order = order.until(ValueCodec.instant(in)).with(ValueCodec.variables(in));
+        }
+        if (in.available() > 0) {
+            order = order.until(ValueCodec.instant(in)).with(order.variables().withPayload(ValueCodec.text(in)));
+        }
+        return with(run, order);
     }
 
     private static AcceptedRun with(AcceptedRun run, RunOrder order) {
@@ -124,7 +133,7 @@ final class JournalRecords {
     }
 
     private static byte[] record(byte kind, Body body) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(kind == OVER ? 192 : 768);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.writeByte(kind);
             body.write(out);

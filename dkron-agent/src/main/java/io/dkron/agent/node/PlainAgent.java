@@ -137,6 +137,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
         TreeMap<String, String> attributes = new TreeMap<>(RpcSecurity.attributes(settings));
         attributes.put(
                 Peer.EXECUTORS, String.join(",", node.plugins().executors().keySet()));
+        attributes.put(Peer.TASKS, "yes");
         return new Peer(member, identity.starts(), Optional.empty(), attributes);
     }
 

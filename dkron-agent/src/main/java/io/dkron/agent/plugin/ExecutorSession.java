@@ -104,7 +104,7 @@ final class ExecutorSession implements PluginSupervisor.Session {
         RunOrder order = run.context().order();
         ExecuteRequest request = ExecuteRequest.newBuilder()
                 .setJobName(order.job().value())
-                .putAllConfig(order.config())
+                .putAllConfig(ProgramExecutor.config(order))
                 .putAllVariables(order.variables().environment())
                 .setStatusServer(id)
                 .build();

@@ -38,6 +38,9 @@ public final class Messages {
     /** Likewise, where a run needs its variables. It precedes the suffix for secrets. */
     private static final String WITH_VARIABLES = " with run variables (this node needs a newer version)";
 
+    /** Likewise, for a task. It precedes both. */
+    private static final String WITH_TASK = " with a task (this node needs a newer version)";
+
     private Messages() {}
 
     public static io.dkron.agent.rpc.proto.Fence of(Fence fence) {
@@ -92,8 +95,11 @@ public final class Messages {
                 .upstream()
                 .forEach((job, result) -> message.putUpstream(
                         job, Values.newBuilder().putAllValues(result).build()));
+        if (variables.isTask()) {
+            message.setExecutor(order.executor() + WITH_TASK).setPayload(variables.payload());
+        }
         if (variables.required()) {
-            message.setExecutor(order.executor() + WITH_VARIABLES);
+            message.setExecutor(message.getExecutor() + WITH_VARIABLES);
         }
         if (!order.secrets().isNone()) {
             message.setExecutor(message.getExecutor() + WITH_SECRETS)
@@ -104,7 +110,7 @@ public final class Messages {
     }
 
     private static String executor(Order message) {
-        return without(WITH_VARIABLES, without(WITH_SECRETS, message.getExecutor()));
+        return without(WITH_TASK, without(WITH_VARIABLES, without(WITH_SECRETS, message.getExecutor())));
     }
 
     private static String without(String suffix, String name) {
@@ -118,7 +124,8 @@ public final class Messages {
                 new TreeMap<>(message.getVariablesMap()),
                 new TreeMap<>(message.getParamsMap()),
                 upstream,
-                message.getExecutor().contains(WITH_VARIABLES));
+                message.getExecutor().contains(WITH_VARIABLES),
+                message.getPayload());
     }
 
     private static LogLimits limits(io.dkron.agent.rpc.proto.LogLimits message) {

@@ -123,6 +123,12 @@ final class ActiveRuns {
                 fail(run, Reason.NOT_STARTED, missing(order));
             } else if (!journal.isCurrent(fence)) {
                 fail(run, Reason.NOT_STARTED, "never started: its leader was replaced");
+            } else if (!order.variables().payload().isEmpty() && !executor.get().takesPayload(order)) {
+                fail(
+                        run,
+                        Reason.NOT_STARTED,
+                        "never started: the task has a payload, which the plug-in " + order.executor()
+                                + " does not take; use parameters, or payloadKey if it is a program");
             } else {
                 Optional<String> missing = SecretUse.missing(
                         order.executor(), run.accepted().order().config(), order.secrets());

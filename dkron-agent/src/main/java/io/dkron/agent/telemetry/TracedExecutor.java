@@ -38,6 +38,11 @@ public final class TracedExecutor implements Executor, AutoCloseable {
     }
 
     @Override
+    public boolean takesPayload(RunOrder order) {
+        return executor.takesPayload(order);
+    }
+
+    @Override
     public List<ConfigKey> keys() {
         return executor.keys();
     }

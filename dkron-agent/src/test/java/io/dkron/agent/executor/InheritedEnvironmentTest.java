@@ -29,6 +29,7 @@ class InheritedEnvironmentTest {
     void aNodeThatAJobStartedDoesNotPassOnTheVariablesOfThatRun() {
         Map<String, String> environment = new HashMap<>(
                 Map.of("DKRON_PARAM_LIMIT", "5", "DKRON_FROM_A_ROWS", "1", "DKRON_RESULT", "/r", "DKRON_ADDR", "a"));
+        environment.putAll(Map.of("DKRON_TASK_KEY", "k", "DKRON_TASK_ID", "1", "DKRON_PAYLOAD", "/p"));
         new InheritedEnvironment(Optional.empty(), "").apply(environment);
         assertThat(environment.keySet())
                 .filteredOn(name -> name.startsWith("DKRON_"))

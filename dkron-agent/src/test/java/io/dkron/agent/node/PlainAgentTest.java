@@ -165,6 +165,14 @@ class PlainAgentTest {
     }
 
     @Test
+    void itAnnouncesThatItRunsTasks() {
+        Peer peer = server.named("a1").orElseThrow();
+
+        assertThat(peer.outlook().runsTasks()).isTrue();
+        assertThat(peer.with(Map.of()).outlook().runsTasks()).isFalse();
+    }
+
+    @Test
     void othersSeeItsTagsAndAReloadChangesThem() {
         assertThat(known().tags()).containsEntry("role", "web").containsEntry("dkron_server", "false");
         assertThat(server.named("a1").orElseThrow().attribute(Peer.EXECUTORS).orElseThrow())

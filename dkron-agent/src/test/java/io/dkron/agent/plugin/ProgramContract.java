@@ -4,14 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dkron.agent.run.TestNode;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.executor.Executor;
 import io.dkron.core.executor.Run;
 import io.dkron.core.executor.RunResult;
 import io.dkron.core.processor.ProcessorContext;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -97,6 +100,20 @@ abstract class ProgramContract {
             await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(cancelled));
         }
         await().atMost(Duration.ofMinutes(1)).until(() -> !second.isAlive());
+    }
+
+    @Test
+    void aProgramGetsThePayloadOfATaskInTheKeyThatItsJobNames() throws IOException {
+        try (Plugins plugins = with("executor-v2")) {
+            Executor program = plugins.executors().get("v2");
+            RunOrder order = TestNode.task(trial("payloadKey", "say").order(), "{\"n\":17}");
+            TrialRun task = new TrialRun(order, folder, workers, new ByteArrayOutputStream());
+
+            assertThat(program.takesPayload(trial("say", "hi").order())).isFalse();
+            assertThat(program.takesPayload(order)).isTrue();
+            assertThat(end(program.start(task)).error()).isEmpty();
+            assertThat(task.printed().toString(UTF_8)).endsWith("trial {\"n\":17}");
+        }
     }
 
     @Test

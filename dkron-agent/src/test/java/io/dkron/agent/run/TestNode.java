@@ -9,9 +9,11 @@ import io.dkron.core.cluster.Fence;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.RunVariables;
 import io.dkron.core.executor.Executor;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.SecretValues;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +33,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /** A journal, a runner and the shell executor on a directory. */
 public final class TestNode implements AutoCloseable {
     public static final Fence FENCE = new Fence("c1", 7);
+    /** JSON that a shell, a template or another character set would change. */
+    public static final String PAYLOAD = "{\"a\": \"é € ' $(echo ran) `echo ran` \\n ${secret:x} ${param:v}\"}\n";
+
+    public static final String TASK_KEY = "order-17._:@=+~";
     private static final AtomicLong NUMBERS = new AtomicLong(System.nanoTime());
 
     public final Journal journal;
@@ -105,6 +111,17 @@ public final class TestNode implements AutoCloseable {
         List<String> config = new ArrayList<>(List.of("command", command));
         config.addAll(List.of(more));
         return order("shell", config.toArray(String[]::new));
+    }
+
+    /** The order as that of a task, with the secret {@code x} and the parameter {@code v}. */
+    public static RunOrder task(RunOrder order, String payload) {
+        return order.with(new SecretValues(Map.of("x", "whsec_c2lnbmluZy1rZXktb2YtdGhlLXRlc3Rz"), ""))
+                .with(new RunVariables(
+                        new TreeMap<>(Map.of(RunVariables.TASK_KEY, TASK_KEY, RunVariables.TASK_ID, "0a1b")),
+                        new TreeMap<>(Map.of("v", "value")),
+                        new TreeMap<>(),
+                        true,
+                        payload));
     }
 
     public List<RunAnswer> accept(RunOrder... orders) {

@@ -1,11 +1,9 @@
 package io.dkron.core.access;
 
 import io.dkron.core.json.Json;
-import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.StoreException;
-import java.io.ByteArrayOutputStream;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
@@ -23,8 +21,7 @@ public final class AccountRecords {
     public static final Codec<Account> JSON = new Codec<>() {
         @Override
         public byte[] write(Account account) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-            try (JsonOut json = Json.writer(bytes)) {
+            return Json.render(json -> {
                 json.startObject().text("kind", account.kind().text()).text("name", account.name());
                 json.name("grants").startArray();
                 account.grants().forEach(grant -> json.text(grant.toString()));
@@ -38,8 +35,7 @@ public final class AccountRecords {
                                 json.text("owner_kind", owner.kind().text()).text("owner", owner.name()));
                 account.lastUsed().ifPresent(hour -> json.text("last_used", hour.toString()));
                 json.endObject();
-            }
-            return bytes.toByteArray();
+            });
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.dkron.core.access;
 
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.WorkerTarget;
 import java.util.List;
 import java.util.Objects;
 
@@ -45,6 +46,11 @@ public record Caller(String name, List<Grant> grants) {
         return grants.stream()
                 .anyMatch(grant ->
                         grant.role().covers(Role.WORK) && (grant.unlimited() || Glob.matches(grant.scope(), app)));
+    }
+
+    /** An application may schedule, read and cancel the tasks of its own methods. */
+    public boolean worksOn(JobDefinition job) {
+        return WorkerTarget.of(job).filter(target -> mayWork(target.app())).isPresent();
     }
 
     /** The grants with which this caller may save the job: they cover it, and it has the tags that they require. */

@@ -1,6 +1,7 @@
 package io.dkron.core.access;
 
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /**
  * Who asks for a change, and from where; recorded with it.
@@ -16,6 +17,7 @@ public record Origin(String caller, String login, String address, String client)
     public static final String ANONYMOUS = "anonymous";
 
     private static final int LONGEST = 200;
+    private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}]");
 
     public Origin {
         caller = caller.isEmpty() ? ANONYMOUS : caller;
@@ -31,7 +33,7 @@ public record Origin(String caller, String login, String address, String client)
 
     /** Clients choose this text freely. */
     private static String line(String text) {
-        String clean = text.replaceAll("[\\p{Cc}\\p{Cf}]", " ").strip();
+        String clean = INVISIBLE.matcher(text).replaceAll(" ").strip();
         return clean.length() <= LONGEST ? clean : clean.substring(0, LONGEST);
     }
 }

@@ -6,6 +6,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.text.Digests;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -157,6 +158,13 @@ public record Backfill(
         return plan.instants().stream()
                 .limit(cursor.stopped().isPresent() ? cursor.next() : total)
                 .filter(at -> !failed.contains(at));
+    }
+
+    /** The instants of its plan that it has run with success. */
+    public Stream<Instant> succeeded(BackfillPlan plan) {
+        Set<Instant> others = new HashSet<>(cursor.failed());
+        others.addAll(cursor.open());
+        return plan.instants().stream().limit(cursor.next()).filter(at -> !others.contains(at));
     }
 
     private Backfill with(Cursor moved) {

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,26 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
                         request.only() == BackfillRequest.Only.MISSED
                                 ? earlier.stream().flatMap(this::covered)
                                 : Stream.empty()));
+    }
+
+    /** The failed instants of this backfill that a later one with the same settings has run with success. */
+    public List<Instant> madeUp(Backfill backfill) {
+        Set<Instant> left = new HashSet<>(backfill.cursor().failed());
+        earlier.stream()
+                .filter(other -> !left.isEmpty() && repeats(other, backfill))
+                .limit(Backfill.MAX_FAILURES) // each costs a read of the store
+                .forEach(later -> plans.apply(later.id()).stream()
+                        .flatMap(later::succeeded)
+                        .forEach(left::remove));
+        return backfill.cursor().failed().stream()
+                .filter(at -> !left.contains(at))
+                .toList();
+    }
+
+    private static boolean repeats(Backfill later, Backfill first) {
+        return later.createdAt().isAfter(first.createdAt())
+                && later.request().chain() == first.request().chain()
+                && later.params().entrySet().containsAll(first.params().entrySet());
     }
 
     private Stream<Instant> covered(Backfill backfill) {

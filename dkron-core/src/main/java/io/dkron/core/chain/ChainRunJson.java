@@ -10,7 +10,6 @@ import io.dkron.core.json.JsonNumber;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
-import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -242,12 +241,10 @@ public final class ChainRunJson {
     }
 
     private static byte[] object(Consumer<JsonOut> fields) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(256);
-        try (JsonOut json = Json.writer(out)) {
+        return Json.render(json -> {
             fields.accept(json.startObject());
             json.endObject();
-        }
-        return out.toByteArray();
+        });
     }
 
     private static <T> T read(Map<String, Object> object, Function<JsonFields, T> reader) {

@@ -3,15 +3,14 @@ package io.dkron.core.cluster;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.json.Json;
-import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.StoreException;
-import java.io.ByteArrayOutputStream;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The stored form of the leader record.
@@ -25,12 +24,27 @@ public final class LeaderRecords {
     private static final FeatureSet EARLY_FEATURES = FeatureSet.of(
             Arrays.stream(Feature.values()).filter(Feature::predatesRecord).toList());
 
+    /** Several listeners read the record of each commit, so the last one is kept. */
+    private record Decoded(byte[] bytes, LeaderRecord record) {}
+
     /** Pure, safe for use by many threads. Ignores unknown fields, so that later versions can add some. */
     public static final Codec<LeaderRecord> JSON = new Codec<>() {
+        private volatile Optional<Decoded> last = Optional.empty();
+
+        @Override
+        public LeaderRecord read(byte[] bytes) {
+            Optional<Decoded> known = last;
+            if (known.isPresent() && Arrays.equals(known.get().bytes(), bytes)) {
+                return known.get().record();
+            }
+            LeaderRecord record = decode(bytes);
+            last = Optional.of(new Decoded(bytes.clone(), record));
+            return record;
+        }
+
         @Override
         public byte[] write(LeaderRecord record) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-            try (JsonOut json = Json.writer(bytes)) {
+            return Json.render(json -> {
                 json.startObject()
                         .text("cluster", record.clusterId())
                         .number("term", record.term())
@@ -46,12 +60,10 @@ public final class LeaderRecords {
                     json.text("features", record.features().text());
                 }
                 json.endObject();
-            }
-            return bytes.toByteArray();
+            });
         }
 
-        @Override
-        public LeaderRecord read(byte[] bytes) {
+        private LeaderRecord decode(byte[] bytes) {
             try {
                 Map<String, Object> fields = Json.readObject(bytes);
                 return new LeaderRecord(

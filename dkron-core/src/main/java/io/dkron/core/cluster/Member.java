@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
  * @param journalId id of the agent's journal, new after each start (protocol P11)
  * @param executors names of those that it announces; empty if they are not known
  * @param jobsHeap bytes that a server has for jobs; 0 if that is not known
+ * @param runsTasks whether it announces that it hands payloads to runs, which older versions cannot
  */
 public record Member(
         String id,
@@ -32,7 +33,8 @@ public record Member(
         MemberStatus status,
         String journalId,
         Set<String> executors,
-        long jobsHeap) {
+        long jobsHeap,
+        boolean runsTasks) {
     /** Has the value {@code false} on a node with {@code run-jobs: false}; other nodes lack it. */
     public static final String RUN_JOBS_TAG = "dkron_run_jobs";
 
@@ -44,7 +46,7 @@ public record Member(
     /** Has the value {@code true} on a node with {@code container-socket}; other nodes lack it. */
     public static final String CONTAINERS_TAG = "dkron_containers";
 
-    /** A member whose executors and heap are not known. */
+    /** A member whose executors and heap are not known, and that runs no tasks. */
     public Member(
             String id,
             String name,
@@ -55,7 +57,7 @@ public record Member(
             SortedMap<String, String> tags,
             MemberStatus status,
             String journalId) {
-        this(id, name, address, port, rpcPort, server, tags, status, journalId, Set.of(), 0);
+        this(id, name, address, port, rpcPort, server, tags, status, journalId, Set.of(), 0, false);
     }
 
     public Member {
@@ -111,21 +113,30 @@ public record Member(
 
     /** This member with another status. */
     public Member in(MemberStatus other) {
-        return new Member(id, name, address, port, rpcPort, server, tags, other, journalId, executors, jobsHeap);
+        return new Member(
+                id, name, address, port, rpcPort, server, tags, other, journalId, executors, jobsHeap, runsTasks);
     }
 
     /** This member with other tags. */
     public Member withTags(SortedMap<String, String> other) {
-        return new Member(id, name, address, port, rpcPort, server, other, status, journalId, executors, jobsHeap);
+        return new Member(
+                id, name, address, port, rpcPort, server, other, status, journalId, executors, jobsHeap, runsTasks);
     }
 
     /** This member with the executors that it announces. */
     public Member withExecutors(Set<String> names) {
-        return new Member(id, name, address, port, rpcPort, server, tags, status, journalId, names, jobsHeap);
+        return new Member(
+                id, name, address, port, rpcPort, server, tags, status, journalId, names, jobsHeap, runsTasks);
     }
 
     /** This member with the bytes for jobs that it announces. */
     public Member withJobsHeap(long bytes) {
-        return new Member(id, name, address, port, rpcPort, server, tags, status, journalId, executors, bytes);
+        return new Member(
+                id, name, address, port, rpcPort, server, tags, status, journalId, executors, bytes, runsTasks);
+    }
+
+    /** This member with what it announces about tasks. */
+    public Member withTasks(boolean runs) {
+        return new Member(id, name, address, port, rpcPort, server, tags, status, journalId, executors, jobsHeap, runs);
     }
 }

@@ -12,6 +12,7 @@ import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.task.TaskJson;
 import io.dkron.core.worker.WorkerRequest;
 import java.util.HashMap;
 import java.util.List;
@@ -176,6 +177,18 @@ public final class CommandTypes {
                             stop -> Map.of("job", stop.job().value(), "id", stop.id()),
                             (now, request, in) -> new Event.StopBackfill(
                                     now, request, new JobName(Json.text(in, "job")), Json.text(in, "id"))),
+            repeatable(Event.ChangeTasks.class) // a task's record knows the requests that changed it
+                    .needs(Role.RUN)
+                    .forJob(Event.ChangeTasks::job)
+                    .dependsOn(change -> Stream.empty())
+                    .sentAs(
+                            "change-tasks",
+                            change -> Map.of("job", change.job().value(), "wanted", TaskJson.json(change.wanted())),
+                            (now, request, in) -> new Event.ChangeTasks(
+                                    now,
+                                    request,
+                                    new JobName(Json.text(in, "job")),
+                                    TaskJson.request(Json.object(in.get("wanted"))))),
             repeatable(Event.Note.class).dependsOn(note -> Stream.empty()).sentInOwnMessage(),
             repeatable(Event.Work.class)
                     .needs(work -> work.work().kind() == WorkerRequest.Kind.DESCRIBE ? Role.READ : Role.WORK)

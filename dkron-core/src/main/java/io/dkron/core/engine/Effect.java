@@ -11,13 +11,21 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.store.Batch;
+import io.dkron.core.store.Entry;
+import io.dkron.core.store.Page;
+import io.dkron.core.store.Store;
+import io.dkron.core.store.StoreException;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -151,6 +159,34 @@ public sealed interface Effect {
         public ReadExecution {
             Objects.requireNonNull(job, "job");
             Objects.requireNonNull(id, "id");
+        }
+    }
+
+    /**
+     * Read these records, off the engine's thread; then send {@link Event.RecordsRead} with the ticket.
+     *
+     * @param prefixes each with the most entries to list
+     */
+    record ReadRecords(long ticket, Set<String> keys, Map<String, Integer> prefixes) implements Effect {
+        public ReadRecords {
+            keys = Set.copyOf(keys);
+            prefixes = Map.copyOf(prefixes);
+        }
+
+        /** Performs it, and gives the event for the time of its arrival. */
+        public Function<Instant, Event> from(Store store) {
+            try {
+                List<Entry> found = store.getAll(keys);
+                Map<String, Page> pages = new HashMap<>();
+                prefixes.forEach((prefix, limit) -> pages.put(prefix, store.list(prefix, "", limit)));
+                return now -> new Event.RecordsRead(now, ticket, found, pages, Optional.empty());
+            } catch (StoreException e) {
+                return failed(String.valueOf(e.getMessage()));
+            }
+        }
+
+        public Function<Instant, Event> failed(String reason) {
+            return now -> new Event.RecordsRead(now, ticket, List.of(), Map.of(), Optional.of(reason));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.task.TaskVolume;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -19,6 +20,7 @@ import java.util.Objects;
  * @param batchBytes about how many bytes of values go into one commit
  * @param jobsHeap maximum memory for all jobs, in bytes, see {@link io.dkron.core.job.Footprint}
  * @param notices how people are notified of executions
+ * @param taskLimit what the store may hold of the tasks of all jobs, ended ones included
  */
 public record EngineSettings(
         String node,
@@ -33,7 +35,8 @@ public record EngineSettings(
         int batchWrites,
         int batchBytes,
         long jobsHeap,
-        NoticeRules notices) {
+        NoticeRules notices,
+        TaskVolume taskLimit) {
     public EngineSettings {
         Objects.requireNonNull(node, "node");
         Objects.requireNonNull(region, "region");
@@ -58,7 +61,8 @@ public record EngineSettings(
                 500,
                 4 << 20,
                 Long.MAX_VALUE,
-                NoticeRules.NONE);
+                NoticeRules.NONE,
+                new TaskVolume(10_000_000, 16L << 30));
     }
 
     /** These settings with another number of executions kept. */
@@ -76,7 +80,8 @@ public record EngineSettings(
                 batchWrites,
                 batchBytes,
                 jobsHeap,
-                notices);
+                notices,
+                taskLimit);
     }
 
     /** These settings with so much memory for jobs. */
@@ -94,7 +99,8 @@ public record EngineSettings(
                 batchWrites,
                 batchBytes,
                 heap,
-                notices);
+                notices,
+                taskLimit);
     }
 
     /** These settings with other rules for notifications. */
@@ -112,6 +118,7 @@ public record EngineSettings(
                 batchWrites,
                 batchBytes,
                 jobsHeap,
-                rules);
+                rules,
+                taskLimit);
     }
 }

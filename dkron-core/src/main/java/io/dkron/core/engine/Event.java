@@ -25,6 +25,9 @@ import io.dkron.core.kind.RecordChange;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.notification.DeliveryFailure;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.store.Entry;
+import io.dkron.core.store.Page;
+import io.dkron.core.task.TaskRequest;
 import io.dkron.core.worker.WorkerCall;
 import io.dkron.core.worker.WorkerRequest;
 import java.time.Instant;
@@ -293,6 +296,21 @@ public sealed interface Event {
         public ExecutionRead {
             Objects.requireNonNull(execution, "execution");
             Objects.requireNonNull(failure, "failure");
+        }
+    }
+
+    /**
+     * The answer to {@link Effect.ReadRecords}.
+     *
+     * @param found the entries of those keys that exist
+     * @param pages by prefix
+     * @param failure why the store could not be read; empty if it was read
+     */
+    record RecordsRead(Instant now, long ticket, List<Entry> found, Map<String, Page> pages, Optional<String> failure)
+            implements Event {
+        @Override
+        public String toString() {
+            return "RecordsRead[" + ticket + "]";
         }
     }
 
@@ -618,4 +636,20 @@ public sealed interface Event {
 
     /** Stop a backfill. Answered by {@link Outcome.BackfillStored}, or by {@link Outcome.ExecutionNotFound} if there is none. */
     record StopBackfill(Instant now, Request request, JobName job, String id) implements Command {}
+
+    /**
+     * Add, cancel or retry tasks of a job. Answered by {@link Outcome.Reply}, {@link Outcome.TasksRefused}, {@link
+     * Outcome.Invalid} or {@link Outcome.JobNotFound}.
+     */
+    record ChangeTasks(Instant now, Request request, JobName job, TaskRequest wanted) implements Command {
+        @Override
+        public Set<Feature> features() {
+            return Set.of(Feature.TASKS);
+        }
+
+        @Override
+        public String toString() {
+            return "ChangeTasks[" + job + ", request " + request.id() + "]";
+        }
+    }
 }

@@ -83,6 +83,16 @@ public sealed interface Outcome {
     /** The run would have to wait, but the queue has no room for it; nothing was recorded. */
     record QueueFull(JobName job, String reason) implements Outcome {}
 
+    /** Nothing was changed, because of a job's tasks. @param reason for a person */
+    record TasksRefused(Why why, String reason) implements Outcome {
+        /** The names travel between servers. */
+        public enum Why {
+            LIMIT,
+            CONFLICT,
+            NOT_FOUND
+        }
+    }
+
     /** The job is quarantined, so nothing was done (protocol P36). */
     record Quarantined(JobName job) implements Outcome {}
 

@@ -6,6 +6,7 @@ import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
@@ -102,7 +103,11 @@ public sealed interface RemainingWork {
             return new Execution(
                             new ExecutionId(group, target.node()),
                             job,
-                            new RunKey(uid, cause, target.node(), 1),
+                            new RunKey(
+                                    uid,
+                                    cause,
+                                    target.node(),
+                                    input.task().map(TaskInput::attempt).orElse(1)),
                             group,
                             trigger,
                             scheduledAt,

@@ -12,7 +12,6 @@ import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.StoreException;
-import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,13 +44,11 @@ public final class RemainingWorkJson {
     public static final Codec<List<RemainingWork>> CODEC = new Codec<>() {
         @Override
         public byte[] write(List<RemainingWork> remaining) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
-            try (JsonOut json = Json.writer(out)) {
+            return Json.render(json -> {
                 json.startArray();
                 remaining.forEach(t -> RemainingWorkJson.write(json, t));
                 json.endArray();
-            }
-            return out.toByteArray();
+            });
         }
 
         @Override

@@ -50,6 +50,11 @@ import io.dkron.core.secret.Secret;
 import io.dkron.core.secret.SecretRecords;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.Keys;
+import io.dkron.core.task.Task;
+import io.dkron.core.task.TaskIndexEntry;
+import io.dkron.core.task.TaskJson;
+import io.dkron.core.task.TaskPayload;
+import io.dkron.core.task.TaskTotals;
 import io.dkron.core.worker.DeploymentHistory;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -266,6 +271,38 @@ public final class StoredKinds {
                     Codec.of(plan -> Json.write(plan.json()), value -> BackfillPlan.read(Json.readObject(value))))
             .ifDamaged("its backfill is dropped")
             .readAtTakeover());
+
+    /** By {@link TaskNames#totals}. The other records of tasks are read on demand, since there can be millions. */
+    public static final StoredKind<TaskTotals> TASK_TOTALS =
+            register(StoredKind.of("task-totals", "_dkron/task-totals/", USER_DATA, TaskJson.TOTALS)
+                    .ifDamaged("the tasks of its job do not run")
+                    .readAtTakeover()
+                    .cached());
+
+    public static final StoredKind<Task> TASKS = register(
+            StoredKind.of("task", "_dkron/tasks/", USER_DATA, TaskJson.TASK).ifDamaged("this task does not run"));
+
+    /** Copies of the tasks that run, so that a result finds its task in memory. */
+    public static final StoredKind<Task> RUNNING_TASKS =
+            register(StoredKind.of("running-task", "_dkron/running-tasks/", USER_DATA, TaskJson.TASK)
+                    .ifDamaged("this task gets no outcome")
+                    .readAtTakeover());
+
+    public static final StoredKind<TaskPayload> TASK_PAYLOADS =
+            register(StoredKind.of("task-payload", "_dkron/task-payloads/", USER_DATA, TaskJson.PAYLOAD)
+                    .ifDamaged("its task fails"));
+
+    public static final StoredKind<TaskIndexEntry> TASK_INDEX =
+            register(StoredKind.of("task-index-entry", "_dkron/task-index/", USER_DATA, TaskJson.INDEX_ENTRY)
+                    .ifDamaged("its task is neither started nor listed"));
+
+    /** The sequence of the task whose turn it is. A partition without such a task has no record. */
+    public static final StoredKind<Long> TASK_PARTITIONS = register(StoredKind.<Long>of(
+                    "task-partition",
+                    "_dkron/task-partitions/",
+                    USER_DATA,
+                    Codec.of(holder -> TEXT.write(holder.toString()), value -> Long.valueOf(TEXT.read(value))))
+            .ifDamaged("two tasks of its partition may run at once"));
 
     /** An older leader ignores these, and meets the fault as it always did. So they need no feature. */
     public static final StoredKind<WorkFault> QUARANTINE = register(

@@ -28,6 +28,7 @@ public final class TimeKeeper {
      */
     public static final Duration FRESH = Duration.ofSeconds(10);
 
+    private static final Duration STEP_BACK = STEP.negated();
     private static final long SLEW = 10; // one part in ten
 
     private Instant engine;
@@ -56,10 +57,10 @@ public final class TimeKeeper {
         lastNanos = Math.max(lastNanos, nanos);
         engine = engine.plusNanos(passed);
         Duration off = Duration.between(engine, wall);
-        if (off.abs().compareTo(STEP) <= 0) {
+        if (!isStep(off)) {
             stepping = false;
             engine = engine.plusNanos(slewed(off.toNanos(), passed));
-        } else if (!stepping || off.minus(step).abs().compareTo(STEP) > 0) {
+        } else if (!stepping || isStep(off.minus(step))) {
             stepping = true;
             step = off;
             stepSinceNanos = nanos;
@@ -68,6 +69,11 @@ public final class TimeKeeper {
             engine = wall;
         }
         return engine;
+    }
+
+    /** Whether the difference is beyond {@link #STEP}. Asked for each event, and {@link Duration#abs} takes a BigDecimal. */
+    public static boolean isStep(Duration difference) {
+        return difference.compareTo(STEP) > 0 || difference.compareTo(STEP_BACK) < 0;
     }
 
     private static boolean adopts(Duration held, Collection<Duration> others) {

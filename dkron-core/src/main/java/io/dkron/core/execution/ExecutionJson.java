@@ -9,7 +9,6 @@ import io.dkron.core.json.Profile;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.time.Rfc3339;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -110,6 +109,7 @@ public final class ExecutionJson {
                     .text("state", e.state().text());
             terminationAndCallers(json, e);
             e.input().backfill().ifPresent(id -> json.text("backfill", id));
+            e.input().task().ifPresent(task -> json.text("task", task.key()));
             placement(json, e);
             e.notBefore().ifPresent(time -> json.time("not_before", time));
             WorkerClaim.of(e).ifPresent(claim -> json.text("worker", claim.worker()));
@@ -199,17 +199,12 @@ public final class ExecutionJson {
 
     /** As {@link #write(JsonOut, Execution, Profile, View, int)}, with the whole output. */
     public static byte[] write(Execution e, Profile profile, View view) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(512);
-        try (JsonOut json = Json.writer(out)) {
-            write(json, e, profile, view, -1);
-        }
-        return out.toByteArray();
+        return Json.render(json -> write(json, e, profile, view, -1));
     }
 
     /** The stored form. It begins with the fields of Dkron 1.x, in its format. */
     public static byte[] store(Execution e) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(512 + e.output().bytes().length * 4 / 3);
-        try (JsonOut json = Json.writer(out)) {
+        return Json.render(json -> {
             json.startObject()
                     .text("job_name", e.job().value())
                     .time("started_at", e.startedAt())
@@ -247,8 +242,7 @@ public final class ExecutionJson {
             }
             notifications(json, e);
             json.endObject();
-        }
-        return out.toByteArray();
+        });
     }
 
     /**

@@ -14,8 +14,21 @@ import java.util.stream.Collectors;
  * @param endedMillis never before its number, which stays in order when the clock is set back
  * @param failed and no retry of it succeeded
  */
-public record ExecutionSummary(
-        long number, String node, long group, long endedMillis, boolean failed, boolean backfill) {
+public record ExecutionSummary(long number, String node, long group, long endedMillis, boolean failed, Kind kind) {
+    /** Each kind has limits of its own. */
+    public enum Kind {
+        REGULAR,
+        BACKFILL,
+        TASK;
+
+        static Kind of(RunInput input) {
+            if (input.backfill().isPresent()) {
+                return BACKFILL;
+            }
+            return input.task().isPresent() ? TASK : REGULAR;
+        }
+    }
+
     private record Attempts(long group, String firstNode) {
         static Attempts of(Execution one) {
             return new Attempts(one.group(), one.origin());
@@ -47,13 +60,13 @@ public record ExecutionSummary(
                 execution.state() == ExecutionState.FAILED
                         && execution.replacement().isEmpty()
                         && !recovered,
-                execution.input().backfill().isPresent());
+                Kind.of(execution.input()));
     }
 
     /** Of a record that cannot be read. It is deleted in its turn. */
     public static ExecutionSummary unreadable(ExecutionId id) {
         return new ExecutionSummary(
-                id.number(), id.node(), id.number(), Nanos.instant(id.number()).toEpochMilli(), false, false);
+                id.number(), id.node(), id.number(), Nanos.instant(id.number()).toEpochMilli(), false, Kind.REGULAR);
     }
 
     public ExecutionId id() {

@@ -6,7 +6,6 @@ import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problems;
-import java.io.ByteArrayOutputStream;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -20,12 +19,10 @@ public final class PendingRunJson {
     private PendingRunJson() {}
 
     public static byte[] write(PendingRun run) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(256);
-        try (JsonOut json = Json.writer(out)) {
+        return Json.render(json -> {
             writeFields(json.startObject(), run);
             json.endObject();
-        }
-        return out.toByteArray();
+        });
     }
 
     /** Writes its fields into an open object. */

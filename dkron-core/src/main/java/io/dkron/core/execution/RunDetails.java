@@ -19,6 +19,8 @@ public record RunDetails(SortedMap<String, String> values) {
     public static final String LATE = "late";
     /** {@code false} if a method printed nothing, and its worker does not capture logs. */
     public static final String LOGS_CAPTURED = "logs_captured";
+    /** Whole seconds, at most a day, for which the receiver of a task's failed request asks for a pause. */
+    public static final String RETRY_AFTER = "retry_after";
     /** What a run does or waits for before its own work begins. Never stored. */
     public static final String PHASE = "phase";
 

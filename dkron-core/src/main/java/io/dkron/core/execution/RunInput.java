@@ -20,6 +20,7 @@ import java.util.TreeMap;
  * @param ticket set by the admission when the run starts, whatever it was before
  * @param zone of its date; empty if that is the zone of its job
  * @param rerun a caller chose its instant, by {@code at} or by a resume, so it may work for the past
+ * @param task the task that it is an attempt of
  */
 public record RunInput(
         Optional<Instant> at,
@@ -30,7 +31,8 @@ public record RunInput(
         SortedMap<String, SortedMap<String, String>> upstream,
         RunTicket ticket,
         Optional<ZoneId> zone,
-        boolean rerun) {
+        boolean rerun,
+        Optional<TaskInput> task) {
     public static final RunInput NONE = new RunInput(
             Optional.empty(),
             new TreeMap<>(),
@@ -40,7 +42,8 @@ public record RunInput(
             new TreeMap<>(),
             RunTicket.NONE,
             Optional.empty(),
-            false);
+            false,
+            Optional.empty());
 
     public RunInput {
         Objects.requireNonNull(at, "at");
@@ -62,39 +65,43 @@ public record RunInput(
     }
 
     public RunInput withAt(Instant value) {
-        return new RunInput(Optional.of(value), params, chain, alone, backfill, upstream, ticket, zone, rerun);
+        return new RunInput(Optional.of(value), params, chain, alone, backfill, upstream, ticket, zone, rerun, task);
     }
 
     public RunInput withParams(SortedMap<String, String> value) {
-        return new RunInput(at, value, chain, alone, backfill, upstream, ticket, zone, rerun);
+        return new RunInput(at, value, chain, alone, backfill, upstream, ticket, zone, rerun, task);
     }
 
     public RunInput withChain(String value) {
-        return new RunInput(at, params, value, alone, backfill, upstream, ticket, zone, rerun);
+        return new RunInput(at, params, value, alone, backfill, upstream, ticket, zone, rerun, task);
     }
 
     public RunInput withAlone(boolean value) {
-        return new RunInput(at, params, chain, value, backfill, upstream, ticket, zone, rerun);
+        return new RunInput(at, params, chain, value, backfill, upstream, ticket, zone, rerun, task);
     }
 
     public RunInput withBackfill(String value) {
-        return new RunInput(at, params, chain, alone, Optional.of(value), upstream, ticket, zone, rerun);
+        return new RunInput(at, params, chain, alone, Optional.of(value), upstream, ticket, zone, rerun, task);
     }
 
     public RunInput withUpstream(SortedMap<String, SortedMap<String, String>> value) {
-        return new RunInput(at, params, chain, alone, backfill, value, ticket, zone, rerun);
+        return new RunInput(at, params, chain, alone, backfill, value, ticket, zone, rerun, task);
     }
 
     public RunInput withTicket(RunTicket value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, value, zone, rerun);
+        return new RunInput(at, params, chain, alone, backfill, upstream, value, zone, rerun, task);
     }
 
     public RunInput withZone(ZoneId value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, Optional.of(value), rerun);
+        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, Optional.of(value), rerun, task);
     }
 
     public RunInput withRerun(boolean value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, value);
+        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, value, task);
+    }
+
+    public RunInput withTask(TaskInput value) {
+        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, rerun, Optional.of(value));
     }
 
     @Override

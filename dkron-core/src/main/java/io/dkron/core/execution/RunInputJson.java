@@ -6,7 +6,6 @@ import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.time.InputLimits;
-import java.io.ByteArrayOutputStream;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -20,8 +19,9 @@ import java.util.TreeMap;
 public final class RunInputJson {
     public static final String FIELD = "input";
 
-    private static final Set<String> FIELDS =
-            Set.of("at", "params", "chain", "alone", "backfill", "upstream", "pools", "queued_at", "zone", "rerun");
+    private static final Set<String> FIELDS = Set.of(
+            "at", "params", "chain", "alone", "backfill", "upstream", "pools", "queued_at", "zone", "rerun", "task");
+    private static final Set<String> TASK_FIELDS = Set.of("key", "sequence", "attempt", "payload");
 
     private RunInputJson() {}
 
@@ -71,17 +71,23 @@ public final class RunInputJson {
         if (input.rerun()) {
             json.bool("rerun", true);
         }
+        input.task()
+                .ifPresent(task -> json.name("task")
+                        .startObject()
+                        .text("key", task.key())
+                        .number("sequence", task.sequence())
+                        .number("attempt", task.attempt())
+                        .text("payload", task.payload())
+                        .endObject());
         json.endObject();
     }
 
     /** An object with this field alone. */
     public static byte[] write(RunInput input) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (JsonOut json = Json.writer(out)) {
+        return Json.render(json -> {
             write(json.startObject(), input);
             json.endObject();
-        }
-        return out.toByteArray();
+        });
     }
 
     /** @throws io.dkron.core.problem.InvalidInputException if {@link #write(RunInput)} did not write it */
@@ -105,7 +111,8 @@ public final class RunInputJson {
                         new TreeMap<>(in.textMaps("upstream")),
                         new RunTicket(pools(in, problems), in.time("queued_at")),
                         zone(in),
-                        in.bool("rerun", false)))
+                        in.bool("rerun", false),
+                        task(in, problems)))
                 .orElse(RunInput.NONE);
     }
 
@@ -116,6 +123,16 @@ public final class RunInputJson {
             object.keySet().forEach(pool -> pools.put(pool, (int) in.integer(pool, 1, Integer.MAX_VALUE, 1)));
         });
         return pools;
+    }
+
+    private static Optional<TaskInput> task(JsonFields input, Problems problems) {
+        return input.object("task")
+                .map(object -> new JsonFields(object, TASK_FIELDS, FIELD + ".task.", problems))
+                .map(in -> new TaskInput(
+                        in.text("key", ""),
+                        in.integer("sequence", 0, Long.MAX_VALUE, 0),
+                        (int) in.integer("attempt", 1, Integer.MAX_VALUE, 1),
+                        in.text("payload", "")));
     }
 
     /** A server with older time zone data must still read the record. */

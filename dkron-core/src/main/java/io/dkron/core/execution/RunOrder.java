@@ -99,7 +99,10 @@ public record RunOrder(
 
     /** This order with the secrets that it refers to. */
     public RunOrder with(SecretValues values) {
-        return new RunOrder(id, key, job, group, executor, config, timeout, deadline, journal, keep, values, variables);
+        return values.isNone() && secrets.isNone()
+                ? this
+                : new RunOrder(
+                        id, key, job, group, executor, config, timeout, deadline, journal, keep, values, variables);
     }
 
     /** This order with these variables. */
@@ -166,6 +169,13 @@ public record RunOrder(
         Objects.requireNonNull(secrets, "secrets");
         Objects.requireNonNull(variables, "variables");
         config = Collections.unmodifiableSortedMap(new TreeMap<>(config));
+    }
+
+    /** The payload of its task, if there is one and the job sets none of these keys, which hold a body of its own. */
+    public Optional<String> payloadInPlaceOf(String... keys) {
+        boolean own =
+                Stream.of(keys).anyMatch(name -> !config.getOrDefault(name, "").isBlank());
+        return own || variables.payload().isEmpty() ? Optional.empty() : Optional.of(variables.payload());
     }
 
     /** The shorter one of the job's timeout and the executor's; empty for no limit. */

@@ -2,12 +2,15 @@ package io.dkron.core.execution;
 
 import io.dkron.core.job.JobParameter;
 import io.dkron.core.job.UpstreamPrefix;
+import io.dkron.core.text.Digests;
 import io.dkron.core.time.Rfc3339;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,12 +27,14 @@ import java.util.regex.Pattern;
  * @param params a value for each parameter of the job, by the parameter's name
  * @param upstream results of the run's parents, by job name and key
  * @param required the run would be wrong without them, so an agent that does not know variables must not start it
+ * @param payload JSON; empty unless the run is an attempt of a task that has one
  */
 public record RunVariables(
         SortedMap<String, String> run,
         SortedMap<String, String> params,
         SortedMap<String, SortedMap<String, String>> upstream,
-        boolean required) {
+        boolean required,
+        String payload) {
     public static final RunVariables NONE = new RunVariables(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), false);
 
     public static final String SCHEDULED_AT = "DKRON_SCHEDULED_AT";
@@ -41,8 +46,27 @@ public record RunVariables(
     /** Names the file for the run's result. The executor sets it, since it knows how the process sees that file. */
     public static final String RESULT = "DKRON_RESULT";
 
+    /** Only the runs of tasks have it. */
+    public static final String TASK_KEY = "DKRON_TASK_KEY";
+
+    /** The same for all attempts of a task, and different for a later task with its key. Hexadecimal digits. */
+    public static final String TASK_ID = "DKRON_TASK_ID";
+
+    /** Names the file with a task's payload. The executor sets it, as it does {@value #RESULT}. */
+    public static final String PAYLOAD = "DKRON_PAYLOAD";
+
+    private static final List<String> TASK_NAMES = List.of(TASK_KEY, TASK_ID, PAYLOAD);
     private static final List<String> NAMES = List.of(SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT);
     private static final Pattern MENTION = Pattern.compile("\\b(?:" + String.join("|", NAMES) + ")\\b");
+
+    /** Without a payload. Plug-ins may be compiled against this constructor. */
+    public RunVariables(
+            SortedMap<String, String> run,
+            SortedMap<String, String> params,
+            SortedMap<String, SortedMap<String, String>> upstream,
+            boolean required) {
+        this(run, params, upstream, required, "");
+    }
 
     public RunVariables {
         run = RunInput.copyOf(run);
@@ -62,16 +86,57 @@ public record RunVariables(
         SortedMap<String, String> run = new TreeMap<>();
         run.put(SCHEDULED_AT, Rfc3339.format(at));
         run.put(SCHEDULED_DATE, execution.dateIn(zone).toString());
-        run.put(RUN_ID, Long.toString(execution.group()));
+        run.put(RUN_ID, runId(execution));
         run.put(ATTEMPT, Integer.toString(execution.attempt()));
         run.put(TRIGGER, execution.trigger().text());
         RunInput input = execution.input();
+        input.task().ifPresent(task -> {
+            run.put(TASK_ID, taskId(execution, task));
+            run.put(TASK_KEY, task.key());
+            run.put(ATTEMPT, Integer.toString(task.attempt()));
+        });
         boolean required = !params.isEmpty()
+                || input.task().isPresent()
                 || input.upstream().values().stream().anyMatch(result -> !result.isEmpty())
                 || input.backfill().isPresent()
                 || input.at().isPresent() && execution.key().isRequested()
                 || readsAny(config);
-        return new RunVariables(run, params, input.upstream(), required);
+        return new RunVariables(
+                run,
+                params,
+                input.upstream(),
+                required,
+                input.task().map(TaskInput::payload).orElse(""));
+    }
+
+    /** A decimal number that all attempts share. Those of a task are in different groups. */
+    public static String runId(Execution execution) {
+        return Long.toString(execution
+                .input()
+                .task()
+                .map(task -> HexFormat.fromHexDigitsToLong(taskId(execution, task), 0, 16) >>> 1)
+                .orElse(execution.group()));
+    }
+
+    /** With the key, since a restore can set the sequence back. */
+    private static String taskId(Execution execution, TaskInput task) {
+        String identity = execution.key().jobUid() + "/" + task.sequence() + "/" + task.key();
+        return Digests.hex(identity.getBytes(StandardCharsets.UTF_8), 16);
+    }
+
+    public boolean isTask() {
+        return run.containsKey(TASK_KEY);
+    }
+
+    public RunVariables withPayload(String json) {
+        return new RunVariables(run, params, upstream, required, json);
+    }
+
+    /** The content of the file {@value #PAYLOAD}, which is always JSON; empty if the run is no task. */
+    public Optional<byte[]> payloadFile() {
+        return isTask()
+                ? Optional.of((payload.isEmpty() ? "null" : payload).getBytes(StandardCharsets.UTF_8))
+                : Optional.empty();
     }
 
     /** Whether the command reads a variable that the job does not set itself. */
@@ -83,9 +148,10 @@ public record RunVariables(
                         .anyMatch(found -> !config.getOrDefault("env", "").contains(found.group()));
     }
 
-    /** The number of characters in its parameters and results, which can be many. */
+    /** The number of characters in its payload, parameters and results, which can be many. */
     public int size() {
-        return size(params)
+        return payload.length()
+                + size(params)
                 + upstream.values().stream().mapToInt(RunVariables::size).sum();
     }
 
@@ -97,7 +163,7 @@ public record RunVariables(
         return size;
     }
 
-    /** All variables of a process, except for {@value #RESULT}. */
+    /** All variables of a process, except for {@value #RESULT} and {@value #PAYLOAD}. */
     public SortedMap<String, String> environment() {
         SortedMap<String, String> all = new TreeMap<>(run);
         params.forEach((name, value) -> all.put(JobParameter.variable(name), value));
@@ -143,6 +209,7 @@ public record RunVariables(
     /** Whether runs get a variable of this name. Such a variable is no setting, and no run inherits it from its node. */
     public static boolean isVariable(String name) {
         return NAMES.contains(name)
+                || TASK_NAMES.contains(name)
                 || name.startsWith(JobParameter.VARIABLE_PREFIX)
                 || name.startsWith(UpstreamPrefix.COMMON) && name.indexOf('_', UpstreamPrefix.COMMON.length()) > 0;
     }

@@ -10,7 +10,8 @@ public enum Trigger {
     RETRY("retry"),
     CREATE("create"),
     BACKFILL("backfill"),
-    HOOK("hook");
+    HOOK("hook"),
+    TASK("task");
 
     private final String text;
 

@@ -1,5 +1,6 @@
 package io.dkron.core.executor;
 
+import io.dkron.core.execution.RunOrder;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +20,14 @@ public interface Executor {
      * is invalid, the run fails with the reason in its result; this method does not throw.
      */
     Run start(RunContext context);
+
+    /**
+     * Whether it passes on the payload of this task, from {@code order.variables()}. If not, a task that has one fails without
+     * being started.
+     */
+    default boolean takesPayload(RunOrder order) {
+        return false;
+    }
 
     /** Whether runs continue while the node is down, so that {@link #adopt} can find them. */
     default boolean outlivesNode() {

@@ -33,7 +33,9 @@ public enum Feature {
             "runs that wait for absent nodes and workers, and cancellations that settle lost runs or drop queued ones"),
     PIPELINE_PERIODS(
             "joins by period, overlap_scope, inherited parameters, and repeating a step or the failures of a backfill"),
-    HOOK_OPTIONS("dedupe, accept_skipped and conditions on headers in a webhook");
+    HOOK_OPTIONS("dedupe, accept_skipped and conditions on headers in a webhook"),
+    TASKS("tasks"),
+    WORKER_REFILLS("reports of workers that claim their next runs");
 
     private final String description;
 

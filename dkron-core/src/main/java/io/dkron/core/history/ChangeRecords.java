@@ -5,11 +5,10 @@ import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.json.Json;
-import io.dkron.core.json.JsonOut;
 import io.dkron.core.store.Entry;
+import io.dkron.core.store.KeyNumbers;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.UnreadableException;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
@@ -29,8 +28,7 @@ public final class ChangeRecords {
      * @param before the job's stored form; empty where the change has none, or where it is too large to keep
      */
     public static byte[] write(Change change, Optional<byte[]> before) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(1024);
-        try (JsonOut json = Json.writer(bytes)) {
+        return Json.render(json -> {
             json.startObject()
                     .text("at", change.at().toString())
                     .text("caller", change.origin().caller())
@@ -42,8 +40,7 @@ public final class ChangeRecords {
                     .number("revision", change.revision());
             before.ifPresent(job -> json.name("before").raw(new String(job, StandardCharsets.UTF_8)));
             json.endObject();
-        }
-        return bytes.toByteArray();
+        });
     }
 
     /** The prefix of all changes of this subject; those of others may follow, if their names begin with it and a slash. */
@@ -52,7 +49,7 @@ public final class ChangeRecords {
     }
 
     public static String key(Keys keys, Subject subject, long id) {
-        return prefix(keys, subject) + String.format("%0" + DIGITS + "d", id);
+        return prefix(keys, subject) + KeyNumbers.padded(id, DIGITS);
     }
 
     /** What a key says. */

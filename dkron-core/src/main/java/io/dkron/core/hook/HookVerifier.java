@@ -90,15 +90,12 @@ public final class HookVerifier {
         if (id.isEmpty() || time.isEmpty() || signatures.isEmpty()) {
             return new Verdict.Refused("webhook-id, webhook-timestamp or webhook-signature is missing or malformed");
         }
-        byte[] signature;
+        String expected;
         try {
-            byte[] key = Base64.getDecoder()
-                    .decode(secret.startsWith(KEY_PREFIX) ? secret.substring(KEY_PREFIX.length()) : secret);
-            signature = hmac(key, id.get() + "." + time.get() + ".", request.body());
+            expected = standardSignature(secret, id.get(), time.get(), request.body());
         } catch (IllegalArgumentException notAKey) {
             return new Verdict.Refused("the secret is not a key in base64, as in " + KEY_PREFIX + "…");
         }
-        String expected = "v1," + Base64.getEncoder().encodeToString(signature);
         // While a sender changes its key, it sends a signature for each.
         if (Stream.of(signatures.get().split(" ")).noneMatch(given -> same(expected, given))) {
             return new Verdict.Refused("the signature is wrong");
@@ -108,6 +105,17 @@ public final class HookVerifier {
         return offset.compareTo(TOLERANCE) > 0
                 ? new Verdict.Refused("webhook-timestamp is " + offset.toSeconds() + " s off this server's clock")
                 : identifiedBy("id", id.get().getBytes(UTF_8));
+    }
+
+    /**
+     * The header {@code webhook-signature} of Standard Webhooks 1.0.0.
+     *
+     * @throws IllegalArgumentException if the secret is not a key in base64
+     */
+    public static String standardSignature(String secret, String id, String timestamp, byte[] body) {
+        byte[] key = Base64.getDecoder()
+                .decode(secret.startsWith(KEY_PREFIX) ? secret.substring(KEY_PREFIX.length()) : secret);
+        return "v1," + Base64.getEncoder().encodeToString(hmac(key, id + "." + timestamp + ".", body));
     }
 
     private static Verdict token(String secret, HookRequest request) {

@@ -33,7 +33,16 @@ public record Alert(
         /** Not an expectation: the job is suspended while this alert is open. */
         SUSPEND_AFTER,
         /** Not an expectation: the job, or one of its backfills or chain runs, is quarantined. */
-        QUARANTINE;
+        QUARANTINE,
+        /** Not an expectation: tasks wait for a decision after a restore or rollback. */
+        TASKS_HELD,
+        /** The job's oldest due task has waited for longer than {@code start_within}. */
+        TASKS_LATE;
+
+        /** Whether it is named after a field of {@link Expectations}, and closes if that is removed. */
+        public boolean isExpectation() {
+            return compareTo(UNUSUAL) <= 0;
+        }
 
         public String text() {
             return name().toLowerCase(Locale.ROOT);

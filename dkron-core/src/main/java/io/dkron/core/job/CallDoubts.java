@@ -18,7 +18,7 @@ final class CallDoubts {
         if (config.getOrDefault("url", "").isEmpty()) {
             doubts.add("executor_config.url", "no url" + FAILS);
         }
-        if (http && config.getOrDefault("method", "").isEmpty()) {
+        if (http && !runsOnlyTasks(job) && config.getOrDefault("method", "").isEmpty()) {
             doubts.add("executor_config.method", "no method" + FAILS);
         }
         HeaderLines.parse(
@@ -30,7 +30,7 @@ final class CallDoubts {
         String codes = config.getOrDefault("expectCode", "");
         if (http) {
             ExpectedCodes.parse(codes, why -> doubts.add("executor_config.expectCode", "expectCode " + why + FAILS))
-                    .filter(expected -> expected.items().isEmpty())
+                    .filter(expected -> expected.items().isEmpty() && !runsOnlyTasks(job))
                     .ifPresent(any -> doubts.add(
                             "executor_config.expectCode",
                             "no expectCode: every status counts as success, even 500; set it to 2xx, for example"));
@@ -39,5 +39,10 @@ final class CallDoubts {
                     "executor_config.expectCode",
                     "expectCode must be a gRPC status from 0 to 16, not \"" + codes + "\"" + FAILS);
         }
+    }
+
+    /** Tasks have defaults for {@code method} and {@code expectCode}, which the job's other runs lack. */
+    private static boolean runsOnlyTasks(JobDefinition job) {
+        return job.isSet(JobFields.TASKS) && !job.startsByItself() && !job.isSet(JobFields.HOOK);
     }
 }

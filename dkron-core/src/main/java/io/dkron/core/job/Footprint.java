@@ -26,6 +26,15 @@ public final class Footprint {
 
     /** The estimate for a job with this definition, in bytes. */
     public static long of(JobDefinition job) {
+        int known = job.footprint;
+        if (known == 0) {
+            known = (int) Math.min(Integer.MAX_VALUE, estimate(job));
+            job.footprint = known;
+        }
+        return known;
+    }
+
+    private static long estimate(JobDefinition job) {
         long texts = 0;
         for (JobField<?> field : JobFields.all()) {
             texts += field.footprint(job);

@@ -1,6 +1,7 @@
 package io.dkron.core.job;
 
 import io.dkron.core.schedule.DayRules;
+import io.dkron.core.schedule.Every;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -25,6 +26,9 @@ public final class JobDefinition {
     // By the index of the field; null for a default. It ends with the last field that is set, so a job does not grow
     // with fields that it does not use, and equal definitions have equal arrays.
     private final Object[] values;
+
+    /** Kept by {@link Footprint}, which is asked with each write of the job; 0 until then. Threads may compute it twice. */
+    int footprint;
 
     private JobDefinition(JobName name, Object[] values) {
         this.name = name;
@@ -136,8 +140,18 @@ public final class JobDefinition {
         return get(JobFields.PROCESSORS);
     }
 
+    /** Whether it has a schedule or parents. */
+    public boolean startsByItself() {
+        return hasParents() || !schedule().equals("@manually");
+    }
+
     public Concurrency concurrency() {
         return get(JobFields.CONCURRENCY);
+    }
+
+    /** Whether the job allows one run at a time. */
+    public boolean isExclusive() {
+        return concurrency() == Concurrency.FORBID || isSet(JobFields.OVERLAP) || Every.followsRuns(schedule());
     }
 
     public String executor() {

@@ -481,6 +481,13 @@ public final class JobFields {
             .needs(Feature.PIPELINE_PERIODS)
             .add();
 
+    public static final JobField<Optional<TaskPolicy>> TASKS = field(
+                    "tasks", new TaskPolicyType(), FieldGroup.QUEUE, "Tasks")
+            .help("The job takes tasks: single runs that a program schedules, each with a key and a payload.")
+            .example("{\"parallel\":10,\"rate\":\"100/s\",\"limit\":1000000}")
+            .needs(Feature.TASKS)
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

@@ -6,7 +6,6 @@ import io.dkron.core.json.Profile;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.problem.MalformedInputException;
 import io.dkron.core.problem.Problem;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
@@ -166,9 +165,7 @@ public final class JobJson {
 
     /** The job as JSON; {@code dependents} are the jobs that follow it, in the order in which they were added. */
     public static byte[] write(Job job, List<JobName> dependents, Profile profile) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(0); // most jobs are written in one piece
-        append(out, job, dependents, profile);
-        return out.toByteArray();
+        return Json.render(json -> write(json, job, dependents, profile));
     }
 
     /** As {@link #write}, at the end of {@code out}, which is neither flushed nor closed. */

@@ -39,6 +39,7 @@ public final class JobRules {
                 "the job can not have itself as parent");
         NeedsType.checkParents(job, problems);
         pipeline(job, problems);
+        TaskPolicyType.checkJob(job, problems);
         if (job.executor().equals("shell")) {
             shell(job, problems);
         }

@@ -59,7 +59,7 @@ public final class ParameterUse {
             problems.unless(
                     !parameter.inherit() || job.hasParents(), path + ".inherit", "is only for a job with parents");
             problems.unless(
-                            parameter.defaultValue().isPresent() || parameter.inherit() || !startsByItself(job),
+                            parameter.defaultValue().isPresent() || parameter.inherit() || !job.startsByItself(),
                             path + ".default",
                             "is required, since a schedule or a parent starts the job without values; or set the"
                                     + " schedule to @manually")
@@ -74,10 +74,6 @@ public final class ParameterUse {
                     .flatMap(value -> fault(job, parameter, value))
                     .ifPresent(why -> problems.add(path + ".default", why));
         }
-    }
-
-    private static boolean startsByItself(JobDefinition job) {
-        return job.hasParents() || !job.schedule().equals("@manually");
     }
 
     private static void checkCommand(JobDefinition job, String key, Problems problems) {

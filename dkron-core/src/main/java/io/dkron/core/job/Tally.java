@@ -15,6 +15,7 @@ import java.util.OptionalLong;
 public final class Tally {
     public static final Tally NONE = new Tally(new byte[0]);
     private static final int COUNTERS = 256;
+    private static final int USUAL_COUNTERS = 16;
     private static final int MISSED = 16;
 
     /** Single counters. Their order is stored, as that of {@link MissedFirings.Reason}. */
@@ -87,9 +88,27 @@ public final class Tally {
 
     /** The counters of a tally, for one thread. */
     public static final class Sums {
-        private final long[] values = new long[COUNTERS];
+        // Most counters are zero, and each run makes new sums. So only those that change get a place.
+        private final short[] places = new short[COUNTERS]; // place 0 stays zero
+        private long[] values = new long[USUAL_COUNTERS];
+        private short used;
 
         private Sums() {}
+
+        private long get(int counter) {
+            return values[places[counter]];
+        }
+
+        private Sums add(int counter, long more) {
+            if (places[counter] == 0) {
+                places[counter] = ++used;
+                if (used == values.length) {
+                    values = Arrays.copyOf(values, 2 * used);
+                }
+            }
+            values[places[counter]] += more;
+            return this;
+        }
 
         /** @param factor -1 to subtract */
         public Sums add(Tally other, int factor) {
@@ -99,7 +118,7 @@ public final class Tally {
                 int counter = from[at++] & 0xFF;
                 int shift = 0;
                 do {
-                    values[counter] += factor * ((from[at] & 0x7FL) << shift);
+                    add(counter, factor * ((from[at] & 0x7FL) << shift));
                     shift += 7;
                 } while (from[at++] < 0 && at < from.length);
             }
@@ -107,38 +126,35 @@ public final class Tally {
         }
 
         public Sums add(Count count, long more) {
-            values[count.ordinal()] += more;
-            return this;
+            return add(count.ordinal(), more);
         }
 
         public Sums add(MissedFirings.Reason reason, long more) {
-            values[MISSED + reason.ordinal()] += more;
-            return this;
+            return add(MISSED + reason.ordinal(), more);
         }
 
         public Sums add(Times times, Duration time) {
             long bucket = Math.round(
                     StrictMath.log((double) Math.max(1, time.toMillis())) / StrictMath.log(2) * times.perDoubling);
-            values[times.first + (int) Math.min(bucket, Times.DOUBLINGS * times.perDoubling - 1)]++;
-            return this;
+            return add(times.first + (int) Math.min(bucket, Times.DOUBLINGS * times.perDoubling - 1), 1);
         }
 
         public long get(Count count) {
-            return values[count.ordinal()];
+            return get(count.ordinal());
         }
 
         public long get(MissedFirings.Reason reason) {
-            return values[MISSED + reason.ordinal()];
+            return get(MISSED + reason.ordinal());
         }
 
         /** Milliseconds that this share of the times does not exceed; empty without times. */
         public OptionalLong quantile(Times times, double share) {
             long all = 0;
             for (int bucket = 0; bucket < Times.DOUBLINGS * times.perDoubling; bucket++) {
-                all += values[times.first + bucket];
+                all += get(times.first + bucket);
             }
             int bucket = -1;
-            for (long seen = 0; seen < all * share; seen += values[times.first + bucket]) {
+            for (long seen = 0; seen < all * share; seen += get(times.first + bucket)) {
                 bucket++;
             }
             return bucket < 0
@@ -150,9 +166,9 @@ public final class Tally {
         public Tally tally() {
             ByteArrayOutputStream out = new ByteArrayOutputStream(64);
             for (int counter = 0; counter < COUNTERS; counter++) {
-                if (values[counter] > 0) {
+                if (get(counter) > 0) {
                     out.write(counter);
-                    for (long rest = values[counter]; rest > 0; rest >>= 7) {
+                    for (long rest = get(counter); rest > 0; rest >>= 7) {
                         out.write((int) (rest & 0x7F | (rest > 0x7F ? 0x80 : 0)));
                     }
                 }

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Reads, writes and indents JSON. Stateless, safe from any thread.
@@ -55,6 +56,16 @@ public final class Json {
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
             .disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // users choose the names: the table would only grow
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .build();
+
+    /**
+     * For objects in UTF-8 with short names, as our records are. Jackson then parses the bytes directly and reuses the names.
+     * It bounds the table of names by their number, so with short ones it stays small.
+     */
+    private static final JsonFactory RECORDS = JsonFactory.builder()
+            .streamReadConstraints(
+                    FACTORY.streamReadConstraints().rebuild().maxNameLength(100).build())
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
 
@@ -134,7 +145,7 @@ public final class Json {
 
     /** As {@link #read(byte[])}, for a text that must be an object. */
     public static Map<String, Object> readObject(byte[] text) {
-        return object(read(text));
+        return readRecord(text, Map.of());
     }
 
     /**
@@ -143,20 +154,27 @@ public final class Json {
      * @param rows creates the value of the field {@code name}; if that has another form, it is read as all others
      */
     public static Map<String, Object> readObject(byte[] text, String name, JsonRows.Reading rows) {
-        try (JsonParser parser = FACTORY.createParser(text)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
-                return readObject(text);
+        return readRecord(text, Map.of(name, rows));
+    }
+
+    private static Map<String, Object> readRecord(byte[] text, Map<String, JsonRows.Reading> arrays) {
+        try (JsonParser parser = RECORDS.createParser(text)) {
+            if (parser.nextToken() == JsonToken.START_OBJECT) {
+                Map<String, Object> fields = new LinkedHashMap<>(arrays.isEmpty() ? 32 : 64);
+                while (parser.nextToken() != JsonToken.END_OBJECT) {
+                    String field = wellFormed(parser.currentName());
+                    JsonRows.Reading rows = arrays.get(field);
+                    parser.nextToken();
+                    put(fields, field, rows == null ? value(parser) : rows.read(new JsonRows(parser)));
+                }
+                if (parser.nextToken() == null) {
+                    return fields;
+                }
             }
-            Map<String, Object> fields = new LinkedHashMap<>(64);
-            while (parser.nextToken() != JsonToken.END_OBJECT) {
-                String field = wellFormed(parser.currentName());
-                parser.nextToken();
-                put(fields, field, field.equals(name) ? rows.read(new JsonRows(parser)) : value(parser));
-            }
-            return parser.nextToken() == null ? fields : readObject(text);
         } catch (IOException otherForm) {
-            return readObject(text); // which takes any form, and says what is wrong
+            return object(read(text)); // which takes any form, and says what is wrong
         }
+        return object(read(text));
     }
 
     /**
@@ -243,11 +261,16 @@ public final class Json {
 
     /** The value as compact JSON. */
     public static byte[] write(Object value) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        return render(json -> json.value(value));
+    }
+
+    /** What the action writes, as compact JSON. */
+    public static byte[] render(Consumer<JsonOut> writing) {
+        ByteCollector out = new ByteCollector();
         try (JsonOut json = writer(out)) {
-            json.value(value);
+            writing.accept(json);
         }
-        return out.toByteArray();
+        return out.take();
     }
 
     /** Indents compact, valid JSON by four spaces, one value per line, as Go does. */

@@ -18,7 +18,7 @@ import java.util.function.BiFunction;
 /**
  * Reads the fields of a JSON object by name and type. Names match in any case: the exact name wins, then the last one.
  * {@code null} counts as absent. So does a value of a wrong type, which is also recorded as a problem; one pass thus
- * finds all of them. Not thread-safe.
+ * finds all of them. The object must not change meanwhile. Not thread-safe.
  */
 public final class JsonFields {
     private final Map<String, Object> values;
@@ -34,16 +34,32 @@ public final class JsonFields {
     public JsonFields(Map<String, Object> object, Collection<String> known, String prefix, Problems wrongTypes) {
         this.prefix = prefix;
         this.wrongTypes = wrongTypes;
-        values = new HashMap<>(2 * object.size());
+        values = hasOnlyKnownNames(object, known) ? object : folded(object, known);
+    }
+
+    /** As in every record that this version stored. The object then needs no copy. */
+    private static boolean hasOnlyKnownNames(Map<String, Object> object, Collection<String> known) {
+        return known.containsAll(object.keySet());
+    }
+
+    private Map<String, Object> folded(Map<String, Object> object, Collection<String> known) {
+        Map<String, Object> byKnownName = new HashMap<>(2 * object.size());
         object.forEach((name, value) -> {
             boolean exact = known.contains(name);
             String folded = exact ? name : name.toLowerCase(Locale.ROOT);
             if (!exact && !known.contains(folded)) {
                 unknown.add(prefix + name);
             } else if (value != Json.NULL && (exact || !object.containsKey(folded))) {
-                values.put(folded, value);
+                byKnownName.put(folded, value);
             }
         });
+        return byKnownName;
+    }
+
+    /** Null if the field is absent or {@code null}. */
+    private Object value(String name) {
+        Object value = values.get(name);
+        return value == Json.NULL ? null : value;
     }
 
     /** The names that are not known, with the prefix, in the order sent. */
@@ -52,12 +68,12 @@ public final class JsonFields {
     }
 
     public boolean has(String name) {
-        return values.containsKey(name);
+        return value(name) != null;
     }
 
     /** The value as it was sent. */
     public Optional<Object> raw(String name) {
-        return Optional.ofNullable(values.get(name));
+        return Optional.ofNullable(value(name));
     }
 
     public String text(String name, String otherwise) {
@@ -147,7 +163,7 @@ public final class JsonFields {
     }
 
     public Optional<Map<String, Object>> object(String name) {
-        Object value = values.get(name);
+        Object value = value(name);
         if (value == null) {
             return Optional.empty();
         }
@@ -159,7 +175,7 @@ public final class JsonFields {
     }
 
     public List<Object> list(String name) {
-        Object value = values.get(name);
+        Object value = value(name);
         if (value instanceof List<?> list) {
             return List.copyOf(list);
         }
@@ -175,7 +191,7 @@ public final class JsonFields {
     }
 
     private <T> Optional<T> take(String name, Class<T> type, String kind) {
-        Object value = values.get(name);
+        Object value = value(name);
         if (value == null) {
             return Optional.empty();
         }

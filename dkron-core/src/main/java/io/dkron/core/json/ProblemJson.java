@@ -1,7 +1,6 @@
 package io.dkron.core.json;
 
 import io.dkron.core.problem.Problem;
-import java.io.ByteArrayOutputStream;
 import java.util.List;
 
 /**
@@ -36,8 +35,7 @@ public record ProblemJson(
     }
 
     public byte[] write() {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(256);
-        try (JsonOut json = Json.writer(out)) {
+        return Json.render(json -> {
             json.startObject()
                     .text("type", "urn:dkron:problem:" + type)
                     .text("title", title)
@@ -56,7 +54,6 @@ public record ProblemJson(
                 json.endArray();
             }
             json.endObject();
-        }
-        return out.toByteArray();
+        });
     }
 }

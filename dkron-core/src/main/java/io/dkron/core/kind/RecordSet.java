@@ -70,16 +70,20 @@ public final class RecordSet {
     /** The records after this batch. */
     public RecordSet after(Batch batch, Keys keys) {
         Map<StoredKind<?>, SortedMap<String, Object>> changed = new HashMap<>();
-        batch.writes().forEach((key, value) -> {
-            for (StoredKind<?> kind : byKind.keySet()) {
-                kind.nameOf(keys, key).ifPresent(name -> {
+        for (StoredKind<?> kind : byKind.keySet()) {
+            for (String key : batch.writes().keySet()) {
+                Optional<String> name = kind.nameOf(keys, key);
+                if (name.isPresent()) {
                     SortedMap<String, Object> records =
                             changed.computeIfAbsent(kind, k -> new TreeMap<>(byKind.get(k)));
-                    records.remove(name);
-                    value.flatMap(bytes -> decode(kind, key, name, bytes)).ifPresent(read -> records.put(name, read));
-                });
+                    records.remove(name.get());
+                    batch.writes()
+                            .get(key)
+                            .flatMap(bytes -> decode(kind, key, name.get(), bytes))
+                            .ifPresent(read -> records.put(name.get(), read));
+                }
             }
-        });
+        }
         if (changed.isEmpty()) {
             return this;
         }

@@ -194,7 +194,7 @@ public final class StoredKind<T> {
         if (!isName(record)) {
             throw new IllegalArgumentException("\"" + record + "\" is not the name of a record of the kind " + name);
         }
-        return prefix(keys) + record;
+        return keys.root() + path + record;
     }
 
     /** The name of the record with this key; empty if the key is of another kind. */

@@ -132,8 +132,7 @@ public record QueueSnapshot(
                             closed.contains(pool) || slots(pool) - used.getOrDefault(pool, 0L) < needs.get(pool))
                     .toList();
             if (run.isHeldBy(WaitReason.OVERLAP)
-                    && (chainLocked.test(run.run(), job)
-                            || (WaitPolicy.isExclusive(job.definition()) && !isFirst(job)))) {
+                    && (chainLocked.test(run.run(), job) || (job.definition().isExclusive() && !isFirst(job)))) {
                 return Stream.concat(Stream.of(WaitReason.OVERLAP.text()), named(lacking).stream())
                         .toList();
             }

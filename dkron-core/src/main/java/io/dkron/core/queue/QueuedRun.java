@@ -7,11 +7,9 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
-import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.time.GoDuration;
 import io.dkron.core.time.Nanos;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -160,8 +158,7 @@ public record QueuedRun(
 
     /** The fields of a pending run, and its own. */
     public byte[] write() {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(320);
-        try (JsonOut json = Json.writer(out)) {
+        return Json.render(json -> {
             PendingRunJson.writeFields(json.startObject(), run);
             json.text("lane", lane.text()).time("queued_at", queuedAt).number("position", position);
             if (evenDisabled) {
@@ -174,8 +171,7 @@ public record QueuedRun(
                 json.bool("awaits_node", true);
             }
             json.endObject();
-        }
-        return out.toByteArray();
+        });
     }
 
     /** Ignores fields of later versions, and throws if the record is damaged. */

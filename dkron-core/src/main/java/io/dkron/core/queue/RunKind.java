@@ -37,7 +37,7 @@ public enum RunKind {
             case DEPENDENT -> FOLLOWER;
             case HOOK -> WEBHOOK;
             case MANUAL, CREATE -> IMPLIED;
-            case BACKFILL -> BACKFILL;
+            case BACKFILL, TASK -> BACKFILL;
             case RETRY -> EXECUTION;
         };
     }

@@ -1,9 +1,5 @@
 package io.dkron.core.queue;
 
-import io.dkron.core.job.Concurrency;
-import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobFields;
-import io.dkron.core.schedule.Every;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -93,12 +89,5 @@ public final class WaitPolicy {
         boolean boundToNode =
                 kind == RunKind.EXECUTION && (reason == WaitReason.NODE_AWAY || reason == WaitReason.CORDON);
         return Collections.max(List.of(misfireGrace, boundToNode ? lostAfter : onTime));
-    }
-
-    /** Whether the job allows one run at a time. */
-    public static boolean isExclusive(JobDefinition job) {
-        return job.concurrency() == Concurrency.FORBID
-                || job.isSet(JobFields.OVERLAP)
-                || Every.followsRuns(job.schedule());
     }
 }

@@ -1,11 +1,9 @@
 package io.dkron.core.secret;
 
 import io.dkron.core.json.Json;
-import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.InvalidInputException;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.StoreException;
-import java.io.ByteArrayOutputStream;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
@@ -17,8 +15,7 @@ public final class SecretRecords {
     public static final Codec<Secret> JSON = new Codec<>() {
         @Override
         public byte[] write(Secret secret) {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-            try (JsonOut json = Json.writer(bytes)) {
+            return Json.render(json -> {
                 json.startObject()
                         .text("name", secret.name())
                         .text("sealed", secret.sealed())
@@ -31,8 +28,7 @@ public final class SecretRecords {
                         .text("changed", secret.changed().toString())
                         .text("changed_by", secret.changedBy())
                         .endObject();
-            }
-            return bytes.toByteArray();
+            });
         }
 
         @Override

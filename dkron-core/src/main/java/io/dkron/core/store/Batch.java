@@ -1,5 +1,6 @@
 package io.dkron.core.store;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +16,8 @@ public final class Batch {
 
     private final Map<String, Long> expected = new LinkedHashMap<>();
     private final Map<String, Optional<byte[]>> writes = new LinkedHashMap<>();
+    private final Map<String, Long> expectedView = Collections.unmodifiableMap(expected);
+    private final Map<String, Optional<byte[]>> writesView = Collections.unmodifiableMap(writes);
 
     /**
      * Applies the batch only if the key has this version; {@link #ABSENT} if it must not exist. The first call for a
@@ -38,12 +41,12 @@ public final class Batch {
 
     /** The keys with preconditions, and the versions that they must have. */
     public Map<String, Long> expected() {
-        return java.util.Collections.unmodifiableMap(expected);
+        return expectedView;
     }
 
     /** The new values by key, in the order of each key's first write; empty for a delete. */
     public Map<String, Optional<byte[]>> writes() {
-        return java.util.Collections.unmodifiableMap(writes);
+        return writesView;
     }
 
     public boolean isEmpty() {

@@ -28,7 +28,8 @@ public final class Keys {
     /** @throws IllegalArgumentException if no store takes this key: it is empty, or has NUL or half a surrogate pair */
     public static void check(String key) {
         boolean plain = true;
-        for (char c : key.toCharArray()) {
+        for (int i = 0; i < key.length(); i++) {
+            char c = key.charAt(i);
             plain &= c != 0 && c < Character.MIN_SURROGATE;
         }
         boolean text = plain
@@ -90,7 +91,7 @@ public final class Keys {
 
     /** The records of requests in one commit, ordered by the time at which they expire. */
     public String requests(long expiresNanos, long term, long sequence) {
-        return requests() + String.format("%020d-%d-%d", expiresNanos, term, sequence);
+        return requests() + KeyNumbers.padded(expiresNanos, 20) + "-" + term + "-" + sequence;
     }
 
     /** Prefix of deleted jobs whose executions still have to be deleted. */
@@ -110,7 +111,7 @@ public final class Keys {
 
     /** A notification in the outbox; the keys are ordered by age. */
     public String notice(long term, long number) {
-        return notices() + String.format("%020d-%010d", term, number);
+        return notices() + KeyNumbers.padded(term, 20) + "-" + KeyNumbers.padded(number, 10);
     }
 
     /** Exists while a step that was too large for one batch is unfinished; contains the remaining work. */
@@ -145,6 +146,6 @@ public final class Keys {
     }
 
     public String execution(JobName job, ExecutionId id) {
-        return executions(job) + id;
+        return executions + job.value() + "/" + id.number() + "-" + id.node();
     }
 }

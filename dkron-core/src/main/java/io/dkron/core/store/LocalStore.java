@@ -67,6 +67,14 @@ public interface LocalStore extends Store {
     void sync();
 
     /**
+     * Forces applied batches to the disk if they have waited long enough. Call it about twice a second, on a thread that
+     * no request waits for.
+     *
+     * @throws StoreException as {@link #sync} does
+     */
+    default void checkpoint() {}
+
+    /**
      * Checks that the disk works and has room for some more batches.
      *
      * @throws StoreException if it does not

@@ -1,6 +1,8 @@
 package io.dkron.core.store;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A key-value store with atomic batches. Keys are non-empty texts without NUL, ordered by their UTF-8 bytes. After a
@@ -10,6 +12,15 @@ import java.util.Optional;
 public interface Store {
     /** @throws StoreException if the store cannot be read */
     Optional<Entry> get(String key);
+
+    /**
+     * The entries of those keys that exist, in any order. A concurrent commit may be visible in part.
+     *
+     * @throws StoreException if the store cannot be read
+     */
+    default List<Entry> getAll(Set<String> keys) {
+        return keys.stream().flatMap(key -> get(key).stream()).toList();
+    }
 
     /**
      * The entries whose key starts with the prefix, ordered by key. A concurrent commit may be visible in part; later

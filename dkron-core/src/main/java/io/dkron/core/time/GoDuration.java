@@ -192,4 +192,11 @@ public final class GoDuration {
             return at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9';
         }
     }
+
+    /** As {@link #parse(String)}, or a number of days of 24 hours, such as {@code 3d}. */
+    public static Optional<Duration> parseOrDays(String text) {
+        return text.matches("\\d{1,5}d")
+                ? Optional.of(Duration.ofDays(Long.parseLong(text.replace("d", ""))))
+                : parse(text);
+    }
 }

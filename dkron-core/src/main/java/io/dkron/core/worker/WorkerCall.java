@@ -14,7 +14,8 @@ import java.util.Set;
 /** The checked content of a {@link WorkerRequest}. {@code docs/workers.md} describes those that workers send. */
 public sealed interface WorkerCall {
 
-    record Register(Deployment deployment, String host) implements WorkerCall {}
+    /** @param tasks whether it hands payloads to its methods; an older worker would run a task without its payload */
+    record Register(Deployment deployment, String host, boolean tasks) implements WorkerCall {}
 
     /** @param slots how many runs the worker takes at a time, including those that it holds */
     record Poll(int slots, Duration maxWait, Set<String> running, Set<String> cancelling) implements WorkerCall {}
@@ -26,7 +27,19 @@ public sealed interface WorkerCall {
         }
     }
 
-    record Report(List<RunUpdate> updates) implements WorkerCall {}
+    record Report(List<RunUpdate> updates, Optional<Refill> refill) implements WorkerCall {}
+
+    /**
+     * The part of a report that claims up to this many waiting runs.
+     *
+     * @param token from the response to the previous report; empty in the first one
+     */
+    record Refill(String token, int runs) {
+        @Override
+        public String toString() {
+            return "Refill[" + runs + "]";
+        }
+    }
 
     record Leave() implements WorkerCall {}
 

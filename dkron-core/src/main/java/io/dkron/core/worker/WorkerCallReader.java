@@ -40,6 +40,7 @@ final class WorkerCallReader {
     private static final Set<String> FIELDS = Set.of(
             "version",
             "host",
+            "tasks",
             "jobs",
             "slots",
             "wait_ms",
@@ -48,6 +49,7 @@ final class WorkerCallReader {
             "token",
             "runs",
             "reports",
+            "refill",
             "run",
             "from",
             "limit");
@@ -107,7 +109,7 @@ final class WorkerCallReader {
         // A worker that forgot the field would otherwise retire all jobs.
         problems.unless(in.has("jobs"), "jobs", "is required; send [] for an application without jobs");
         Deployment deployment = new DeploymentReader(app, problems).read(label("version"), list("jobs", MAX_BATCH));
-        return new WorkerCall.Register(deployment, label("host"));
+        return new WorkerCall.Register(deployment, label("host"), in.bool("tasks", false));
     }
 
     private String label(String name) {
@@ -165,7 +167,15 @@ final class WorkerCallReader {
                 problems.add("reports[" + i + "]", "must be an object, not " + Json.kind(sent.get(i)));
             }
         }
-        return new WorkerCall.Report(List.copyOf(updates));
+        return new WorkerCall.Report(List.copyOf(updates), in.has("refill") ? Optional.of(refill()) : Optional.empty());
+    }
+
+    private WorkerCall.Refill refill() {
+        String token = in.text("token", "");
+        if (!token.isEmpty()) {
+            checkId(token, 8, 64, "token", problems);
+        }
+        return new WorkerCall.Refill(token, (int) in.integer("refill", 0, MAX_BATCH, 0));
     }
 
     private static WorkerCall.RunUpdate update(JsonFields report) {

@@ -24,6 +24,8 @@ import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
 import io.dkron.core.store.MemoryStore;
+import io.dkron.core.store.Store;
+import io.dkron.core.task.TaskVolume;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,7 +41,7 @@ import java.util.TreeMap;
 public final class Bench {
     public static final Instant START = Instant.parse("2026-03-01T10:00:00Z");
 
-    final MemoryStore store;
+    final Store store;
     Layout layout = Layout.json("dkron");
     final List<Effect> effects = new ArrayList<>();
     final List<RunOrder> orders = new ArrayList<>();
@@ -63,8 +65,8 @@ public final class Bench {
     private long ids;
     private long uids;
 
-    private Bench(Limits limits) {
-        store = new MemoryStore(limits);
+    private Bench(Store store) {
+        this.store = store;
     }
 
     static Bench led() {
@@ -73,9 +75,18 @@ public final class Bench {
 
     /** On a store with these limits. */
     static Bench led(Limits limits) {
-        Bench bench = new Bench(limits);
+        return led(new MemoryStore(limits));
+    }
+
+    /** On a real store. */
+    static Bench led(Store store) {
+        Bench bench = new Bench(store);
         bench.restart(Reason.DOWN);
         return bench;
+    }
+
+    MemoryStore memory() {
+        return (MemoryStore) store;
     }
 
     /** A new life of the server on the same store. */
@@ -154,6 +165,8 @@ public final class Bench {
         } else if (effect instanceof Effect.ListExecutions list) {
             step(new Event.ExecutionsListed(
                     now, list.ticket(), list.job(), layout.executions(store).summaries(list.job())));
+        } else if (effect instanceof Effect.ReadRecords read) {
+            step(read.from(store).apply(now));
         } else if (effect instanceof Effect.ReadExecution read) {
             step(new Event.ExecutionRead(
                     now, read.ticket(), layout.executions(store).find(read.job(), read.id()), Optional.empty()));
@@ -329,6 +342,14 @@ public final class Bench {
 
     /** The same settings with about so many writes in a batch. */
     static EngineSettings batching(EngineSettings usual, int writes) {
+        return changed(usual, writes, usual.taskLimit());
+    }
+
+    static EngineSettings holding(EngineSettings usual, TaskVolume tasks) {
+        return changed(usual, usual.batchWrites(), tasks);
+    }
+
+    private static EngineSettings changed(EngineSettings usual, int writes, TaskVolume tasks) {
         return new EngineSettings(
                 usual.node(),
                 usual.region(),
@@ -342,6 +363,7 @@ public final class Bench {
                 writes,
                 usual.batchBytes(),
                 usual.jobsHeap(),
-                usual.notices());
+                usual.notices(),
+                tasks);
     }
 }

@@ -419,6 +419,27 @@ class ChainRunsTest {
     }
 
     @Test
+    void aResumeLeavesASuspendedFollowerAsItIs() {
+        chains.diamond();
+        bench.run("root");
+        chains.succeed("root");
+        chains.fail("left", 1);
+        chains.fail("right", 1);
+        chains.succeed("cleanup");
+        bench.step(MaintenanceSamples.suspend(bench.now, bench.request(), "left", Optional.empty()));
+
+        assertThat(chains.resume()).isEqualTo(new Outcome.Done());
+        List.of("right", "cleanup").forEach(chains::succeed);
+
+        assertThat(chains.states())
+                .isEqualTo("cleanup=success join=not_reached left=failed right=success root=success");
+        assertThat(chains.resume())
+                .isEqualTo(new Outcome.NotResumable(
+                        "left is suspended, and would be skipped. Lift the suspension first."));
+        assertThat(bench.job("left").state().missed()).isEmpty();
+    }
+
+    @Test
     void aResumeStartsOnlyTheJobsThatTheCallerMayRun() {
         chains.diamond();
         bench.run("root");

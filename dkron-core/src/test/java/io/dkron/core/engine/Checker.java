@@ -1,5 +1,7 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.execution.RunKey;
+
 /** Judges a simulation by its commits and answers, and reports to {@link HistoryChecker#violation}. */
 interface Checker {
     /** @param knownCommits how many commits the leader knew when the command arrived; 0 if it had been replaced by then */
@@ -9,6 +11,9 @@ interface Checker {
 
     /** An engine is about to handle the event. What it decides may never be stored. */
     default void handling(Event event) {}
+
+    /** An agent or a worker starts a run. @param payload what it was given; empty for none */
+    default void processStarted(RunKey key, String payload) {}
 
     default void answered(Answer answer) {}
 

@@ -66,12 +66,12 @@ class DeploymentsTest {
         old.register("1", V1);
         fresh.register("2", V2);
         old.leave();
-        long commits = bench.store.commits();
+        long commits = bench.memory().commits();
 
         Outcome again = new WorkerBench(bench, "restarted").register("1", V1);
 
         assertThat(body(again)).containsEntry("ruling", false);
-        assertThat(bench.store.commits()).isEqualTo(commits);
+        assertThat(bench.memory().commits()).isEqualTo(commits);
         assertSecondRules();
     }
 
@@ -155,12 +155,12 @@ class DeploymentsTest {
         String declaration = new String(Json.write(fields), StandardCharsets.UTF_8);
         assertThat(old.register("1", declaration)).isInstanceOf(Outcome.Reply.class);
         bench.restart(Reason.NO_LEADER);
-        long commits = bench.store.commits();
+        long commits = bench.memory().commits();
 
         old.register("1", declaration);
 
         assertThat(fields).hasSizeGreaterThan(25);
-        assertThat(bench.store.commits()).isEqualTo(commits);
+        assertThat(bench.memory().commits()).isEqualTo(commits);
     }
 
     @Test

@@ -37,6 +37,10 @@ import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
+import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.TaskPayload;
+import io.dkron.core.task.TaskRequest;
+import io.dkron.core.task.TaskSpec;
 import io.dkron.core.worker.WorkerRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -122,6 +126,10 @@ public final class EngineSamples {
                                 Map.of("a", "b")),
                         true),
                 new Event.StopBackfill(NOW, REQUEST, JOB, "0123456789abcdef"),
+                new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Add(tasks(), true)),
+                new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Cancel("order-17")),
+                new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Retry("order-17")),
+                new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Bulk(BulkChange.CANCEL_HELD)),
                 new Event.DeleteExecutions(NOW, REQUEST, JOB),
                 new Event.Restore(NOW, REQUEST, List.of(job(), job()), true),
                 new Event.Suspend(
@@ -186,6 +194,13 @@ public final class EngineSamples {
                                 .onlyIf(Optional.of("v"), true)),
                 new Event.Note(NOW, REQUEST, new Subject("member", "é"), "removed"),
                 new Event.AcceptRollback(NOW, REQUEST));
+    }
+
+    private static List<TaskSpec> tasks() {
+        TaskPayload payload = new TaskPayload(new TreeMap<>(Map.of("a", "b")), "{\"é\":1.50}");
+        return List.of(
+                new TaskSpec("order-17", Optional.of(NOW), Duration.ZERO, "é", payload),
+                new TaskSpec("", Optional.empty(), Duration.ofHours(72), "", TaskPayload.NONE));
     }
 
     public static Event.Command changeCalendar(

@@ -14,6 +14,7 @@ import io.dkron.core.job.MissedFirings.Reason;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -91,6 +92,7 @@ class EventCoverageTest {
                 new Event.ExecutionsListed(now, 99, job, List.of()),
                 new Event.ListFailed(now, 99, job, "why"),
                 new Event.Notified(now, "key", Optional.empty()),
+                new Event.RecordsRead(now, 99, List.of(), Map.of(), Optional.empty()),
                 new Event.ExecutionRead(now, 99, Optional.empty(), Optional.empty()));
 
         assertThat(events)

@@ -15,6 +15,7 @@ import io.dkron.core.hook.HookRequest;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobField;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobHook;
@@ -31,6 +32,9 @@ import io.dkron.core.problem.Problems;
 import io.dkron.core.queue.Pool;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
+import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.TaskRequest;
+import io.dkron.core.task.TaskSpec;
 import io.dkron.core.time.InputLimits;
 import io.dkron.core.worker.WorkerRequest;
 import java.time.Instant;
@@ -72,6 +76,7 @@ final class ExtremeCommands {
         commands.jobs();
         commands.runs();
         commands.backfills();
+        commands.tasks();
         commands.maintenance();
         commands.records();
         commands.workers();
@@ -222,6 +227,48 @@ final class ExtremeCommands {
         return b.bench.answer(request);
     }
 
+    private void tasks() {
+        add(
+                "task",
+                "{'key':'a','at':'2026-03-01T10:00:01Z','partition':'a','payload':{'a':1}}",
+                (b, in) -> addTask(b, b.newJob("{'tasks':{},'retries':1}"), in));
+        add(
+                "task with parameters",
+                "{'in':'1s','payload':'a'," + VALUES + "}",
+                (b, in) -> addTask(b, b.newJob("{'tasks':{}," + PARAMS + "}"), in));
+        repeat("tasks of an extreme job", ExtremeJobs.values(JobFields.TASKS), (b, policy) -> {
+            JobDefinition job =
+                    ExtremeJobs.read(ExtremeJobs.with(Map.of("name", b.newName(), "tasks", policy), b.random));
+            b.bench.save(job.with());
+            addTask(b, job.name(), Map.of("partition", "a"));
+        });
+        add("cancel and retry a task", "{'key':'a'}", (b, in) -> {
+            JobName job = b.newJob("{'tasks':{}}");
+            addTask(b, job, in);
+            b.fail(job);
+            changeTasks(b, job, new TaskRequest.Retry(Json.text(in, "key")));
+            changeTasks(b, job, new TaskRequest.Cancel(Json.text(in, "key")));
+        });
+        repeat("change many tasks", List.of(BulkChange.values()), (b, change) -> {
+            JobName job = b.newJob("{'tasks':{'parallel':1}}");
+            addTask(b, job, Map.of("partition", "a"));
+            b.fail(job);
+            addTask(b, job, Map.of("in", "1h"));
+            changeTasks(b, job, new TaskRequest.Bulk(change));
+        });
+    }
+
+    /** Twice, so that it replaces itself if it has a key. */
+    private static void addTask(ExtremeBench b, JobName job, Map<String, Object> in) {
+        TaskSpec task = read(in, (fields, problems) -> TaskSpec.parse(in, "", problems));
+        changeTasks(b, job, new TaskRequest.Add(List.of(task), false));
+        changeTasks(b, job, new TaskRequest.Add(List.of(task), true));
+    }
+
+    private static void changeTasks(ExtremeBench b, JobName job, TaskRequest wanted) {
+        b.send(new Event.ChangeTasks(b.now(), b.request(), job, wanted));
+    }
+
     private void maintenance() {
         add("suspend", "{'jobs':'job1','reason':'a'," + UNTIL + "}", (b, in) -> {
             if (Suspension.isScope(Json.text(in, "jobs"))) {
@@ -303,7 +350,7 @@ final class ExtremeCommands {
 
     private void workers() {
         add("register", """
-                {'version':'v','host':'h',
+                {'version':'v','host':'h','tasks':true,
                  'jobs':[{'name':'mail','schedule':'@every 2s','timeout':'1m','lost_after':'1m','retries':1}]}""", (b, in) -> {
             work(b, WorkerRequest.Kind.REGISTER, in);
             claim(b);

@@ -33,6 +33,7 @@ final class ExtremeJobs {
              'executor_config':[{'command':'true','timeout':'1m','mem_limit':'1MB'}],
              'expect':[{'done_by':'10:01','unusual':2}],
              'needs':[[{'job':'extract','on':'exit:1'}]],
+             'tasks':[{'rate':'1/h'},{'parallel':500,'rate':'999999/s'}],
              'wave':[{'size':1}],
              'params':[{'day':{'type':'date','default':'2026-01-02','min':'2026-01-01','max':'2026-01-03'}},
                        {'text':{'default':'a','description':'b','pattern':'.*','min':0}}],

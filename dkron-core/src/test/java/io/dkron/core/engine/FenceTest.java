@@ -21,7 +21,7 @@ class FenceTest {
     private final HistoryChecker history = new HistoryChecker(
             bench.layout,
             new ScheduleTimetables(java.time.ZoneOffset.UTC),
-            bench.store,
+            bench.memory(),
             (leader, job) -> false,
             node -> false);
     private final Store observed = history.observing(bench.store);

@@ -51,9 +51,9 @@ class FiringTest {
         bench.pass(Duration.ofSeconds(1));
         bench.pass(Duration.ofSeconds(1));
         assertThat(bench.held).hasSize(1);
-        long before = bench.store.commits();
+        long before = bench.memory().commits();
         bench.releaseCommits();
-        assertThat(bench.store.commits() - before).isEqualTo(2);
+        assertThat(bench.memory().commits() - before).isEqualTo(2);
         assertThat(bench.orders).hasSize(4);
     }
 
@@ -203,11 +203,11 @@ class FiringTest {
     @Test
     void p18HeldFiringsRunOrAreMissedWhenTheStoreIsBack() {
         bench.save(Bench.every("a", 10));
-        bench.store.up(false);
+        bench.memory().up(false);
         bench.pass(Duration.ofSeconds(10));
         assertThat(bench.orders).isEmpty();
         bench.now = bench.now.plusSeconds(25);
-        bench.store.up(true);
+        bench.memory().up(true);
         bench.elect(Reason.STORE);
         assertThat(bench.executions("a"))
                 .extracting(e -> e.scheduledAt().orElseThrow())

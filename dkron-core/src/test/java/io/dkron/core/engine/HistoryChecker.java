@@ -357,7 +357,8 @@ final class HistoryChecker {
         maintenance = before.after(batch, layout.keys());
         Map<String, Execution> begun = new LinkedHashMap<>();
         put.stream()
-                .filter(e -> e.attempt() == 1 && !groups.contains(ObservedCommit.groupOf(e)))
+                .filter(e -> e.attempt() == 1 || e.input().task().isPresent()) // each attempt of a task is a group
+                .filter(e -> !groups.contains(ObservedCommit.groupOf(e)))
                 .forEach(e -> begun.putIfAbsent(ObservedCommit.groupOf(e), e));
         begun.forEach((group, first) -> observed.put(group, new ObservedGroup(first)));
         put.forEach(e -> observed.computeIfAbsent(ObservedCommit.groupOf(e), any -> new ObservedGroup(e))
@@ -447,6 +448,9 @@ final class HistoryChecker {
             String job = key.substring("dkron/executions/".length(), key.lastIndexOf('/'));
             if (prunedAtOnce.contains(job) && !jobs.containsKey(job)) {
                 continue; // the job was deleted with a retry of it that was recorded in the same commit
+            }
+            if (e.input().task().isPresent()) {
+                continue; // failed tasks are notified in digests
             }
             Execution old = oldExecutions.get(key);
             boolean wasEnded = old != null && old.state().ended();
@@ -822,11 +826,18 @@ final class HistoryChecker {
         if (kinds.contains(RequestRecord.Kind.DELETE_EXECUTIONS) || kinds.contains(RequestRecord.Kind.RESTORE)) {
             return;
         }
+        if (old.definition().startsByItself() != now.definition().startsByItself()
+                && put.stream()
+                        .anyMatch(e ->
+                                e.job().equals(now.name()) && e.input().task().isPresent())) {
+            return; // whether such a task counts depends on the order within the batch
+        }
         long good = 0;
         long bad = 0;
         for (Execution e : put) {
             if (e.job().equals(now.name())
                     && e.input().backfill().isEmpty()
+                    && (e.input().task().isEmpty() || !now.definition().startsByItself())
                     && e.key().jobUid().equals(now.state().uid())) {
                 Execution before = oldExecutions.get(layout.keys().execution(e.job(), e.id()));
                 boolean wasLost = before != null && before.state() == ExecutionState.LOST;
@@ -891,6 +902,9 @@ final class HistoryChecker {
                         .noneMatch(o -> o.group() == r.group() && o.status() == JobStatus.SUCCESS))
                 .forEach(r -> successes.add(r.group()));
         successes.removeIf(group -> cancelled.contains(now.state().uid() + ":" + group)); // nothing follows those
+        successes.removeIf(group -> group(now.state().uid(), group) // nor a task
+                .flatMap(run -> run.first.input().task())
+                .isPresent());
         // A late success continues its chain run unless a resume has replaced it; JoinChecker judges that.
         successes.removeIf(group ->
                 group(now.state().uid(), group).filter(ObservedGroup::wasLost).isPresent());

@@ -67,6 +67,9 @@ final class JobGenerator {
         simulation = cluster.simulation;
         add(Bench.manual("root").schedule("*/12 * * * * *"));
         add(Bench.manual("left").parent(new JobName("root")));
+        if (scenario.has(Option.TASKS)) {
+            add(Bench.manual(TaskWorkload.OWN_JOB.value()));
+        }
         if (scenario.has(Option.PERIODS)) {
             add(Bench.manual("peer").schedule(PEER_DELAY + "/12 * * * * *"));
             add(ChainBench.needing(ROUND_JOIN.value(), "left", "peer"));

@@ -180,9 +180,9 @@ class LateRequestsTest {
         Request request = received();
         assertThat(send(conflicting, bench.request()).done()).isTrue();
         bench.pass(Duration.ofSeconds(5));
-        long commits = bench.store.commits();
+        long commits = bench.memory().commits();
         assertThat(send(late, request)).isEqualTo(REFUSED);
-        assertThat(bench.store.commits()).isEqualTo(commits);
+        assertThat(bench.memory().commits()).isEqualTo(commits);
         bench.restart(Reason.NO_LEADER);
         assertThat(send(late, request)).isEqualTo(REFUSED);
     }

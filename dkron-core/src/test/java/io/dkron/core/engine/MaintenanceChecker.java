@@ -11,12 +11,16 @@ import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.Tally;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.task.TaskResult;
+import io.dkron.core.task.TaskState;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks from the stored batches alone that cordons and suspensions hold (protocol P30). */
@@ -75,7 +79,9 @@ final class MaintenanceChecker implements Checker {
                     starts && !records.of(StoredKinds.CORDONS).isEmpty());
         }
         commit.starts().forEach(first -> checkNewGroup(first, commit));
-        commit.updatedJobs().forEach(job -> checkFailures(commit.previous(job), job, outdatedReruns(job, commit)));
+        commit.updatedJobs()
+                .forEach(job -> checkFailures(
+                        commit.previous(job), job, outdatedReruns(job, commit) + repeatedAttempts(job, commit)));
     }
 
     /** Only suspensions without an end are resumed. */
@@ -161,6 +167,21 @@ final class MaintenanceChecker implements Checker {
                 .filter(group ->
                         recent.isEmpty() || recent.get(recent.size() - 1).group() != group)
                 .distinct()
+                .count();
+    }
+
+    /** How many of the batch's attempts of tasks have failed without being their task's last. */
+    private static long repeatedAttempts(Job job, ObservedCommit commit) {
+        Set<String> last = commit.written(StoredKinds.TASKS).values().stream()
+                .filter(task -> task.state() == TaskState.FAILED)
+                .flatMap(task -> task.attempts().last().stream())
+                .map(TaskResult::execution)
+                .collect(Collectors.toSet());
+        return commit.put().stream()
+                .filter(e -> e.job().equals(job.name())
+                        && e.input().task().isPresent()
+                        && e.state() == ExecutionState.FAILED)
+                .filter(e -> !last.contains(e.id().toString()))
                 .count();
     }
 

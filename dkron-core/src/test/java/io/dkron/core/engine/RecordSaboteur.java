@@ -51,7 +51,9 @@ record RecordSaboteur(Store inner, SimulatedCluster cluster, Rule broken) implem
         /** Suspensions whose end has passed; else the misfire policy judges what fell due in them. */
         EXPIRED_SUSPENSIONS,
         FAILED_RUNS,
-        REQUESTS
+        REQUESTS,
+        RUNNING_TASKS,
+        TASK_PARTITIONS
     }
 
     @Override
@@ -60,7 +62,9 @@ record RecordSaboteur(Store inner, SimulatedCluster cluster, Rule broken) implem
         batch.expected().forEach(changed::expect);
         batch.writes().forEach((key, value) -> {
             Rule needed = value.isPresent() ? Rule.ENDS_ARE_KEPT : Rule.ENDS_ARE_USED_ONCE;
-            if (broken != needed || !is(StoredKinds.PENDING_JOINS, key)) {
+            if (broken == Rule.TASK_PARTITIONS && is(StoredKinds.TASK_PARTITIONS, key)) {
+                changed.delete(key);
+            } else if (broken != needed || !is(StoredKinds.PENDING_JOINS, key)) {
                 value.ifPresentOrElse(bytes -> changed.put(key, bytes), () -> changed.delete(key));
             }
         });
@@ -87,6 +91,7 @@ record RecordSaboteur(Store inner, SimulatedCluster cluster, Rule broken) implem
     private boolean isHidden(Entry entry) {
         return switch (broken) {
             case ROUNDS -> is(StoredKinds.PERIOD_JOINS, entry.key());
+            case RUNNING_TASKS -> is(StoredKinds.RUNNING_TASKS, entry.key());
             case CORDONS -> is(StoredKinds.CORDONS, entry.key());
             case SUSPENSIONS -> is(StoredKinds.SUSPENSIONS, entry.key());
             case EXPIRED_SUSPENSIONS ->

@@ -161,11 +161,11 @@ class RequestsTest {
     @Test
     void aDryRunStoresNothing() {
         Request request = bench.request();
-        long before = bench.store.commits();
+        long before = bench.memory().commits();
         bench.step(save(request, Bench.every("a", 10), Condition.NONE, true));
         assertThat(((Outcome.Checked) bench.answer(request)).job().state().next())
                 .contains(Bench.START.plusSeconds(10));
-        assertThat(bench.store.commits()).isEqualTo(before);
+        assertThat(bench.memory().commits()).isEqualTo(before);
         assertThat(bench.find("a")).isEmpty();
     }
 
@@ -325,7 +325,7 @@ class RequestsTest {
         for (Fate fate : List.of(Fate.LOST_APPLIED, Fate.LOST_DROPPED, Fate.FAILED)) {
             String name = "job-" + fate.ordinal();
             Request request = Request.system("key-" + fate, true);
-            bench.store.fates(() -> fate);
+            bench.memory().fates(() -> fate);
             bench.step(save(request, Bench.manual(name), Condition.ABSENT, false));
             assertThat(bench.answer(request)).isInstanceOf(Outcome.Unavailable.class);
             assertThat(bench.all(Effect.Reload.class)).isNotEmpty();
@@ -334,7 +334,7 @@ class RequestsTest {
                             .get(bench.all(Effect.Answer.class).size() - 1)
                             .outcome())
                     .isInstanceOf(Outcome.NoLeader.class);
-            bench.store.fates(() -> Fate.NORMAL);
+            bench.memory().fates(() -> Fate.NORMAL);
             bench.elect(Reason.STORE);
             bench.step(save(request, Bench.manual(name), Condition.ABSENT, false));
             assertThat(bench.answer(request).done()).as(fate.name()).isTrue();

@@ -248,9 +248,9 @@ class ResultsTest {
         bench.save(Bench.manual("b").parent(new JobName("a")));
         bench.save(Bench.manual("c").parent(new JobName("a")).disabled(true));
         bench.run("a");
-        long before = bench.store.commits();
+        long before = bench.memory().commits();
         bench.finishAll(ExecutionState.SUCCESS);
-        assertThat(bench.store.commits() - before).isEqualTo(1);
+        assertThat(bench.memory().commits() - before).isEqualTo(1);
         assertThat(bench.executions("b"))
                 .singleElement()
                 .satisfies(e -> assertThat(e.trigger()).isEqualTo(Trigger.DEPENDENT));

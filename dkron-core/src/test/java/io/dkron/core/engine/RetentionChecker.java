@@ -60,13 +60,15 @@ final class RetentionChecker implements Checker {
     public void finish() {
         int late = 2 * cluster.agents.size(); // two groups' worth may wait for the next run
         for (Job job : history.jobs().values()) {
-            // Failures and the runs of backfills have limits of their own, and the newest run in waves stays whole.
+            // Failures and the runs of backfills and tasks have limits of their own, and the newest run in waves stays
+            // whole.
             cluster.executions(job.name().value()).stream()
                     .filter(e -> e.wave() == 0 || e.group() != job.state().lastGroup())
                     .collect(Collectors.groupingBy(
                             e -> List.of(
                                     e.state() == ExecutionState.FAILED,
-                                    e.input().backfill().isPresent()),
+                                    e.input().backfill().isPresent(),
+                                    e.input().task().isPresent()),
                             Collectors.counting()))
                     .entrySet()
                     .stream()

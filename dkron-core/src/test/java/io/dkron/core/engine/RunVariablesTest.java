@@ -9,9 +9,11 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.RunVariables;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -22,6 +24,7 @@ import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.store.Limits;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -226,6 +229,31 @@ class RunVariablesTest {
                 .allSatisfy((name, value) ->
                         assertThat(RunVariables.isVariable(name)).isTrue());
         assertThat(variables().required()).isTrue();
+    }
+
+    private RunVariables ofTask(String jobUid, long sequence, int attempt) {
+        Execution execution = bench.executions("a")
+                .get(0)
+                .with()
+                .key(new RunKey(jobUid, "cause:" + attempt, "a1", 1))
+                .input(RunInput.NONE.withTask(new TaskInput("a.b", sequence, attempt, "[1]")))
+                .build();
+        return RunVariables.of(execution, ZoneOffset.UTC, new TreeMap<>(), Map.of());
+    }
+
+    @Test
+    void theIdOfATaskOutlastsItsAttemptsButNotItsKey() {
+        bench.save(Bench.manual("a"));
+        run(RunInput.NONE);
+        RunVariables second = ofTask("u1", 7, 2);
+
+        assertThat(second.run().get(RunVariables.TASK_ID))
+                .matches("\\p{XDigit}{32}")
+                .isEqualTo(ofTask("u1", 7, 1).run().get(RunVariables.TASK_ID))
+                .isNotEqualTo(ofTask("u1", 8, 2).run().get(RunVariables.TASK_ID))
+                .isNotEqualTo(ofTask("u2", 7, 2).run().get(RunVariables.TASK_ID));
+        assertThat(second.run()).containsEntry(RunVariables.ATTEMPT, "2");
+        assertThat(second.size()).as("the payload counts when calls are split").isEqualTo(3);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.OverlapScope;
+import io.dkron.core.job.TaskPolicy;
 import io.dkron.core.job.Wave;
 import io.dkron.core.store.Limits;
 import java.time.Duration;
@@ -99,7 +100,9 @@ class SabotagedSimulationTest {
         "SUSPENSIONS, MAINTENANCE, 1, P30 started though suspended",
         "EXPIRED_SUSPENSIONS, MAINTENANCE, 7, P30 replayed",
         "FAILED_RUNS, MAINTENANCE, 3, P30 not suspended after its failures",
-        "REQUESTS, WEBHOOKS, 1, P2 a second group for one run"
+        "REQUESTS, WEBHOOKS, 1, P2 a second group for one run",
+        "RUNNING_TASKS, TASKS, 1, P41 no outcome",
+        "TASK_PARTITIONS, TASKS, 1, P42 two of a partition at once"
     })
     void aRecordThatANewLeaderLacksIsNoticed(RecordSaboteur.Rule rule, String options, long first, String expected) {
         Limits limits = rule == RecordSaboteur.Rule.FOLLOWERS_ARE_OWED ? SimulationTest.SMALLEST : Limits.NONE;
@@ -118,7 +121,9 @@ class SabotagedSimulationTest {
         JITTER,
         JOIN_PERIOD,
         OVERLAP_SCOPE,
-        INHERIT
+        INHERIT,
+        PARALLEL,
+        RATE
     }
 
     @ParameterizedTest
@@ -129,7 +134,9 @@ class SabotagedSimulationTest {
         "JITTER, JITTER, 3, P18 started before its jitter",
         "JOIN_PERIOD, PERIODS, 1, P39 joined before the period",
         "OVERLAP_SCOPE, CHAIN_OVERLAP PIPELINES, 2, P40 chain runs overlap",
-        "INHERIT, RERUNS, 1, P39 did not inherit"
+        "INHERIT, RERUNS, 1, P39 did not inherit",
+        "PARALLEL, TASKS, 1, P42 more than parallel",
+        "RATE, TASKS, 1, P42 faster than its rate"
     })
     void anIgnoredFieldIsNoticed(Omitted rule, String options, long first, String expected) {
         assertNoticed(rule, first, expected, seed -> {
@@ -141,7 +148,16 @@ class SabotagedSimulationTest {
 
     private static JobDefinition without(Omitted rule, JobDefinition job) {
         Optional<Wave> wave = job.get(JobFields.WAVE);
+        Optional<TaskPolicy> tasks = job.get(JobFields.TASKS);
         return switch (rule) {
+            case PARALLEL ->
+                job.with()
+                        .set(JobFields.TASKS, tasks.map(t -> new TaskPolicy(100 + t.parallel(), t.rate(), t.limit())))
+                        .build();
+            case RATE ->
+                job.with()
+                        .set(JobFields.TASKS, tasks.map(t -> new TaskPolicy(t.parallel(), "", t.limit())))
+                        .build();
             case JITTER -> job.with().set(JobFields.JITTER, "").build();
             case JOIN_PERIOD ->
                 job.with().set(JobFields.JOIN_PERIOD, JoinPeriod.NONE).build();

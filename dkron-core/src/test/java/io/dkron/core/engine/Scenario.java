@@ -37,12 +37,13 @@ record Scenario(long seed, int servers, int agents, Limits limits, Set<Option> o
         PERIODS,
         /** Runs for a chosen instant, resumes from a step, repeated failures of backfills, and inherited parameters. */
         RERUNS,
-        CHAIN_OVERLAP
+        CHAIN_OVERLAP,
+        TASKS
     }
 
     static Scenario of(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
-        Set<Option> options = EnumSet.allOf(Option.class);
+        Set<Option> options = EnumSet.complementOf(EnumSet.of(Option.TASKS));
         options.removeIf(
                 option -> random.nextInt(3) < (option == Option.RESTARTS || option == Option.ROLLBACKS ? 2 : 1));
         options.remove(Option.FOREIGN_WRITES);
@@ -50,6 +51,11 @@ record Scenario(long seed, int servers, int agents, Limits limits, Set<Option> o
             options.remove(Option.PERIODS);
         } else if (options.contains(Option.PERIODS)) {
             options.add(Option.RERUNS); // the schedules alone end only one hour
+        }
+        if (new SplittableRandom(~seed)
+                .split()
+                .nextBoolean()) { // a source of its own keeps the other options of a seed
+            options.add(Option.TASKS);
         }
         if (seed % 8 == 5) { // Dkron 1.x erases the fields of all other features when it writes a job (P21)
             options = EnumSet.of(Option.FOREIGN_WRITES, Option.EDITS, Option.RETRIES, Option.NOTIFICATIONS);

@@ -88,7 +88,20 @@ final class SimulatedAgent {
             tags.put(Member.SLOTS_TAG, Integer.toString(slots));
         }
         return new Member(
-                "id-" + node.name, node.name, "127.0.0.1", 8946, 6868, node.server, tags, status, ids.getFirst());
+                        "id-" + node.name,
+                        node.name,
+                        "127.0.0.1",
+                        8946,
+                        6868,
+                        node.server,
+                        tags,
+                        status,
+                        ids.getFirst())
+                .withTasks(runsTasks());
+    }
+
+    private boolean runsTasks() {
+        return !node.name.equals("server1");
     }
 
     /** The machine is lost with its journal and all that ran. */
@@ -165,6 +178,9 @@ final class SimulatedAgent {
             Run run = new Run(order, simulation.now());
             journal.put(order.key(), run);
             cluster.history.processStarted(order.key());
+            // As an older agent, it would not see the payload.
+            String payload = runsTasks() ? order.variables().payload() : "";
+            cluster.history.checkers.forEach(checker -> checker.processStarted(order.key(), payload));
             Duration takes = simulation.oneIn(3) ? simulation.millis(1, 200) : simulation.millis(200, 8000);
             if (cluster.network.faulty && simulation.oneIn(40)) {
                 takes = takes.plus(simulation.millis(1, 120_000));

@@ -322,6 +322,8 @@ final class SimulatedServer {
                         at -> new Event.Notified(
                                 at, notify.key(), taken ? Optional.empty() : Optional.of("test: refused")));
             });
+        } else if (effect instanceof Effect.ReadRecords read) {
+            node.later(simulation.millis(0, 50), () -> later(simulation.millis(0, 50), read.from(cluster.store)));
         } else if (effect instanceof Effect.ReadExecution read) {
             node.later(simulation.millis(0, 50), () -> read(read));
         } else if (effect instanceof Effect.Answer answer) {

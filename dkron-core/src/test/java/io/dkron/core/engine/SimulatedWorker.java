@@ -10,9 +10,11 @@ import io.dkron.core.json.Json;
 import io.dkron.core.worker.WorkerRequest;
 import io.dkron.core.worker.WorkerRequest.Kind;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -27,8 +29,11 @@ final class SimulatedWorker {
     private final Simulation simulation;
     private final WorkerChecker checker;
     private final Set<String> held = new LinkedHashSet<>();
+    private final Set<String> started = new LinkedHashSet<>();
     private final Set<String> cancelling = new LinkedHashSet<>();
     private Map<String, Object> registration = Map.of();
+    private String refillToken = "";
+    private boolean refilling;
     private boolean draining;
     private long life;
 
@@ -47,7 +52,10 @@ final class SimulatedWorker {
             process.up = true;
             registration = deployment;
             draining = false;
+            refilling = false;
+            refillToken = "";
             held.clear();
+            started.clear();
             cancelling.clear();
             register();
         });
@@ -66,7 +74,11 @@ final class SimulatedWorker {
     }
 
     private void register() {
-        repeat(Kind.REGISTER, registration, registered -> poll());
+        Map<String, Object> body = new LinkedHashMap<>(registration);
+        if (takesTasks()) {
+            body.put("tasks", true);
+        }
+        repeat(Kind.REGISTER, body, registered -> poll());
     }
 
     private void poll() {
@@ -96,20 +108,38 @@ final class SimulatedWorker {
         boolean trustsOffers = cluster.sabotage == Sabotage.OFFER;
         repeat(Kind.CLAIM, Map.of("token", "token-00" + cluster.uid(), "runs", runs), answer -> {
             if (!trustsOffers) {
-                texts(answer, "refused").forEach(held::remove);
-                objects(answer, "granted")
-                        .forEach(grant -> start(
-                                Json.text(grant, "id"),
-                                Map.of(InputChecker.INSTANT, Json.text(grant, "scheduled_at"))));
+                texts(answer, "refused").stream()
+                        .filter(run -> !started.contains(run))
+                        .forEach(held::remove);
+                objects(answer, "granted").forEach(this::start);
             }
         });
         if (trustsOffers) {
-            runs.forEach(run -> start(run, Map.of()));
+            runs.forEach(run -> start(run, Map.of(), ""));
         }
     }
 
-    private void start(String run, Map<String, String> result) {
-        checker.started(run, process.name);
+    /** One pod has an older library, which knows neither tasks nor refills. */
+    private boolean takesTasks() {
+        return !process.name.equals("pod0");
+    }
+
+    private String payload(Map<String, Object> grant) {
+        return Optional.ofNullable(grant.get("task"))
+                .filter(any -> takesTasks())
+                .map(task -> Json.text(Json.object(task), "payload"))
+                .filter(json -> !json.equals("null"))
+                .orElse("");
+    }
+
+    private void start(Map<String, Object> grant) {
+        start(Json.text(grant, "id"), Map.of(InputChecker.INSTANT, Json.text(grant, "scheduled_at")), payload(grant));
+    }
+
+    private void start(String run, Map<String, String> result, String payload) {
+        held.add(run);
+        started.add(run);
+        checker.started(run, process.name, payload);
         process.later(simulation.oneIn(12) ? simulation.millis(20_000, 90_000) : simulation.millis(0, 2_000), () -> {
             String failed = cluster.jobsFail && simulation.oneIn(6) ? "failed" : "success";
             String state = cancelling.contains(run) ? "cancelled" : failed;
@@ -119,10 +149,25 @@ final class SimulatedWorker {
     }
 
     private void report(String run, String state, Map<String, String> result) {
-        repeat(Kind.REPORT, Map.of("reports", List.of(Map.of("id", run, "state", state, "result", result))), answer -> {
+        Map<String, Object> body = new LinkedHashMap<>();
+        body.put("reports", List.of(Map.of("id", run, "state", state, "result", result)));
+        boolean refills = takesTasks() && !refilling && !draining && cluster.sabotage != Sabotage.OFFER;
+        if (refills) {
+            refilling = true;
+            body.putAll(Map.of("token", refillToken, "refill", 1));
+        }
+        repeat(Kind.REPORT, body, answer -> {
+            if (refills) {
+                refilling = false;
+                refillToken = Json.text(answer, "next_token");
+                cluster.history.saw(
+                        Situation.REFILL, !objects(answer, "granted").isEmpty());
+                objects(answer, "granted").forEach(this::start);
+            }
             if (texts(answer, "done").contains(run)) {
                 checker.done(run);
                 held.remove(run);
+                started.remove(run);
                 cancelling.remove(run);
             } else {
                 process.later(Duration.ofSeconds(1), () -> report(run, state, result));

@@ -47,6 +47,7 @@ final class SimulationRunner {
         WorkerChecker workers = new WorkerChecker(cluster);
         LateChangeChecker changes = new LateChangeChecker(cluster.layout.keys(), history::violation);
         ChainOverlapChecker turns = new ChainOverlapChecker(history, joins, generator::intended);
+        TaskChecker tasks = new TaskChecker(cluster, generator::intended);
         int slots = scenario.has(Option.NODE_SLOTS) ? NodeSlotWorkload.SLOTS : Integer.MAX_VALUE;
         history.checkers.addAll(List.of(
                 new RetentionChecker(cluster), // first, since it marks the groups that the others cannot judge
@@ -60,6 +61,7 @@ final class SimulationRunner {
                 new InputChecker(history, joins, generator::intended),
                 new CompletenessChecker(history, joins),
                 turns,
+                tasks,
                 new OutcomeChecker(history),
                 new GraceChecker(cluster)));
         history.queue.awaitsChain = turns::mayWait;
@@ -75,6 +77,7 @@ final class SimulationRunner {
         add(Option.MAINTENANCE, new MaintenanceWorkload(cluster, maintenance));
         add(Option.WORKERS, new WorkerWorkload(cluster, workers));
         add(Option.LATE_CHANGES, lateChanges);
+        add(Option.TASKS, new TaskWorkload(cluster, tasks)); // drains only once the others hold nothing back
         workloads.add(jobs); // last, since jobs refer to the pools and secrets of the others
     }
 

@@ -39,7 +39,7 @@ class TakeoverTest {
 
     @Test
     void aStoreThatIsAwayIsAFailureToTryAgain() {
-        bench.store.up(false);
+        bench.memory().up(false);
         assertThat(TakeoverAttempt.run(bench.store, bench.layout, "n", Reason.DOWN, () -> "x", bench.now))
                 .isInstanceOf(Takeover.Result.Failed.class);
     }

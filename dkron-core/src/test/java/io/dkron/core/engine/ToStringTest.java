@@ -76,6 +76,7 @@ class ToStringTest {
             OptionalInt.empty(),
             OptionalLong.empty(),
             OptionalDouble.empty(),
+            MARKER.getBytes(StandardCharsets.UTF_8),
             JOB,
             Tally.NONE,
             Limits.NONE,

@@ -96,13 +96,18 @@ final class WorkerChecker implements Checker {
         }
     }
 
-    void started(String run, String worker) {
+    void started(String run, String worker, String payload) {
         cluster.history.saw(Situation.WORKER_RUN);
         Execution execution = stored.get(run);
+        if (execution == null) { // a refill can grant a run in the commit that records it
+            violation("P34 started without a stored record: " + run);
+            return;
+        }
         cluster.history.saw(
                 Situation.WORKER_FOLLOWER_IN_POOL,
                 execution.trigger() == Trigger.DEPENDENT
                         && !execution.input().ticket().pools().isEmpty());
+        cluster.history.checkers.forEach(checker -> checker.processStarted(execution.key(), payload));
         if (!started.add(execution.key())) {
             violation("P34 started twice: " + execution.key());
         }

@@ -184,11 +184,11 @@ class WorkerRunsTest {
                 .mapToObj(i -> "{'name':'j" + i + "','schedule':'@every 100s'}")
                 .toArray(String[]::new);
         a.register("1", jobs);
-        long before = bench.store.commits();
+        long before = bench.memory().commits();
         b.register("1", jobs);
         a.live(99);
         b.leave();
-        assertThat(bench.store.commits()).isEqualTo(before);
+        assertThat(bench.memory().commits()).isEqualTo(before);
 
         Request poll = a.poll(50);
         bench.passInSeconds(1);
@@ -199,7 +199,7 @@ class WorkerRunsTest {
         a.send(Kind.REPORT, new String(Json.write(Map.of("reports", ends)), UTF_8));
 
         assertThat(runs).hasSize(50);
-        assertThat(bench.store.commits() - before).isEqualTo(3);
+        assertThat(bench.memory().commits() - before).isEqualTo(3);
     }
 
     @Test
@@ -396,7 +396,7 @@ class WorkerRunsTest {
     void partsOfTheOutputMayOverlapRepeatAndLeaveGaps() {
         a.register("1", MAIL);
         String run = a.take(JOB);
-        long commits = bench.store.commits();
+        long commits = bench.memory().commits();
 
         a.report(run, "'output':'abcd'");
         a.report(run, "'output':'cdef','output_offset':2");
@@ -404,7 +404,7 @@ class WorkerRunsTest {
         assertThat(live(run)).isEqualTo("abcdef");
         a.report(run, "'output':'xyz','output_offset':8");
         assertThat(live(run)).isEqualTo("xyz");
-        assertThat(bench.store.commits()).isEqualTo(commits);
+        assertThat(bench.memory().commits()).isEqualTo(commits);
 
         a.report(run, "'state':'success','output':'!','output_offset':11");
         assertThat(output(only())).isEqualTo("xyz!");

@@ -221,7 +221,8 @@ class ExecutionJsonTest {
                                 new TreeMap<>(Map.of("parent", values(r))),
                                 new RunTicket(new TreeMap<>(Map.of("db", 1 + r.nextInt(9))), time(r)),
                                 Optional.of(ZoneId.of("Asia/Tokyo")),
-                                true))
+                                true,
+                                Optional.empty()))
                         .result(values(r))
                         .build();
     }

@@ -74,7 +74,7 @@ class JobFieldReferenceTest {
             case WEBHOOK -> "[webhooks](webhooks.md)";
             case TARGETS -> "[where it runs](#where-it-runs)";
             case CONCURRENCY -> "[concurrency](#concurrency), [overlap](queues.md#overlap), [misfires](#misfires)";
-            case QUEUE -> "[queues, pools and priorities](queues.md)";
+            case QUEUE -> "[queues, pools and priorities](queues.md), [tasks](#tasks)";
             case RETRIES -> "[retries and timeout](#retries-and-timeout)";
             case ALERTS -> "[alerts](alerts.md)";
             case OUTPUT -> "[processors](#processors), [whole outputs](#whole-outputs)";

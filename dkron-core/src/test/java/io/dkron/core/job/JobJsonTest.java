@@ -551,6 +551,15 @@ class JobJsonTest {
                 .containsExactly("no live member has executor warp");
     }
 
+    @ParameterizedTest
+    @CsvSource({"@manually, 0", "@daily, 2"})
+    void onlyTasksNeedNoMethodAndNoExpectCode(String schedule, int warnings) {
+        JobDefinition job = JobJson.read(utf8("{\"name\":\"a\",\"schedule\":\"" + schedule
+                        + "\",\"tasks\":{},\"executor\":\"http\",\"executor_config\":{\"url\":\"http://x/\"}}"))
+                .definition();
+        assertThat(JobRules.doubts(job, "http"::equals)).hasSize(warnings);
+    }
+
     @Test
     void doubtsNameWhatIsWrongInACall() {
         assertThat(callDoubts("http", Map.of()))

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dkron.core.engine.TaskContract;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -58,6 +61,30 @@ public abstract class StoreContract {
         assertThat(entry.key()).isEqualTo("jobs/a");
         assertThat(entry.value()).isEqualTo(bytes("one"));
         assertThat(entry.version()).isEqualTo(version).isNotZero();
+    }
+
+    @Test
+    void manyKeysAreReadAtOnceWithoutThoseThatAreMissing() {
+        long version = committed(new Batch()
+                .put("jobs/a", bytes("one"))
+                .put("jobs/\"b,}", bytes("two"))
+                .put("jobs/c", bytes("")));
+
+        assertThat(store().getAll(Set.of("jobs/a", "jobs/\"b,}", "jobs/none")))
+                .allMatch(entry -> entry.version() == version)
+                .extracting(entry -> entry.key() + " " + new String(entry.value(), StandardCharsets.UTF_8))
+                .containsExactlyInAnyOrder("jobs/a one", "jobs/\"b,} two");
+        assertThat(store().getAll(Set.of())).isEmpty();
+    }
+
+    @Test
+    void tasksRunInOrderAndLeaveNothingBehind() {
+        new TaskContract(store()).tasksRunInOrderAndLeaveNothingBehind();
+    }
+
+    @Test
+    void theLargestTasksFitIntoItsBatches() {
+        new TaskContract(store()).theLargestTasksFitIntoItsBatches();
     }
 
     @Test

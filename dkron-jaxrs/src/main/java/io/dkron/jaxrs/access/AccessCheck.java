@@ -23,6 +23,7 @@ import jakarta.ws.rs.ext.Provider;
 import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Compares what the matched method needs with what the caller may do, before the body is read. So the route decides, not the
@@ -54,6 +55,10 @@ public class AccessCheck implements ContainerRequestFilter {
                 .map(Needs::value)
                 .orElse(Role.ADMIN);
         Caller caller = known(call.identification()).caller();
+        String job = request.getUriInfo().getPathParameters().getFirst("job");
+        if (method.isAnnotationPresent(OpenToOwnWorkers.class) && isOwnJob(caller, job)) {
+            return;
+        }
         if (!caller.may(needed)) {
             throw forbidden(caller, needed, "");
         }
@@ -61,10 +66,21 @@ public class AccessCheck implements ContainerRequestFilter {
             // Limits from the settings were never checked, and an older leader would answer a misleading 403.
             FeatureCheck.require(cluster, Set.of(Feature.NODE_LIMITS));
         }
-        String job = request.getUriInfo().getPathParameters().getFirst("job");
         if (job != null && !job.isEmpty() && !caller.mayAlways(needed)) {
             check(caller, needed, job);
         }
+    }
+
+    /** An application must be able to tell a job that it has yet to declare from a wrong token. */
+    private boolean isOwnJob(Caller caller, String job) {
+        Optional<Boolean> own = jobs.find(new JobName(job))
+                .map(found -> caller.worksOn(found.job().definition()));
+        boolean mayDeclare = IntStream.range(1, job.length())
+                .anyMatch(end -> job.charAt(end) == '-' && caller.mayWork(job.substring(0, end)));
+        if (own.isEmpty() && mayDeclare && !caller.mayAlways(Role.RUN)) {
+            throw ApiProblem.jobNotFound(job);
+        }
+        return own.orElse(false);
     }
 
     /** @throws ApiProblem if the caller is not known */

@@ -61,7 +61,7 @@ public class AlertsResource {
                 in.choice(
                         "kind",
                         Alert.Kind::named,
-                        "start_within, done_by, longest, unusual, suspend_after, quarantine"),
+                        "start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late"),
                 AlertQuery.states(
                         in.choice("state", AlertQuery.State::named, "unacknowledged, acknowledged, closed"),
                         call.query().flag("open")));

@@ -115,7 +115,7 @@ public class AllExecutionsResource {
                         text -> Stream.of(Trigger.values())
                                 .filter(each -> each.text().equals(text))
                                 .findFirst(),
-                        "schedule, manual, dependent, retry, create, backfill, hook"));
+                        "schedule, manual, dependent, retry, create, backfill, hook, task"));
         ExecutionCursor after = in.choice("cursor", ExecutionCursor::parse, "the cursors from a Link header")
                 .orElse(ExecutionCursor.START);
         int limit = in.number("limit", 1, MOST_ROWS, DEFAULT_LIMIT);

@@ -1,52 +1,35 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillHistory;
+import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.json.JsonOut;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** What became of each instant of a backfill. */
 final class BackfillInstantsView {
-    /** Each costs a read of the store. */
-    private static final int MAX_LATER_BACKFILLS = Backfill.MAX_FAILURES;
-
     private final Backfill.Cursor cursor;
     private final List<Instant> plan;
-    private final Set<Instant> stillFailed;
+    private final List<Instant> madeUp;
     private final Map<Instant, Execution> executions = new HashMap<>();
-    private final Map<Instant, String> chainRuns = new HashMap<>();
+    private final Map<Instant, ChainRun> chainRuns = new HashMap<>();
 
     /**
-     * @param all the job's backfills
      * @param retained the job's executions
      * @param chains the job's chain runs; a failed one is kept longer than the execution of its root
      */
-    BackfillInstantsView(
-            Backfill backfill,
-            List<Backfill> all,
-            Function<Backfill, List<Instant>> plans,
-            List<Execution> retained,
-            List<ChainRun> chains) {
+    BackfillInstantsView(Backfill backfill, BackfillHistory history, List<Execution> retained, List<ChainRun> chains) {
         cursor = backfill.cursor();
-        plan = plans.apply(backfill);
-        stillFailed = new HashSet<>(cursor.failed());
-        all.stream()
-                .filter(other -> !stillFailed.isEmpty() && repeats(other, backfill))
-                .limit(MAX_LATER_BACKFILLS)
-                .forEach(later -> plans.apply(later).stream()
-                        .limit(later.cursor().next())
-                        .filter(at -> !later.cursor().open().contains(at)
-                                && !later.cursor().failed().contains(at))
-                        .forEach(stillFailed::remove));
+        plan = history.plans().apply(backfill.id()).map(BackfillPlan::instants).orElse(List.of());
+        madeUp = history.madeUp(backfill);
         // The last attempt wins; of those on several nodes, one that failed.
         retained.stream()
                 .filter(each -> each.input().backfill().equals(Optional.of(backfill.id())))
@@ -56,23 +39,21 @@ final class BackfillInstantsView {
                 .forEach(each -> executions.put(each.worksFor(), each));
         chains.stream()
                 .filter(run -> run.backfill().equals(Optional.of(backfill.id())))
-                .forEach(run -> chainRuns.putIfAbsent(run.at(), run.id()));
+                .forEach(run -> chainRuns.putIfAbsent(run.at(), run));
     }
 
-    private static boolean repeats(Backfill later, Backfill earlier) {
-        return later.createdAt().isAfter(earlier.createdAt())
-                && later.request().chain() == earlier.request().chain()
-                && later.params().entrySet().containsAll(earlier.params().entrySet());
-    }
-
-    void write(JsonOut json) {
+    /** @param resumable whether the caller should be offered to resume this chain run */
+    void write(JsonOut json, Predicate<ChainRun> resumable) {
         json.startArray();
         for (int i = 0; i < plan.size(); i++) {
             Instant at = plan.get(i);
-            json.startObject().time("at", at).text("state", state(i));
+            String state = state(i);
+            json.startObject().time("at", at).text("state", state);
             Optional.ofNullable(executions.get(at))
                     .ifPresent(last -> json.text("execution", last.id().toString()));
-            Optional.ofNullable(chainRuns.get(at)).ifPresent(id -> json.text("chain_run", id));
+            Optional.ofNullable(chainRuns.get(at))
+                    .ifPresent(run -> json.text("chain_run", run.id())
+                            .bool("resumable", state.equals("failed") && resumable.test(run)));
             json.endObject();
         }
         json.endArray();
@@ -83,7 +64,7 @@ final class BackfillInstantsView {
         if (index >= cursor.next()) {
             return cursor.stopped().isPresent() ? "not_run" : "waiting";
         } else if (cursor.failed().contains(at)) {
-            return stillFailed.contains(at) ? "failed" : "made_up";
+            return madeUp.contains(at) ? "made_up" : "failed";
         }
         return cursor.open().contains(at) ? "running" : "success";
     }

@@ -9,6 +9,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Validated;
+import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
@@ -23,6 +24,7 @@ import io.dkron.server.service.BackfillService;
 import io.dkron.server.service.ChainRunService;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.JobService;
+import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -65,6 +67,9 @@ public class BackfillsResource {
     @Inject
     private ChainRunService chains;
 
+    @Inject
+    private SituationService situations;
+
     @GET
     @Needs(Role.READ)
     public Response list(@Context HttpServletRequest http, @PathParam("job") String job) {
@@ -90,11 +95,14 @@ public class BackfillsResource {
         Job found = job(job);
         BackfillInstantsView view = new BackfillInstantsView(
                 backfills.find(found, id).orElseThrow(() -> notFound(job)),
-                backfills.of(found),
-                backfills::instants,
+                backfills.histories().apply(found.state().uid()),
                 executions.list(found.name()).orElse(List.of()),
                 chains.of(List.of(found), MAX_CHAIN_RUNS));
-        return Call.of(http).ok(Rendered.json(view::write)).build();
+        Call call = Call.of(http);
+        ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
+        return call.ok(Rendered.json(json -> view.write(
+                        json, run -> !explainer.restarts(run, chains.steps(run)).isEmpty())))
+                .build();
     }
 
     @POST

@@ -13,6 +13,7 @@ import io.dkron.core.job.Lineage;
 import io.dkron.core.job.Need;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
+import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.core.time.Nanos;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.server.service.CatalogJob;
@@ -29,11 +30,19 @@ final class ChainRunView {
     private final ChainRun run;
     private final Function<JobName, Optional<CatalogJob>> jobs;
     private final JobVisibility sight;
+    private final List<ChainStep> stored;
+    private final ChainRunExplainer explainer;
     private final Map<JobName, ChainStep> all = new TreeMap<>();
     private final Map<JobName, ChainStep> visible = new TreeMap<>();
 
     ChainRunView(
-            ChainRun run, List<ChainStep> stored, Function<JobName, Optional<CatalogJob>> jobs, JobVisibility sight) {
+            ChainRun run,
+            List<ChainStep> stored,
+            Function<JobName, Optional<CatalogJob>> jobs,
+            JobVisibility sight,
+            ChainRunExplainer explainer) {
+        this.stored = stored;
+        this.explainer = explainer;
         this.run = run;
         this.jobs = jobs;
         this.sight = sight;
@@ -65,8 +74,39 @@ final class ChainRunView {
         return run;
     }
 
-    /** The steps of a root with {@code overlap_scope} are likely to share files, which its later runs have overwritten. */
+    /** The jobs that this caller's resume would start; empty if it should not be offered. */
+    List<JobName> restarts() {
+        return state() == ChainRun.State.SUCCESS ? List.of() : explainer.restarts(run, stored);
+    }
+
+    boolean resumeReaches(ChainStep step) {
+        return !restarts().isEmpty() && explainer.resumeReaches(run, all, step);
+    }
+
+    /** A step whose retry was cancelled has failed as far as its job is concerned. */
+    StepState resultOf(ChainStep step) {
+        return explainer.failedBeforeCancel(step) ? StepState.FAILED : step.state();
+    }
+
+    boolean isNotNeeded(ChainStep step) {
+        return ChainRunExplainer.isNotNeeded(step, all);
+    }
+
+    private boolean isRepeated() {
+        return state() != ChainRun.State.SUCCESS && explainer.isRepeated(run, stored);
+    }
+
     List<String> resumeWarnings(Optional<JobName> from) {
+        return Stream.concat(
+                        isRepeated()
+                                ? Stream.of("a later run has taken up the same instant, so this repeats its work")
+                                : Stream.empty(),
+                        overwriteWarning(from))
+                .toList();
+    }
+
+    /** The steps of a root with {@code overlap_scope} are likely to share files, which its later runs have overwritten. */
+    private Stream<String> overwriteWarning(Optional<JobName> from) {
         return Stream.ofNullable(visible.get(run.root()))
                 .filter(step -> step.state() == StepState.SUCCESS && !from.equals(Optional.of(run.root())))
                 .flatMap(step -> step.run().stream())
@@ -78,8 +118,7 @@ final class ChainRunView {
                         .isPresent())
                 .map(own -> run.root()
                         + " has run again since this chain run; if later jobs read files that it overwrites, resume from "
-                        + run.root())
-                .toList();
+                        + run.root());
     }
 
     /** Each after its parents. */
@@ -156,8 +195,11 @@ final class ChainRunView {
                 .time("started_at", run.startedAt())
                 .timeOrNull("finished_at", run.finishedAt())
                 .number("resumes", run.resumes())
-                .name("jobs")
+                .bool("repeated", isRepeated())
+                .name("restarts")
                 .startArray();
+        restarts().forEach(job -> json.text(job.value()));
+        json.endArray().name("jobs").startArray();
         visibleSteps().forEach(step -> write(json, step, waits));
         json.endArray().endObject();
     }
@@ -173,6 +215,9 @@ final class ChainRunView {
         List<JobName> parents = reason.parents().stream().filter(this::mayName).toList();
         json.startObject().text("name", step.job().value()).text("state", state.text());
         ChainResource.needs(json, step.needs(), this::mayName);
+        if (isNotNeeded(step)) {
+            json.bool("needed", false);
+        }
         if (waits.lost(run, step).isPresent()) {
             json.text("reason", StepReason.LOST);
         } else if (!reason.code().isEmpty()) {
@@ -185,6 +230,8 @@ final class ChainRunView {
             json.endArray();
         }
         waits.message(run, step)
+                .or(() -> Optional.of("it failed, and was then cancelled")
+                        .filter(any -> explainer.failedBeforeCancel(step)))
                 .or(() -> message(state, reason.code(), names(parents)))
                 .ifPresent(text -> json.text("message", text));
         step.run()

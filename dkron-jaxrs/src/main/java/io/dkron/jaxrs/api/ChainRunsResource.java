@@ -9,6 +9,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Bodies;
@@ -25,6 +26,7 @@ import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.JobQuery;
 import io.dkron.server.service.JobService;
 import io.dkron.server.service.QueueService;
+import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -71,12 +73,16 @@ public class ChainRunsResource {
     @Inject
     private ExecutionService executions;
 
+    @Inject
+    private SituationService situations;
+
     @GET
     @Needs(Role.READ)
     public Response list(@Context HttpServletRequest http) {
         Call call = Call.of(http);
         JobVisibility sight = JobVisibility.of(call, jobs);
         int limit = limit(call);
+        ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
         PipelineFinder finder = new PipelineFinder(jobs, sight);
         Function<String, Optional<Job>> named = parameter ->
                 call.query().value(parameter).filter(name -> !name.isEmpty()).map(finder::visible);
@@ -86,7 +92,7 @@ public class ChainRunsResource {
         List<ChainRunView> views = wanted.map(some -> candidates(some, finder, limit))
                 .orElseGet(() -> chains.of(allRoots(sight), limit).stream())
                 .limit(MAX_EXAMINED)
-                .map(run -> view(run, sight))
+                .map(run -> view(run, sight, explainer))
                 .filter(view -> wanted.map(some -> some.stream().anyMatch(view::includes))
                         .orElse(!view.isEmpty()))
                 .limit(limit)
@@ -183,13 +189,13 @@ public class ChainRunsResource {
     /** A chain run without a job that the caller may see does not exist for it. */
     private ChainRunView visible(Call call, String id) {
         return chains.find(id)
-                .map(run -> view(run, JobVisibility.of(call, jobs)))
+                .map(run -> view(run, JobVisibility.of(call, jobs), situations.chainRunExplainer(call.caller())))
                 .filter(view -> !view.isEmpty())
                 .orElseThrow(() -> ApiProblem.of(ProblemType.NOT_FOUND, "There is no chain run " + id + "."));
     }
 
-    private ChainRunView view(ChainRun run, JobVisibility sight) {
-        return new ChainRunView(run, chains.steps(run), jobs::find, sight);
+    private ChainRunView view(ChainRun run, JobVisibility sight, ChainRunExplainer explainer) {
+        return new ChainRunView(run, chains.steps(run), jobs::find, sight, explainer);
     }
 
     private static int limit(Call call) {

@@ -8,6 +8,8 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.situation.ChainRunExplainer;
+import io.dkron.core.situation.MissedParentExplainer;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
@@ -16,6 +18,7 @@ import io.dkron.jaxrs.message.Rendered;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ChainRunService;
 import io.dkron.server.service.JobService;
+import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -24,12 +27,15 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The steps that failed or were not reached, in chain runs that did not succeed. The newest chain run comes first. */
 @Path("v1/chain-steps")
@@ -41,6 +47,7 @@ public class ChainStepsResource {
     private static final int MAX_ROOTS = 200;
     private static final int RUNS_PER_ROOT = 100;
     private static final int MAX_EXAMINED = 200;
+    private static final int MAX_UNSTARTED = 10_000;
 
     @Inject
     private ChainRunService chains;
@@ -48,20 +55,47 @@ public class ChainStepsResource {
     @Inject
     private JobService jobs;
 
-    private record Row(ChainRunView view, ChainStep step, boolean mayRun) {
+    @Inject
+    private SituationService situations;
+
+    /** @param fields writes into an open object */
+    private record Row(JobName job, StepState state, Instant at, Instant since, Consumer<JsonOut> fields) {
         void write(JsonOut json) {
-            ChainRun run = view.run();
-            json.startObject()
-                    .text("job_name", step.job().value())
-                    .text("state", step.state().text())
-                    .text("chain_run", run.id())
-                    .time("at", run.at())
-                    .time("chain_started_at", run.startedAt())
-                    .bool("resumable", mayRun && run.finishedAt().isPresent());
-            step.run().ifPresent(own -> json.number("group", own.group()));
-            view.endMessage(step).ifPresent(text -> json.text("message", text));
+            fields.accept(json.startObject()
+                    .text("job_name", job.value())
+                    .text("state", state.text())
+                    .time("at", at)
+                    .time("chain_started_at", since));
             json.endObject();
         }
+    }
+
+    private static Row row(ChainRunView view, ChainStep step, boolean mayRun) {
+        ChainRun run = view.run();
+        return new Row(step.job(), view.resultOf(step), run.at(), run.startedAt(), json -> {
+            json.text("chain_run", run.id()).bool("resumable", mayRun && view.resumeReaches(step));
+            step.run().ifPresent(own -> json.number("group", own.group()));
+            view.endMessage(step).ifPresent(text -> json.text("message", text));
+        });
+    }
+
+    /** The followers of runs that did not start, so that there is no chain run. */
+    private Stream<Row> unstarted(Call call, Collection<Job> followers, RunQuery query) {
+        MissedParentExplainer explainer = situations.missedParentExplainer(call.caller());
+        return followers.stream()
+                .flatMap(job -> explainer
+                        .above(job)
+                        .filter(miss -> query.overlaps(
+                                miss.record().first(), miss.record().last()))
+                        .map(miss -> new Row(
+                                job.name(),
+                                StepState.NOT_REACHED,
+                                miss.worksFor(),
+                                miss.record().last(),
+                                json -> json.bool("resumable", false)
+                                        .number("count", miss.record().count())
+                                        .text("message", explainer.cause(miss)))))
+                .limit(MAX_UNSTARTED);
     }
 
     @GET
@@ -78,18 +112,22 @@ public class ChainStepsResource {
         JobVisibility visibility = JobVisibility.of(call, jobs);
         Map<JobName, Job> matching =
                 query.jobs(jobs, visibility).stream().collect(Collectors.toMap(Job::name, job -> job));
-        List<Row> all = chains.of(roots(matching.keySet()), RUNS_PER_ROOT).stream()
+        ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
+        Stream<Row> steps = chains.of(roots(matching.keySet()), RUNS_PER_ROOT).stream()
                 .filter(run -> run.state() != ChainRun.State.SUCCESS
                         && query.overlaps(run.startedAt(), run.finishedAt().orElse(Instant.MAX)))
                 .limit(MAX_EXAMINED)
-                .map(run -> new ChainRunView(run, chains.steps(run), jobs::find, visibility))
+                .map(run -> new ChainRunView(run, chains.steps(run), jobs::find, visibility, explainer))
                 .filter(view -> view.state() != ChainRun.State.SUCCESS) // or it would tell of a hidden failure
                 .flatMap(view -> view.visibleSteps()
-                        .filter(step -> states.contains(step.state()))
+                        .filter(step -> states.contains(view.resultOf(step)) && !view.isNotNeeded(step))
                         .flatMap(step -> Optional.ofNullable(matching.get(step.job()))
                                 .filter(view::includes)
-                                .map(job -> new Row(view, step, call.caller().may(Role.RUN, job.definition())))
-                                .stream()))
+                                .map(job -> row(view, step, call.caller().may(Role.RUN, job.definition())))
+                                .stream()));
+        boolean withUnstarted = call.query().flag("unstarted") && states.contains(StepState.NOT_REACHED);
+        List<Row> all = Stream.concat(steps, withUnstarted ? unstarted(call, matching.values(), query) : Stream.empty())
+                .sorted(Comparator.comparing(Row::since).reversed())
                 .toList();
         Response.ResponseBuilder response = Rendered.sent(call, json -> {
             json.startArray();

@@ -3,14 +3,14 @@ package io.dkron.jaxrs.api;
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.situation.SituationReader;
+import io.dkron.core.situation.SituationReason;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.server.service.JobService;
-import io.dkron.server.situation.Reason;
-import io.dkron.server.situation.SituationReader;
 import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -52,8 +52,8 @@ public class ExplainResource {
     }
 
     private byte[] ofInstant(Call call, Job job, Instant at) {
-        List<Reason> reasons = situations.explain(call.caller(), job, at);
-        return Rendered.json(json -> Reason.write(
+        List<SituationReason> reasons = situations.reader(call.caller()).at(job, at);
+        return Rendered.json(json -> SituationReason.write(
                         json.startObject().text("job", job.name().value()).time("at", at), reasons)
                 .endObject());
     }

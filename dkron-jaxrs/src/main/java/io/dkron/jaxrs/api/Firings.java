@@ -47,8 +47,10 @@ record Firings(String description, ZoneId zone, List<Instant> next, CalendarSche
         String words = definition.schedule().isEmpty()
                 ? ""
                 : ScheduleText.describe(plain.schedule()) + definition.days().text();
-        if (plain.schedule() instanceof Manual && definition.isSet(JobFields.HOOK) && !words.isEmpty()) {
-            words = "when its webhook is called, or when started by hand";
+        String triggers = (definition.isSet(JobFields.TASKS) ? "when a task is due, " : "")
+                + (definition.isSet(JobFields.HOOK) ? "when its webhook is called, " : "");
+        if (plain.schedule() instanceof Manual && !triggers.isEmpty() && !words.isEmpty()) {
+            words = triggers + "or when started by hand";
         }
         int known = plain.schedule() instanceof Every every && every.afterRun() ? 1 : count;
         return new Firings(words, plain.zone(), firings(job, onDays, known, timeout), onDays);

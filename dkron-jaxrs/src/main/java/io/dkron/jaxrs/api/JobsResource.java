@@ -95,7 +95,8 @@ public class JobsResource {
         Parameters in = new Parameters(call.query());
         JobVisibility sight = JobVisibility.of(call, jobs);
         SituationRenderer explained = new SituationRenderer(call, situations);
-        JobQuery query = explained.filter(sight.within(ListParameters.jobs(call.query(), in)), in);
+        JobQuery query =
+                explained.filter(sight.within(ListParameters.jobs(call.query(), in, explained.orders(call))), in);
         in.check();
         JobPage page = jobs.list(query);
         Parameters.Rows rows = new Parameters.Rows(query.start(), query.end());

@@ -1,15 +1,18 @@
 package io.dkron.jaxrs.api;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.server.service.JobService;
+import io.dkron.server.service.RecordService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -17,6 +20,7 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
@@ -26,6 +30,9 @@ import java.util.Locale;
 public class PipelinesResource {
     @Inject
     private JobService jobs;
+
+    @Inject
+    private RecordService records;
 
     @GET
     @Needs(Role.READ)
@@ -52,13 +59,16 @@ public class PipelinesResource {
         return Rendered.counted(call.ok(body), call, found.size(), rows).build();
     }
 
-    private static void write(JsonOut json, List<Job> pipeline, JobVisibility sight) {
+    private void write(JsonOut json, List<Job> pipeline, JobVisibility sight) {
+        Collection<Suspension> suspensions =
+                records.all(StoredKinds.SUSPENSIONS).values();
         json.startObject().name("jobs").startArray();
         for (Job job : pipeline) {
             json.startObject().text("name", job.name().value());
             ChainResource.needs(json, job.definition().needs(), sight::has);
             json.text("join", job.definition().get(JobFields.JOIN).text())
                     .bool("disabled", job.definition().disabled())
+                    .bool("suspended", Suspension.isSuspended(job, suspensions))
                     .endObject();
         }
         json.endArray().endObject();

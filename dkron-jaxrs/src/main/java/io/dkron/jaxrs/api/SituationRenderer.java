@@ -2,26 +2,31 @@ package io.dkron.jaxrs.api;
 
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.situation.SituationReader;
+import io.dkron.core.situation.SituationReason;
+import io.dkron.core.situation.SituationState;
+import io.dkron.core.situation.TaskExplainer;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
 import io.dkron.server.service.JobQuery;
-import io.dkron.server.situation.Reason;
-import io.dkron.server.situation.SituationReader;
 import io.dkron.server.situation.SituationService;
-import io.dkron.server.situation.SituationState;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,6 +49,23 @@ final class SituationRenderer {
         reader = wanted || call.query().value("situation").isPresent()
                 ? Optional.of(situations.reader(call.caller()))
                 : Optional.empty();
+    }
+
+    /** Orders by what a situation shows. Each job's key is computed once, so that it cannot change during the sort. */
+    Map<String, Comparator<Job>> orders(Call call) {
+        Instant never =
+                call.query().value("_order").filter("DESC"::equalsIgnoreCase).isPresent()
+                        ? Instant.MIN
+                        : Instant.MAX; // last
+        return reader.map(its -> Map.of(
+                        "situation", by(job -> its.reasons(job).get(0).state()),
+                        "next_run", by(job -> its.nextStart(job).orElse(never))))
+                .orElse(Map.of());
+    }
+
+    private static <K extends Comparable<K>> Comparator<Job> by(Function<Job, K> key) {
+        Map<JobName, K> known = new HashMap<>();
+        return Comparator.comparing(job -> known.computeIfAbsent(job.name(), any -> key.apply(job)));
     }
 
     /** Applies {@code ?situation=}. */
@@ -90,8 +112,11 @@ final class SituationRenderer {
         Map<SituationState, Integer> counts = new EnumMap<>(SituationState.class);
         Map<Integer, List<Job>> held = new TreeMap<>();
         for (Job job : jobs) {
-            List<Reason> reasons = reader.orElseThrow().reasons(job);
-            reasons.stream().map(Reason::state).distinct().forEach(state -> counts.merge(state, 1, Integer::sum));
+            List<SituationReason> reasons = reader.orElseThrow().reasons(job);
+            reasons.stream()
+                    .map(SituationReason::state)
+                    .distinct()
+                    .forEach(state -> counts.merge(state, 1, Integer::sum));
             reasons.stream()
                     .filter(SituationRenderer::holdsBack)
                     .map(reason -> HELD.indexOf(reason.state()))
@@ -108,10 +133,11 @@ final class SituationRenderer {
         writeHeld(json.name("held"), held.values());
     }
 
-    /** Waiting for parents is the normal course of a pipeline. */
-    private static boolean holdsBack(Reason reason) {
+    /** Waiting for parents is the normal course of a pipeline, and so is a backlog for a job that limits its tasks. */
+    private static boolean holdsBack(SituationReason reason) {
         return HELD.contains(reason.state())
-                && !Set.of(StepReason.PARENTS, StepReason.LATER_INSTANT).contains(reason.code());
+                && !Set.of(StepReason.PARENTS, StepReason.LATER_INSTANT).contains(reason.code())
+                && !TaskExplainer.THROTTLED.contains(reason.code());
     }
 
     /** Each state gets its share, or the steps of one broken pipeline would push out every queued job. */

@@ -126,7 +126,7 @@ public final class Headers {
     public static Wait wait(Call call, Duration byDefault) {
         boolean async = false;
         Optional<Duration> atMost = Optional.empty();
-        for (String each : call.header("Prefer").orElse("").split("[,;]")) {
+        for (String each : call.header("Prefer").map(text -> text.split("[,;]")).orElse(new String[0])) {
             String preference = each.strip().replaceAll("\\s*=\\s*\"?(\\d+)\"?", "=$1");
             async |= preference.equalsIgnoreCase("respond-async");
             if (atMost.isEmpty() && preference.matches("(?i)wait=\\d{1,9}")) {

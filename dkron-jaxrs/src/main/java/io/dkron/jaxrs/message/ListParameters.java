@@ -11,6 +11,8 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the parameters of lists: filters, order, rows. Stateless. */
 public final class ListParameters {
@@ -20,9 +22,20 @@ public final class ListParameters {
 
     /** The query for a list of jobs. Invalid parameters are recorded in {@code in}. */
     public static JobQuery jobs(Query query, Parameters in) {
+        return jobs(query, in, Map.of());
+    }
+
+    /** @param more ascending orders beside those by a field of the job */
+    public static JobQuery jobs(Query query, Parameters in, Map<String, Comparator<Job>> more) {
         boolean descending = in.descending(false);
-        Optional<Comparator<Job>> order =
-                in.choice("_sort", field -> JobOrder.of(field, descending), String.join(", ", JobOrder.fields()));
+        Optional<Comparator<Job>> order = in.choice(
+                "_sort",
+                field -> Optional.ofNullable(more.get(field))
+                        .map(ascending -> descending ? ascending.reversed() : ascending)
+                        .or(() -> JobOrder.of(field, descending)),
+                Stream.concat(JobOrder.fields().stream(), more.keySet().stream())
+                        .sorted()
+                        .collect(Collectors.joining(", ")));
         if (order.isEmpty() && descending) {
             order = JobOrder.of("name", true);
         }

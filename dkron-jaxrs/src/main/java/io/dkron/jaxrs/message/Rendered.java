@@ -27,11 +27,7 @@ public final class Rendered {
 
     /** The JSON that {@code content} writes. */
     public static byte[] json(Consumer<JsonOut> content) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(512);
-        try (JsonOut json = Json.writer(out)) {
-            content.accept(json);
-        }
-        return out.toByteArray();
+        return Json.render(content);
     }
 
     /**

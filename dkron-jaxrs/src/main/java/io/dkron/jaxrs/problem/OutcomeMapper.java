@@ -71,6 +71,16 @@ public final class OutcomeMapper {
                     ProblemType.NO_TARGET,
                     o -> "All nodes that match job " + o.job() + " are cordoned."),
             problem(Outcome.NoTarget.class, ProblemType.NO_TARGET, o -> "no target nodes found to run job " + o.job()),
+            response(
+                    Outcome.TasksRefused.class,
+                    (call, o) -> ProblemAnswers.of(
+                            call,
+                            switch (o.why()) {
+                                case LIMIT -> ProblemType.TASK_LIMIT;
+                                case CONFLICT -> ProblemType.TASK_CONFLICT;
+                                case NOT_FOUND -> ProblemType.NOT_FOUND;
+                            },
+                            o.reason())),
             problem(Outcome.NotResumable.class, ProblemType.NOT_RESUMABLE, Outcome.NotResumable::reason),
             problem(
                     Outcome.NotRunning.class,

@@ -16,6 +16,7 @@ import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunTicket;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkerClaim;
@@ -101,6 +102,7 @@ class OpenApiTest {
                 .input(RunInput.NONE
                         .withChain("c")
                         .withBackfill("b")
+                        .withTask(new TaskInput("order-17", 1, 1, ""))
                         .withParams(new TreeMap<>(Map.of("limit", "5")))
                         .withTicket(new RunTicket(new TreeMap<>(Map.of("db", 1)), Optional.of(Instant.EPOCH))))
                 .result(new TreeMap<>(Map.of("rows", "42")))

@@ -18,6 +18,7 @@ import java.util.random.RandomGenerator;
 public final class RaftMachine {
     private static final int MAX_WAITING = 10_000;
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long ALONE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final Optional<Event> DONE = Optional.empty();
 
@@ -266,16 +267,21 @@ public final class RaftMachine {
             leadership.giveUpUnheard();
             busy = replication.isBehind();
         }
-        tickAt = state.now + (busy ? BUSY_NANOS : IDLE_NANOS);
+        tickAt = state.now + (busy ? BUSY_NANOS : isAlone() ? ALONE_NANOS : IDLE_NANOS);
         state.wakeAt(tickAt);
         look();
+    }
+
+    /** Whether this member leads a group of one that nobody wants to join. Then nothing falls due without an event. */
+    private boolean isAlone() {
+        return state.leads() && state.voters.newest().size() == 1 && !replication.hasFollowers();
     }
 
     /** Lets the election do what is due. */
     private void look() {
         if (!state.writing() && !state.stopped()) {
             long next = election.look();
-            if (next - tickAt < 0) {
+            if (next - tickAt < 0 && !isAlone()) {
                 tickAt = next;
                 state.wakeAt(tickAt);
             }

@@ -50,6 +50,10 @@ final class Replication {
         followers.clear();
     }
 
+    boolean hasFollowers() {
+        return !followers.isEmpty();
+    }
+
     /** Progress of the other nodes. */
     List<Progress> progress(long now) {
         return followers.values().stream()

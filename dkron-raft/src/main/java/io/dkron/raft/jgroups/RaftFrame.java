@@ -1,5 +1,6 @@
 package io.dkron.raft.jgroups;
 
+import io.dkron.core.engine.Request;
 import io.dkron.raft.consensus.Event;
 import io.dkron.raft.consensus.Payload;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jgroups.Message;
+import org.jgroups.View;
 import org.jgroups.protocols.raft.InternalCommand;
 import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.protocols.raft.RaftHeader;
@@ -24,7 +26,7 @@ import org.jgroups.util.MessageBatch;
  * and the one thread that empties it. None of its rules for replication is used.
  */
 abstract class RaftFrame extends RAFT {
-    private static final long IDLE_MILLIS = 100;
+    private static final long IDLE_MILLIS = 1_000;
 
     private volatile LongSupplier clock = System::nanoTime;
     private volatile long wakeAt;
@@ -65,6 +67,20 @@ abstract class RaftFrame extends RAFT {
      */
     public CompletableFuture<byte[]> propose(byte[] command) {
         return propose(new Payload.Command(command));
+    }
+
+    /**
+     * As {@link #propose(byte[])}, but a member that is alone writes and applies the command on this thread. It has nobody
+     * to wait for, and saves two hand-overs.
+     */
+    public CompletableFuture<byte[]> proposeBlocking(byte[] command) {
+        View present = view;
+        if (present == null || present.size() > 1 || !works() || !isLeader()) {
+            return propose(command);
+        }
+        Proposed proposed = new Proposed(new Payload.Command(command));
+        turn(List.of(), List.of(proposed));
+        return proposed.caller;
     }
 
     /**
@@ -167,7 +183,8 @@ abstract class RaftFrame extends RAFT {
     @Override
     protected void processQueue() {
         try {
-            long wait = works() ? TimeUnit.NANOSECONDS.toMillis(wakeAt - now()) : IDLE_MILLIS;
+            // Rounded up, or the thread would wake once more just before that time.
+            long wait = works() ? TimeUnit.NANOSECONDS.toMillis(wakeAt - now()) + 1 : IDLE_MILLIS;
             Request first = processing_queue.poll(Math.max(1, Math.min(wait, IDLE_MILLIS)), TimeUnit.MILLISECONDS);
             remove_queue.clear();
             if (first != null) {

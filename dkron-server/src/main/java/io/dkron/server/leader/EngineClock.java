@@ -59,7 +59,7 @@ public final class EngineClock implements InstantSource {
     }
 
     private static void logStep(Duration step) {
-        if (step.abs().compareTo(TimeKeeper.STEP) > 0) {
+        if (TimeKeeper.isStep(step)) {
             LOG.log(
                     Level.WARNING,
                     "clock step accepted direction={0} by={1}",

@@ -7,6 +7,7 @@ import io.dkron.core.engine.NoticeRules;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.leader.LeaderEngine;
 import io.dkron.core.store.Layout;
+import io.dkron.core.task.TaskVolume;
 import io.dkron.server.notify.Channels;
 import io.dkron.server.service.Heap;
 import java.util.UUID;
@@ -34,10 +35,21 @@ public final class Engines {
                 NoticeRules.NONE
                         .on(Channels.of(settings))
                         .withChats(Channels.chats(settings))
-                        .with(Channels.routes(settings), settings.duration(Setting.NOTIFY_REPEAT)));
+                        .with(Channels.routes(settings), settings.duration(Setting.NOTIFY_REPEAT)),
+                taskLimit(settings.string(Setting.BACKEND), defaults));
         RandomGenerator random = RandomGenerator.getDefault();
         LeaderEngine engine = new LeaderEngine(
                 wanted, layout, timetables, random, () -> UUID.randomUUID().toString());
         return engine::step;
+    }
+
+    /** A task takes up to four keys. What limits each store is in {@code docs/tasks.md}. */
+    private static TaskVolume taskLimit(String backend, EngineSettings defaults) {
+        return switch (backend) {
+            case "embedded", "boltdb", "postgres", "postgresql" -> defaults.taskLimit();
+            case "redis", "dynamodb" -> new TaskVolume(100_000, 256 << 20);
+            case "etcd", "etcdv3" -> new TaskVolume(20_000, 64 << 20);
+            default -> new TaskVolume(5_000, 32 << 20);
+        };
     }
 }

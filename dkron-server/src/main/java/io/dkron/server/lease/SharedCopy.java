@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -55,6 +56,11 @@ public final class SharedCopy implements Store {
     @Override
     public Optional<Entry> get(String key) {
         return counted(store.get(key));
+    }
+
+    @Override
+    public List<Entry> getAll(Set<String> keys) {
+        return counted(store.getAll(keys));
     }
 
     @Override

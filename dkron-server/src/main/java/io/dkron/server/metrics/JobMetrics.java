@@ -93,12 +93,13 @@ public final class JobMetrics {
      * Adds the totals of these jobs, and the metrics of those that have a place. Visits each job once, and holds no lock
      * meanwhile, since commits wait for it.
      */
-    void write(MetricSet out, Stream<Job> jobs) {
+    void write(MetricSet out, Stream<Job> jobs, TaskMetrics tasks) {
         Map<JobName, Runs> taken = places();
         List<Map.Entry<Job, Runs>> shown = new ArrayList<>();
         JobTotals totals = new JobTotals();
         jobs.forEach(job -> {
             totals.add(job);
+            tasks.add(job);
             if (taken.size() < most) {
                 place(job.name()).ifPresent(runs -> taken.put(job.name(), runs));
             }
@@ -113,6 +114,7 @@ public final class JobMetrics {
                 "Jobs beyond the setting metrics-jobs.",
                 totals.jobs() - shown.size());
         totals.write(out);
+        tasks.write(out, taken::containsKey);
         writeAlerts(out, shown);
         Writer each = new Writer(out, shown);
         each.add("executions_succeeded_total", "Executions that succeeded.", (job, runs) -> number(runs.succeeded()));

@@ -48,6 +48,7 @@ public final class ServerMetrics {
     private final Map<MemberStatus, LongSupplier> members = new EnumMap<>(MemberStatus.class);
     private volatile Supplier<Map<String, Duration>> clockOffsets = Map::of;
     private volatile Supplier<Stream<Job>> ledJobs = Stream::empty;
+    private volatile Supplier<TaskMetrics> tasks = TaskMetrics::none;
 
     /** How an attempt to deliver a notification ended. */
     public enum Told {
@@ -175,6 +176,11 @@ public final class ServerMetrics {
         ledJobs = Objects.requireNonNull(source, "source");
     }
 
+    /** Sets the source of the gauges of tasks, which is asked once for each scrape. */
+    public void tasks(Supplier<TaskMetrics> source) {
+        tasks = Objects.requireNonNull(source, "source");
+    }
+
     public EndedRuns runs() {
         return runs;
     }
@@ -207,7 +213,7 @@ public final class ServerMetrics {
         writeCluster(out);
         out.runtime().build(version);
         writeGauges(out);
-        jobs.write(out, ledJobs.get().filter(visible));
+        jobs.write(out, ledJobs.get().filter(visible), tasks.get());
         return out;
     }
 

@@ -13,6 +13,7 @@ import io.dkron.agent.run.Agent;
 import io.dkron.agent.telemetry.Telemetry;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.run.Reports;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.processor.Processor;
@@ -23,6 +24,7 @@ import io.grpc.BindableService;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +48,7 @@ public final class AgentPart implements OwnAgent {
     private final Telemetry telemetry;
     private volatile Optional<AgentNode> node = Optional.empty();
     private volatile Optional<AutoCloseable> watch = Optional.empty();
+    private volatile Map<String, List<ConfigKey>> executorKeys = Map.of();
 
     /**
      * @param name the name of this node
@@ -148,9 +151,12 @@ public final class AgentPart implements OwnAgent {
 
     @Override
     public Map<String, List<ConfigKey>> executors() {
-        Map<String, List<ConfigKey>> keys = new TreeMap<>();
-        running().plugins().executors().forEach((each, executor) -> keys.put(each, executor.keys()));
-        return keys;
+        if (executorKeys.isEmpty()) { // each save asks for them, and plug-ins are loaded only at the start
+            Map<String, List<ConfigKey>> keys = new TreeMap<>();
+            running().plugins().executors().forEach((each, executor) -> keys.put(each, executor.keys()));
+            executorKeys = Collections.unmodifiableMap(keys);
+        }
+        return executorKeys;
     }
 
     @Override

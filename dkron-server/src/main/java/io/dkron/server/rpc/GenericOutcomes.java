@@ -46,6 +46,13 @@ final class GenericOutcomes {
     private static final List<Codec<?>> ALL = List.of(
             new Codec<>("reply", Outcome.Reply.class, Outcome.Reply::body, Outcome.Reply::new, o -> new Outcome.Done()),
             new Codec<>(
+                    "tasks-refused",
+                    Outcome.TasksRefused.class,
+                    o -> Map.of("why", o.why().name(), "reason", o.reason()),
+                    in -> new Outcome.TasksRefused(
+                            Outcome.TasksRefused.Why.valueOf(Json.text(in, "why")), Json.text(in, "reason")),
+                    o -> new Outcome.Invalid(List.of(new Problem("", o.reason())))),
+            new Codec<>(
                     "not-registered",
                     Outcome.NotRegistered.class,
                     o -> Map.of(),

@@ -3,6 +3,7 @@ package io.dkron.server.search;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
@@ -19,8 +20,8 @@ import java.util.stream.Stream;
  * The run groups of one job that may contain a match, newest first. The job's own record has times and results of its last
  * groups, so most need no read. Of the groups before those it tells little; they are one candidate. For one search.
  *
- * <p>The record does not list the runs of backfills. Where there may be some, the search is exhaustive: the listed groups only
- * divide the history into ranges, and none is skipped.
+ * <p>The record does not list the runs of backfills, nor tasks beside a schedule. Where there may be some, the search is
+ * exhaustive: the listed groups only divide the history into ranges, and none is skipped.
  */
 final class CandidateGroups {
     private static final int RECENT = 20; // groups in a job's record
@@ -54,7 +55,9 @@ final class CandidateGroups {
         int jobs = scope.jobs().size();
         boolean onlyBackfills = filter.trigger().equals(Optional.of(Trigger.BACKFILL));
         thorough = jobs <= THOROUGH_JOBS;
-        exhaustive = scope.isBackfilled(job) || jobs <= (onlyBackfills ? ExecutionSearch.MAX_READS : EXHAUSTIVE_JOBS);
+        exhaustive = scope.isBackfilled(job)
+                || (job.definition().isSet(JobFields.TASKS) && job.definition().startsByItself())
+                || jobs <= (onlyBackfills ? ExecutionSearch.MAX_READS : EXHAUSTIVE_JOBS);
         recent = onlyBackfills ? List.of() : job.state().lastGroups();
         boolean noMatch = (onlyBackfills && !exhaustive)
                 || (filter.onlyUnended() && job.state().live().isEmpty());

@@ -1,6 +1,7 @@
 package io.dkron.server.service;
 
 import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRunIds;
@@ -16,9 +17,13 @@ import io.dkron.core.store.Keys;
 import io.dkron.core.store.Store;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Reads backfills from this server's copy, and lets the leader start and stop them. Thread-safe. */
 public record BackfillService(RecordCache cache, Store store, Keys keys, LeaderRoute leader) {
@@ -59,10 +64,19 @@ public record BackfillService(RecordCache cache, Store store, Keys keys, LeaderR
 
     /** Reads the store. */
     public List<Instant> instants(Backfill backfill) {
-        return StoredKinds.BACKFILL_PLANS
-                .find(store, keys, backfill.id())
-                .map(BackfillPlan::instants)
-                .orElse(List.of());
+        return plan(backfill.id()).map(BackfillPlan::instants).orElse(List.of());
+    }
+
+    /** The backfills of each job, by its uid. Plans are read from the store on demand, once each. For one request. */
+    public Function<String, BackfillHistory> histories() {
+        Map<String, List<Backfill>> byJob = all().stream().collect(Collectors.groupingBy(Backfill::jobUid));
+        Map<String, Optional<BackfillPlan>> plans = new HashMap<>();
+        return uid ->
+                new BackfillHistory(byJob.getOrDefault(uid, List.of()), id -> plans.computeIfAbsent(id, this::plan));
+    }
+
+    private Optional<BackfillPlan> plan(String id) {
+        return StoredKinds.BACKFILL_PLANS.find(store, keys, id);
     }
 
     /** The root that came first when the job's parents first joined, by which a backfill finds their rounds. Reads the store. */

@@ -10,6 +10,8 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.store.StoreException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,8 @@ import java.util.function.Function;
  * store only for roots with that field, once for each. For one request.
  */
 final class ChainLockReader {
+    private static final Logger LOG = System.getLogger(ChainLockReader.class.getName());
+
     private final Function<JobName, Optional<Job>> jobs;
     private final ChainRunRepository stored;
     private final Map<JobName, List<Job>> scopedRoots = new HashMap<>();
@@ -36,6 +40,7 @@ final class ChainLockReader {
         try {
             return isLocked(run, job);
         } catch (StoreException e) {
+            LOG.log(Level.DEBUG, "a queued run counts as held by its chain run, which cannot be read", e);
             return true;
         }
     }

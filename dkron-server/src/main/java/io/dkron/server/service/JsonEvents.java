@@ -9,7 +9,6 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
@@ -61,10 +60,6 @@ public final class JsonEvents implements ReadModel.EventText {
     }
 
     private static String text(Consumer<JsonOut> writing) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        try (JsonOut json = Json.writer(bytes)) {
-            writing.accept(json);
-        }
-        return bytes.toString(StandardCharsets.UTF_8);
+        return new String(Json.render(writing), StandardCharsets.UTF_8);
     }
 }

@@ -8,6 +8,7 @@ import io.dkron.core.engine.Exclusion;
 import io.dkron.core.engine.NodeFilter;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.ExecutionWait;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import java.time.Instant;
@@ -29,23 +30,6 @@ public final class PlacementService {
      * @param full whether the job would have to wait for its slots
      */
     public record Verdict(Member member, Optional<Exclusion> exclusion, String detail, long load, boolean full) {}
-
-    /** What a waiting execution waits for. */
-    public enum Wait {
-        /** The pause before a retry. */
-        RETRY,
-        /** An earlier wave, or the pause after it. */
-        WAVE,
-        /** Its node, which is full or away. */
-        NODE;
-
-        public static Wait of(Execution waiting, Instant now) {
-            if (waiting.notBefore().filter(due -> !due.isAfter(now)).isPresent()) {
-                return NODE;
-            }
-            return waiting.attempt() > 1 ? RETRY : WAVE;
-        }
-    }
 
     private final Supplier<List<Member>> members;
     private final Supplier<NodeFilter> filters;
@@ -93,11 +77,11 @@ public final class PlacementService {
 
     /** Adds the waiting executions, and the slots of the nodes that have any. */
     public void writeMetrics(MetricSet out, Instant now) {
-        Map<Wait, Long> waiting = model.unendedInAnyOrder()
+        Map<ExecutionWait, Long> waiting = model.unendedInAnyOrder()
                 .filter(execution -> execution.state() == ExecutionState.WAITING)
-                .collect(Collectors.groupingBy(execution -> Wait.of(execution, now), Collectors.counting()));
+                .collect(Collectors.groupingBy(execution -> ExecutionWait.of(execution, now), Collectors.counting()));
         out.metric(GAUGE, "dkron_executions_waiting", "Executions that wait for a retry, their wave, or their node.");
-        for (Wait cause : Wait.values()) {
+        for (ExecutionWait cause : ExecutionWait.values()) {
             out.sample(
                     "dkron_executions_waiting",
                     "for",

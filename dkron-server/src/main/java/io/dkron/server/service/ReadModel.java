@@ -443,8 +443,16 @@ public final class ReadModel implements BatchListener {
      * Removes the job's executions except these. If an execution ends and is deleted in the same commit, no batch shows
      * its end.
      */
-    private void keep(JobName job, List<ExecutionId> live) {
-        lost.of(job).stream().filter(e -> !live.contains(e.id())).forEach(e -> lost.remove(job, e.id()));
+    private void keep(JobName job, List<ExecutionId> ids) {
+        if (unended.of(job).isEmpty() && lost.of(job).isEmpty()) {
+            return;
+        }
+        Set<ExecutionId> live = new HashSet<>(ids); // a job with tasks has hundreds
+        for (Execution execution : lost.of(job)) {
+            if (!live.contains(execution.id())) {
+                lost.remove(job, execution.id());
+            }
+        }
         for (Execution execution : unended.of(job)) {
             if (!live.contains(execution.id())) {
                 ended(job, execution.id());

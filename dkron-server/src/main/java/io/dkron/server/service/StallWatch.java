@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  */
 public final class StallWatch implements Runnable, AutoCloseable {
     /** How often to run it. */
-    public static final Duration EACH = Duration.ofMillis(100);
+    public static final Duration EACH = Duration.ofMillis(250);
 
     /** Shortest pause that counts: clients may have given up waiting. */
     static final Duration STALL = Duration.ofSeconds(1);

@@ -28,9 +28,7 @@ public record WorkerService(LeaderRoute leader, LeaderRoute direct, boolean trac
             case POLL, CLAIM, REPORT, READ_OUTPUT -> direct;
         };
         CompletionStage<Outcome> outcome = route.ask(request, now -> new Event.Work(now, request, work));
-        return traced && work.kind() == WorkerRequest.Kind.CLAIM
-                ? outcome.thenApply(WorkerService::withTraces)
-                : outcome;
+        return traced ? outcome.thenApply(WorkerService::withTraces) : outcome;
     }
 
     private static Outcome withTraces(Outcome outcome) {

@@ -2,15 +2,13 @@ package io.dkron.server.situation;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.ChainRunRepository;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobName;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.BatchListener;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,27 +21,14 @@ public final class ChainRunCache implements BatchListener {
     private static final int MAX_ROOTS = 20_000; // nothing else removes a deleted job that had no chain run
     private static final int MAX_EXAMINED = 500;
 
-    /** By instant, so that a rerun or backfill of an earlier day does not hide what happened last night. */
-    static final Comparator<ChainRun> CURRENT_LAST = Comparator.comparing(
-                    (ChainRun run) -> Collections.min(List.of(run.at(), run.startedAt())))
-            .thenComparing(ChainRun::startedAt);
-
     private final ChainRunRepository stored;
     private final List<String> prefixes;
     private final Map<String, Slot> byRoot = new ConcurrentHashMap<>();
 
-    /** A chain run with its steps by job. */
-    record Chain(ChainRun run, Map<JobName, ChainStep> steps) {
-        Optional<ChainStep> stepOf(Job job) {
-            return Optional.ofNullable(steps.get(job.name()))
-                    .filter(step -> step.uid().equals(job.state().uid()));
-        }
-    }
-
     /** It is listed before it is filled, so a commit during the read discards the result. */
     private static final class Slot {
         private volatile boolean filled;
-        private volatile Optional<Chain> chain = Optional.empty();
+        private volatile Optional<ChainRunSteps> chain = Optional.empty();
     }
 
     public ChainRunCache(ChainRunRepository stored) {
@@ -54,14 +39,14 @@ public final class ChainRunCache implements BatchListener {
     }
 
     /** @param beforeRead may throw, to keep a request from waiting for the store */
-    Optional<Chain> current(Job root, Runnable beforeRead) {
+    Optional<ChainRunSteps> current(Job root, Runnable beforeRead) {
         if (byRoot.size() > MAX_ROOTS) {
             byRoot.clear();
         }
         Slot slot = byRoot.computeIfAbsent(ChainRunIds.prefixOf(root.state().uid()), any -> new Slot());
         if (!slot.filled) {
             beforeRead.run();
-            slot.chain = kept(root).max(CURRENT_LAST).map(this::withSteps);
+            slot.chain = kept(root).max(ChainRunSteps.CURRENT_LAST).map(this::withSteps);
             slot.filled = true;
         }
         return slot.chain;
@@ -72,8 +57,8 @@ public final class ChainRunCache implements BatchListener {
         return stored.list(ChainRunIds.prefixOf(root.state().uid()), MAX_EXAMINED);
     }
 
-    Chain withSteps(ChainRun run) {
-        return new Chain(
+    ChainRunSteps withSteps(ChainRun run) {
+        return new ChainRunSteps(
                 run,
                 stored.steps(run)
                         .collect(Collectors.toMap(ChainStep::job, ChainStep::withoutResults, (first, other) -> first)));

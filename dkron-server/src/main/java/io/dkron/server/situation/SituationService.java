@@ -1,11 +1,22 @@
 package io.dkron.server.situation;
 
 import io.dkron.core.access.Caller;
+import io.dkron.core.engine.Exclusion;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.queue.QueueSnapshot;
-import io.dkron.core.store.StoreException;
+import io.dkron.core.situation.BackfillExplainer;
+import io.dkron.core.situation.ChainRunExplainer;
+import io.dkron.core.situation.JobArchive;
+import io.dkron.core.situation.JobFacts;
+import io.dkron.core.situation.MissedParentExplainer;
+import io.dkron.core.situation.NextRunExplainer;
+import io.dkron.core.situation.SituationReader;
+import io.dkron.core.situation.TaskBacklog;
+import io.dkron.core.situation.TaskSource;
+import io.dkron.server.service.BackfillService;
 import io.dkron.server.service.CatalogJob;
 import io.dkron.server.service.ExecutionService;
 import io.dkron.server.service.HistoryService;
@@ -13,6 +24,7 @@ import io.dkron.server.service.JobService;
 import io.dkron.server.service.PlacementService;
 import io.dkron.server.service.QueueService;
 import io.dkron.server.service.RecordService;
+import io.dkron.server.service.TaskBacklogReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Explains jobs from this server's copy of the store, so asking costs the leader nothing. Thread-safe. */
 public record SituationService(
@@ -30,57 +43,92 @@ public record SituationService(
         PlacementService placement,
         ExecutionService executions,
         HistoryService history,
+        BackfillService backfills,
+        TaskBacklogReader backlogs,
         ChainRunCache chains,
         InstantSource clock) {
     /** A list must answer while the store is slow or away. What was read stays cached, so the next request gets further. */
-    private static final Duration STORE_BUDGET = Duration.ofSeconds(3);
+    private static final Duration TIME_BUDGET = Duration.ofSeconds(3);
 
     public SituationReader reader(Caller caller) {
-
-        long start = System.nanoTime();
-        Runnable withinBudget = () -> {
-            if (System.nanoTime() - start > STORE_BUDGET.toNanos()) {
-                throw new StoreException("reading chain runs took longer than " + STORE_BUDGET.toSeconds() + " s");
-            }
-        };
-        List<QueueSnapshot.Item> queued =
-                queue.items(); // first, so that a run which starts meanwhile is in one of the two
-        return new SituationReader(
-                facts(caller),
-                queue.snapshot(),
-                queued,
-                root -> jobs.find(root.name())
-                        .filter(known -> !known.dependents().isEmpty())
-                        .flatMap(any -> chains.current(root, withinBudget)));
+        // First, so that a run which starts meanwhile is in one of the two.
+        List<QueueSnapshot.Item> queued = queue.items();
+        JobFacts facts = facts(caller);
+        return new SituationReader(facts, queue.snapshot(), queued, archive(facts), tasks());
     }
 
-    /**
-     * What became of that instant; never empty.
-     *
-     * @throws StoreException if the store cannot be read
-     */
-    public List<Reason> explain(Caller caller, Job job, Instant at) {
-        return reader(caller)
-                .instants(new JobArchive(name -> executions.list(name).orElse(List.of()), chains, history))
-                .explain(job, at);
+    private TaskSource tasks() {
+        Function<Job, Optional<TaskBacklog>> stored = backlogs.backlogs(TaskBacklog.MAX_COUNTED);
+        return new TaskSource() {
+            @Override
+            public Optional<TaskBacklog> backlog(Job job) {
+                return stored.apply(job);
+            }
+
+            @Override
+            public Nodes nodes(JobDefinition job) {
+                return nodesForTasks(job);
+            }
+        };
+    }
+
+    private TaskSource.Nodes nodesForTasks(JobDefinition job) {
+        List<PlacementService.Verdict> available = placement.explain(job).stream()
+                .filter(node -> node.exclusion().isEmpty())
+                .toList();
+        List<PlacementService.Verdict> able =
+                available.stream().filter(node -> node.member().runsTasks()).toList();
+        if (able.isEmpty()) {
+            return available.isEmpty() ? TaskSource.Nodes.NONE : TaskSource.Nodes.UNSUPPORTED;
+        }
+        return able.stream().allMatch(PlacementService.Verdict::full) ? TaskSource.Nodes.FULL : TaskSource.Nodes.READY;
+    }
+
+    /** For one request. */
+    public ChainRunExplainer chainRunExplainer(Caller caller) {
+        JobFacts facts = facts(caller);
+        return new ChainRunExplainer(facts, archive(facts));
+    }
+
+    /** For one request. */
+    public MissedParentExplainer missedParentExplainer(Caller caller) {
+        return new MissedParentExplainer(facts(caller));
+    }
+
+    /** For one request. */
+    public BackfillExplainer backfillExplainer() {
+        return new BackfillExplainer(facts(Caller.SYSTEM));
     }
 
     /** Gives the next instant of a job that no suspension or quarantine will stop. For one request. */
     public Function<Job, Optional<Instant>> nextFirings() {
-        JobFacts facts = facts(Caller.SYSTEM);
-        return new NextRunExplainer(facts, new TimeFormatter(facts))::firing;
+        return new NextRunExplainer(facts(Caller.SYSTEM))::firing;
+    }
+
+    private JobArchive archive(JobFacts facts) {
+        return new StoredJobArchive(executions, chains, history, facts.inTime());
     }
 
     private JobFacts facts(Caller caller) {
-        Map<List<Object>, List<PlacementService.Verdict>> verdicts = new HashMap<>(); // most jobs want the same nodes
+        long start = System.nanoTime();
+        Map<List<Object>, Map<String, Optional<Exclusion>>> verdicts = new HashMap<>(); // most jobs want the same nodes
         return new JobFacts(
                 clock.instant(),
                 caller,
                 name -> jobs.find(name).map(CatalogJob::job),
+                name -> jobs.find(name).map(CatalogJob::dependents).orElse(List.of()),
                 records.all(StoredKinds.SUSPENSIONS).values(),
                 records.all(StoredKinds.CALENDARS),
                 records.all(StoredKinds.QUARANTINE),
                 job -> verdicts.computeIfAbsent(
-                        List.of(job.tags(), job.executor(), job.get(JobFields.WEIGHT)), any -> placement.explain(job)));
+                        List.of(job.tags(), job.executor(), job.get(JobFields.WEIGHT)), any -> exclusions(job)),
+                backfills.histories(),
+                () -> System.nanoTime() - start < TIME_BUDGET.toNanos());
+    }
+
+    private Map<String, Optional<Exclusion>> exclusions(JobDefinition job) {
+        return placement.explain(job).stream()
+                .collect(Collectors.toMap(
+                        node -> node.member().name(), PlacementService.Verdict::exclusion, (first, other) -> first));
     }
 }

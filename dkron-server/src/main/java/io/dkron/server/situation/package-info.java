@@ -1,2 +1,2 @@
-/** Explains what a job is doing, and what became of an instant. It reads the engine's records, and decides and stores nothing. */
+/** Supplies {@link io.dkron.core.situation} with this server's copy of the store. */
 package io.dkron.server.situation;

@@ -11,8 +11,10 @@ import io.dkron.core.store.StoreConnection;
 import io.dkron.core.store.StoreConnectionFactory;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.StoreRequest;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** The store behind the connection factory: each call takes a connection and gives it back. Safe for many threads. */
@@ -28,6 +30,11 @@ public final class PooledStore implements Store {
     @Override
     public Optional<Entry> get(String key) {
         return read(c -> c.get(key));
+    }
+
+    @Override
+    public List<Entry> getAll(Set<String> keys) {
+        return read(c -> c.getAll(keys));
     }
 
     @Override

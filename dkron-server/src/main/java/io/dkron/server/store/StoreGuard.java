@@ -12,8 +12,10 @@ import io.dkron.core.store.StoreException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
@@ -73,6 +75,11 @@ public final class StoreGuard implements Store {
     @Override
     public Optional<Entry> get(String key) {
         return read(() -> store.get(key));
+    }
+
+    @Override
+    public List<Entry> getAll(Set<String> keys) {
+        return read(() -> store.getAll(keys));
     }
 
     @Override

@@ -12,9 +12,14 @@ import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.RecentGroup;
+import io.dkron.core.situation.TaskBacklog;
+import io.dkron.core.task.Task;
+import io.dkron.core.task.TaskTotals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -38,9 +43,52 @@ class JobMetricsTest {
     }
 
     private static List<String> lines(int limit, Job... jobs) {
+        return lines(limit, TaskMetrics.none(), jobs);
+    }
+
+    private static List<String> lines(int limit, TaskMetrics tasks, Job... jobs) {
         MetricSet out = new MetricSet();
-        new JobMetrics(limit).write(out, Stream.of(jobs));
+        new JobMetrics(limit).write(out, Stream.of(jobs), tasks);
         return out.toString().lines().toList();
+    }
+
+    /** Each job has one held and one other scheduled task. */
+    private static TaskMetrics tasks(Map<String, Optional<List<Instant>>> dueTimes) {
+        Task task = Task.scheduled("k", new Task.Work(1, AT, "", 0), 0);
+        return new TaskMetrics(
+                job -> Optional.ofNullable(dueTimes.get(job.name().value()))
+                        .map(times -> new TaskBacklog(
+                                TaskTotals.of(job, Optional.empty())
+                                        .counting(task, 1)
+                                        .inNextEpoch(Optional.empty())
+                                        .counting(task.inEpoch(1), 1),
+                                times,
+                                false)),
+                AT);
+    }
+
+    @Test
+    void tasksAreCountedAlsoBeyondTheLimitOfJobs() {
+        TaskMetrics tasks = tasks(
+                Map.of("a", Optional.of(List.of(AT.plusSeconds(9))), "b", Optional.of(List.of(AT.minusSeconds(7)))));
+
+        assertThat(lines(2, tasks, job("a", ran()), job("plain", ran()), job("b", ran())))
+                .contains(
+                        "dkron_tasks{state=\"scheduled\"} 4",
+                        "dkron_tasks{state=\"failed\"} 0",
+                        "dkron_tasks_held 2",
+                        "dkron_tasks_longest_wait_seconds 7",
+                        "dkron_job_tasks{job_name=\"a\",state=\"scheduled\"} 2",
+                        "dkron_job_tasks_held{job_name=\"a\"} 1",
+                        "dkron_job_tasks_longest_wait_seconds{job_name=\"a\"} 0")
+                .noneMatch(line -> line.startsWith("dkron_job_tasks") && !line.contains("job_name=\"a\""));
+    }
+
+    @Test
+    void aWaitThatCouldNotBeReadIsLeftOut() {
+        assertThat(lines(1, tasks(Map.of("a", Optional.empty())), job("a", ran())))
+                .contains("dkron_tasks_held 1")
+                .noneMatch(line -> line.matches("dkron_(job_)?tasks_longest_wait.*"));
     }
 
     @Test

@@ -140,6 +140,7 @@ class ForwardMessagesTest {
                 new Outcome.NoTarget(JOB),
                 new Outcome.NodesCordoned(JOB),
                 new Outcome.NotResumable("It is running."),
+                new Outcome.TasksRefused(Outcome.TasksRefused.Why.LIMIT, "It has too many."),
                 new Outcome.NotRunning(JOB),
                 new Outcome.CapacityExceeded("why"),
                 new Outcome.NeedsUpgrade("why"),

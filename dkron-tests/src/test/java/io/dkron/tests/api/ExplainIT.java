@@ -233,4 +233,125 @@ class ExplainIT {
         suspend("'jobs':'why-any','reason':'move'");
         assertThat(message("why-last", at)).startsWith("Not reached").contains("why-any");
     }
+
+    private JsonNode backfill(String job, String body) {
+        String path = "jobs/" + job + "/backfills";
+        String id = send("POST", path, body).path("id").asText();
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> send("GET", path + "/" + id, ""),
+                        its -> its.path("state").asText().equals("finished"));
+    }
+
+    @Test
+    void aDayThatWasRunAgainIsNoLongerOfferedForAResume() throws IOException {
+        save("why-secret", "true", "'schedule':'0 0 2 29 2 *','timezone':'UTC'");
+        save("why-middle", "test -e " + folder.resolve("mended"), "'parent_job':'why-secret'");
+        save("why-alarm", "true", "'needs':[{'job':'why-secret','on':'failure'}]");
+        String range = "{'from':'2024-02-29','to':'2024-02-29','chain':true";
+        String first = "jobs/why-secret/backfills/"
+                + backfill("why-secret", range + "}").path("id").asText();
+        JsonNode broken = chainEnded();
+        assertThat(broken.path("restarts")).extracting(JsonNode::asText).containsExactly("why-middle");
+        assertThat(broken.findParents("needed"))
+                .extracting(step -> step.path("name").asText())
+                .containsExactly("why-alarm");
+        assertThat(send("GET", "chain-steps?search=why-", "").findValuesAsText("job_name"))
+                .containsExactly("why-middle");
+        assertThat(send("GET", first + "/instants", "").findValuesAsText("resumable"))
+                .containsExactly("true");
+
+        Files.createFile(folder.resolve("mended"));
+        backfill("why-secret", range + ",'only':'failed'}");
+
+        String path = "chain-runs/" + broken.path("id").asText();
+        assertThat(send("GET", path, "").path("restarts")).isEmpty();
+        assertThat(send("GET", "chain-steps?search=why-", "").findValuesAsText("resumable"))
+                .containsExactly("false");
+        assertThat(send("GET", first, "").at("/made_up/0").asText()).isEqualTo("2024-02-29T02:00:00Z");
+        assertThat(as(admin, "POST", path + "/resume", "").header("Warning").orElseThrow())
+                .contains("repeats its work");
+    }
+
+    @Test
+    void aBackfillThatWaitsExplainsItsInstants() {
+        save("why-secret", "true", "'schedule':'0 0 2 29 2 *','timezone':'UTC'");
+        save("why-middle", "true", "'parent_job':'why-secret'");
+        suspend("'jobs':'why-secret','reason':'move'");
+        send("POST", "jobs/why-secret/backfills", "{'from':'2020-01-01','to':'2024-12-31','chain':true}");
+
+        assertThat(explain("why-secret", "").findValuesAsText("message"))
+                .contains("A backfill waits for the end of the suspension.");
+        assertThat(message("why-secret", "2024-02-29T02:00:00Z"))
+                .isEqualTo(
+                        "A backfill will run 2024-02-29 02:00 UTC after 1 other instant, but waits for the end of the suspension.");
+        assertThat(message("why-middle", "2024-02-29T02:00:00Z")).startsWith("It follows the run of why-secret");
+    }
+
+    @Test
+    void aFollowerSaysThatItsParentRanAloneOrWasCancelledInARetry() {
+        save("why-secret", "false", "'schedule':'@manually','retries':1,'retry_delay':'1h','retry_max_delay':'1h'");
+        save("why-middle", "true", "'parent_job':'why-secret'");
+        send("POST", "jobs/why-secret/run", "");
+        await().atMost(TIMEOUT).until(() -> state("why-secret"), "retrying"::equals);
+        send("POST", "jobs/why-secret/cancel", "");
+        chainEnded();
+        assertThat(state("why-secret")).isEqualTo("failed");
+        assertThat(explain("why-middle", "").path("message").asText())
+                .endsWith("why-secret failed, and was then cancelled.");
+
+        send("POST", "jobs/why-secret/run", "{'at':'2024-03-02T00:00:00Z','alone':true}");
+        assertThat(message("why-middle", "2024-03-02T00:00:00Z"))
+                .endsWith("why-secret was run without its dependent jobs.");
+    }
+
+    @Test
+    void aJobSaysThatACalendarHasExcludedItsRuns() {
+        Instant now = Instant.now();
+        put(
+                "calendars/why",
+                "{'days':['" + now.toString().substring(0, 10) + "','"
+                        + now.plus(1, ChronoUnit.DAYS).toString().substring(0, 10) + "']}");
+        save("why-daily", "true", "'schedule':'* * * * * *','timezone':'UTC','exclude':['why']");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(explain("why-daily", "")
+                                .at("/reasons/1/message")
+                                .asText())
+                        .endsWith(", and none since: calendar why excludes it."));
+        assertThat(state("why-daily")).isEqualTo("untriggered");
+    }
+
+    @Test
+    void listsSortByWhatTheyShow() {
+        save("why-a", "true", "'schedule':'@at 2090-01-01T00:00:00Z'");
+        save("why-b", "true", "'schedule':'@at 2091-01-01T00:00:00Z'");
+        suspend("'jobs':'why-a','reason':'move'");
+        assertThat(send("GET", "jobs?q=why-&explain&_sort=next_run", "").findValuesAsText("name"))
+                .containsExactly("why-b", "why-a");
+        assertThat(send("GET", "jobs?q=why-&explain&_sort=situation&_order=DESC", "")
+                        .findValuesAsText("name"))
+                .containsExactly("why-b", "why-a");
+    }
+
+    @Test
+    void aResumeIsOfferedOnlyForStepsThatItWouldRepair() throws IOException {
+        String mended = "test -e " + folder.resolve("mended");
+        save("why-secret", "true", "'schedule':'@manually'");
+        save("why-left", mended, "'parent_job':'why-secret'");
+        save("why-right", mended, "'parent_job':'why-secret'");
+        String path = "chain-runs/"
+                + runPipeline("{'at':'2024-03-02T00:00:00Z'}").path("id").asText();
+        suspend("'jobs':'why-right','reason':'move'");
+
+        assertThat(explain("why-left", "").findValues("resumable")).hasSize(1);
+        assertThat(explain("why-right", "").findValues("resumable")).isEmpty();
+        assertThat(send("GET", "chain-steps?job=why-right", "").findValuesAsText("resumable"))
+                .containsExactly("false");
+
+        Files.createFile(folder.resolve("mended"));
+        send("POST", "jobs/why-left/run", "{'at':'2024-03-02T00:00:00Z'}");
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(send("GET", path, "").path("restarts")).isEmpty());
+    }
 }

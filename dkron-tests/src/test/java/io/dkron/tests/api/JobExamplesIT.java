@@ -80,6 +80,7 @@ class JobExamplesIT {
         assertThat(api.send("PUT", "/v1/secrets/db-password", secret).status()).isEqualTo(204);
         assertThat(api.send("PUT", "/v1/secrets/api-token", secret).status()).isEqualTo(204);
         assertThat(api.send("PUT", "/v1/secrets/deploy-hook", secret).status()).isEqualTo(204);
+        assertThat(api.send("PUT", "/v1/secrets/partner-key", secret).status()).isEqualTo(204);
         byte[] weekend = "{\"weekdays\":[\"SAT\",\"SUN\"]}".getBytes(StandardCharsets.UTF_8);
         assertThat(api.send("PUT", "/v1/calendars/weekend", weekend).status()).isIn(200, 201);
         byte[] pool = "{\"slots\":3}".getBytes(StandardCharsets.UTF_8);

@@ -59,6 +59,7 @@ class ArrowsIT {
                                     "admission",
                                     "chain",
                                     "backfill",
+                                    "task",
                                     "firing",
                                     "job",
                                     "worker",

@@ -120,6 +120,20 @@ class InstallationIT {
                 .doesNotContain("dkron.jobs.locale");
     }
 
+    /** JDK 25 refuses a cache that was made with another value, and then shares not even its own classes. */
+    @Test
+    void theTrainingHasTheProfileLevelOfEveryStartFromJdk25On() throws Exception {
+        String jdk = javaThatDoes("echo \"$*\"").substring("JAVA_HOME=".length());
+        Files.writeString(files.resolve("jdk/release"), "JAVA_VERSION=\"25.0.3\"\n");
+
+        for (String command : List.of("optimize", "agent --server", "agent", "version")) {
+            assertThat(dkron(Map.of("JAVA_HOME", jdk), command.split(" ")).output())
+                    .as(command)
+                    .contains("-XX:TypeProfileLevel=0")
+                    .doesNotContain("PerfDataSamplingInterval");
+        }
+    }
+
     /** What the JVM says of its collector and heap; it ends before Dkron starts. */
     private String heap(String flags, String... arguments) throws Exception {
         String all = flags + " -XX:MaxHeapSize=256m -Xlog:gc:stdout -XshowSettings:vm -version";
@@ -229,8 +243,7 @@ class InstallationIT {
     @Test
     void aBackendThatIsNotInTheBuildIsNamedBeforeAnythingStarts() throws Exception {
         Path library;
-        try (var libraries = Files.newDirectoryStream(
-                home.resolve("usr/servers/dkron/apps/dkron.ear/lib"), "dkron-backends-*.jar")) {
+        try (var libraries = Files.newDirectoryStream(home.resolve("lib"), "dkron-backends-*.jar")) {
             library = libraries.iterator().next();
         }
         replace(library);

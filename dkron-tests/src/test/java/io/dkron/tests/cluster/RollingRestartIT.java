@@ -43,8 +43,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  *                    └ app-step (worker) ┘
  * </pre>
  *
- * The whole run adds an agent, and a second round with {@code stop-jobs=wait}. The shared cluster does not fit: it has
- * other JVM flags, and gives a node up sooner than a server restarts.
+ * The whole run adds an agent, and a second round with {@code stop-jobs=wait}. The shared cluster does not fit: it gives a node up sooner than a server restarts.
  */
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class RollingRestartIT {
@@ -91,8 +90,7 @@ class RollingRestartIT {
         int agents = Distribution.longRuns() ? 1 : 0;
         try (Cluster own = Cluster.of(folder.resolve("cluster"), 3, agents, Optional.empty(), flags);
                 WebhookSender sender = new WebhookSender(own.servers(), "hooked", TOKEN)) {
-            cluster = own;
-            cluster.nodes().forEach(node -> node.useDefaultJvmFlags());
+            cluster = own.withDefaultJvmFlags();
             cluster.start();
             Process worker = startWorker();
             try {
@@ -175,7 +173,12 @@ class RollingRestartIT {
     }
 
     private void assertRanOnceForEach(String job, List<String> expected) throws IOException {
-        JsonNode executions = get("/v1/jobs/" + job + "/executions");
+        // An order that meets a stopping node goes to another one, and the first choice stays recorded (P11).
+        List<JsonNode> executions = get("/v1/jobs/" + job + "/executions")
+                .valueStream()
+                .filter(execution -> !execution.has("replacement")
+                        || !execution.path("reason").asText().equals("not-started"))
+                .toList();
         assertThat(executions)
                 .filteredOn(execution -> !execution.path("state").asText().equals("success"))
                 .as("unsuccessful executions of " + job)
@@ -184,7 +187,7 @@ class RollingRestartIT {
                 .as("missed runs of " + job)
                 .isEmpty();
         assertThat(lines(job)).as("what %s wrote", job).containsExactlyInAnyOrderElementsOf(expected);
-        assertThat(executions.size()).as("executions of " + job).isEqualTo(expected.size());
+        assertThat(executions).as("executions of " + job).hasSameSizeAs(expected);
     }
 
     private Process startWorker() {

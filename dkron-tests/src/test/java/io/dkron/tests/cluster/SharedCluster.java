@@ -31,14 +31,15 @@ final class SharedCluster {
     static synchronized Cluster get() {
         if (cluster == null) {
             cluster = Cluster.of(
-                    directory(),
-                    3,
-                    3,
-                    NO_NETWORK.isPresent() ? Optional.empty() : Optional.of(Namespaces.create()),
-                    "--encrypt=" + KEY,
-                    "--misfire-grace=3s",
-                    "--agent-lost-after=8s",
-                    "--executions-kept=1000000");
+                            directory(),
+                            3,
+                            3,
+                            NO_NETWORK.isPresent() ? Optional.empty() : Optional.of(Namespaces.create()),
+                            "--encrypt=" + KEY,
+                            "--misfire-grace=3s",
+                            "--agent-lost-after=8s",
+                            "--executions-kept=1000000")
+                    .withDefaultJvmFlags();
             Path disk = cluster.node("s3").data();
             smallDisk = mounted(disk);
             // Its network stays: browsers drop connections when this machine loses an interface.

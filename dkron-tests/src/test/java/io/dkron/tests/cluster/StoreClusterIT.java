@@ -3,6 +3,7 @@ package io.dkron.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.cli.store.OpenedStore;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
@@ -109,8 +110,9 @@ class StoreClusterIT {
             if (OF_DKRON_1.contains(backend)) {
                 storeAJobOfDkron1(backend, way.machine(), flags);
             }
-            try (Cluster cluster =
-                    Cluster.of(base, LONG ? 3 : 2, LONG ? 2 : 1, Optional.empty(), flags.toArray(String[]::new))) {
+            try (Cluster cluster = Cluster.of(
+                            base, LONG ? 3 : 2, LONG ? 2 : 1, Optional.empty(), flags.toArray(String[]::new))
+                    .withDefaultJvmFlags()) {
                 aStoreThatIsAwayAtTheStartIsWaitedFor(cluster, way);
                 if (OF_DKRON_1.contains(backend)) {
                     theJobOfDkron1IsListedAndFires(cluster);
@@ -183,8 +185,11 @@ class StoreClusterIT {
     private static void P3aKilledOrStoppedLeaderIsFollowed(Cluster cluster, GuardedServer guarded, String backend) {
         Scenario scenario = Scenario.begin(cluster, backend + "-leader", Scenario.Loses.SERVERS);
         Node first = cluster.leader();
+        Path written = cluster.base().resolve("task");
+        storeATask(first.api(), written);
         first.kill();
         Node second = leaderBut(cluster, first);
+        theTaskRuns(second.api(), written);
         if (LONG) {
             first.launch("--backend-password=" + guarded.wrong().password());
             awaitUnready(first, "(?i)password|token|credentials");
@@ -198,6 +203,29 @@ class StoreClusterIT {
             second.resume(); // whatever it goes on with is refused
         }
         scenario.finish();
+    }
+
+    private static void storeATask(Api api, Path written) {
+        ObjectNode job = Api.shell("remind", "@manually", "cat $DKRON_PAYLOAD >> " + written)
+                .put("disabled", true);
+        job.putObject("tasks");
+        job.putObject("tags").put("role", "web");
+        api.save(job);
+        assertThat(api.change("/v1/jobs/remind/tasks", "[{\"key\":\"a\",\"payload\":17}]")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    private static void theTaskRuns(Api api, Path written) {
+        assertThat(api.change("/v1/jobs/remind/toggle", "").status()).isEqualTo(200);
+        await("the task to succeed")
+                .atMost(LONGEST)
+                .until(() -> api.get("/v1/jobs/remind/tasks/a")
+                        .json()
+                        .path("state")
+                        .asText()
+                        .equals("success"));
+        assertThat(written).hasContent("17");
     }
 
     private static Node leaderBut(Cluster cluster, Node gone) {

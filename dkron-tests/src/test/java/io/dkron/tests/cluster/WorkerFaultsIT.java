@@ -54,7 +54,8 @@ class WorkerFaultsIT {
     @Test
     void noInstantRunsTwiceAndEachHasAVerdict() throws IOException {
         String[] flags = {"--agent-lost-after=5s", "--executions-kept=100000"};
-        try (Cluster started = Cluster.of(folder.resolve("cluster"), 3, 0, Optional.empty(), flags)) {
+        try (Cluster started = Cluster.of(folder.resolve("cluster"), 3, 0, Optional.empty(), flags)
+                .withDefaultJvmFlags()) {
             cluster = started;
             cluster.start();
             Files.createFile(folder.resolve("instants"));

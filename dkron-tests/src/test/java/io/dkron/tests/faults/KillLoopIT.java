@@ -46,8 +46,10 @@ class KillLoopIT {
         History history = new History(base);
         Map<String, Grid> checked = new LinkedHashMap<>();
         Set<String> acknowledged = new TreeSet<>();
-        try (DkronProcess server =
-                DkronProcess.in(base).with("--executions-kept=1000000").start()) {
+        try (DkronProcess server = DkronProcess.in(base)
+                .withDefaultJvmFlags()
+                .with("--executions-kept=1000000")
+                .start()) {
             post(server.api(), history, checked);
             for (int round = 1; round <= ROUNDS; round++) {
                 writeUntilKilled(server, random, round, acknowledged);

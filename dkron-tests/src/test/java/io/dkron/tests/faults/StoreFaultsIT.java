@@ -28,8 +28,10 @@ class StoreFaultsIT {
     void p6AFullDiskRefusesWritesUntilThereIsSpace() throws Exception {
         Path disk = Files.createDirectory(base.resolve("disk"));
         assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", disk.toString()) == 0, "needs mount");
-        try (DkronProcess server =
-                DkronProcess.in(base).with("--data-dir=" + disk.resolve("data")).start()) {
+        try (DkronProcess server = DkronProcess.in(base)
+                .withDefaultJvmFlags()
+                .with("--data-dir=" + disk.resolve("data"))
+                .start()) {
             Api api = server.api();
             api.save(Api.base("before"));
             Path filler = disk.resolve("filler");
@@ -65,7 +67,7 @@ class StoreFaultsIT {
 
     @Test
     void aCorruptStoreFileIsNamedAndLeftAsItIs() throws IOException {
-        try (DkronProcess server = DkronProcess.in(base).start()) {
+        try (DkronProcess server = DkronProcess.in(base).withDefaultJvmFlags().start()) {
             server.api().save(Api.base("kept"));
             server.terminate();
             Path file = server.data().resolve("store/dkron.store");

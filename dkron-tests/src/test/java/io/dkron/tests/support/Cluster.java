@@ -56,6 +56,12 @@ public final class Cluster implements AutoCloseable {
         return cluster;
     }
 
+    /** Its servers get the JVM flags that a user gets on this machine. Tests of faults need that. */
+    public Cluster withDefaultJvmFlags() {
+        nodes().forEach(Node::useDefaultJvmFlags);
+        return this;
+    }
+
     private Node node(String name, boolean server, List<String> own) {
         return node(name, name, server, own);
     }

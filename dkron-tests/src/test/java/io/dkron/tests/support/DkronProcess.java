@@ -24,6 +24,9 @@ public final class DkronProcess extends NodeProcess {
 
     private DkronProcess(Builder b) {
         super("the server", b.base);
+        if (b.defaultJvmFlags) {
+            useDefaultJvmFlags();
+        }
         base = b.base;
         host = b.host;
         httpPort = b.httpPort;
@@ -103,6 +106,7 @@ public final class DkronProcess extends NodeProcess {
         private String nodeName = "node1";
         private String host = "127.0.0.1";
         private int httpPort = Claims.port();
+        private boolean defaultJvmFlags;
 
         private Builder(Path base) {
             this.base = base;
@@ -132,6 +136,12 @@ public final class DkronProcess extends NodeProcess {
 
         public DkronProcess build() {
             return new DkronProcess(this);
+        }
+
+        /** See {@link Cluster#withDefaultJvmFlags}. */
+        public Builder withDefaultJvmFlags() {
+            defaultJvmFlags = true;
+            return this;
         }
 
         public DkronProcess start() {

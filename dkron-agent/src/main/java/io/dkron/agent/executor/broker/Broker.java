@@ -1,10 +1,15 @@
 package io.dkron.agent.executor.broker;
 
 import io.dkron.agent.executor.call.CallTls;
+import io.dkron.core.execution.RunOrder;
 import io.dkron.core.executor.ConfigKey;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The kinds of brokers, with the keys that the original Dkron gives them. */
 public enum Broker {
@@ -33,6 +38,24 @@ public enum Broker {
     /** The key that says where the message goes. */
     String target() {
         return target;
+    }
+
+    /** The order's configuration, with the payload of its task as the message unless the job has one. */
+    Map<String, String> config(RunOrder order) {
+        Map<String, String> config = new HashMap<>(order.config());
+        switch (this) {
+            case KAFKA, NATS -> order.payloadInPlaceOf("message").ifPresent(json -> config.put("message", json));
+            case RABBITMQ ->
+                order.payloadInPlaceOf("message.body", "message.base64Body").ifPresent(json -> {
+                    config.put("message.body", json);
+                    config.merge("message.content_type", "application/json", (own, type) -> own.isEmpty() ? type : own);
+                });
+            case GCPPUBSUB ->
+                order.payloadInPlaceOf("data")
+                        .ifPresent(json -> config.put(
+                                "data", Base64.getEncoder().encodeToString(json.getBytes(StandardCharsets.UTF_8))));
+        }
+        return config;
     }
 
     List<ConfigKey> keys() {

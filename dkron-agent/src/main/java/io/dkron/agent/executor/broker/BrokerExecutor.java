@@ -4,6 +4,7 @@ import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallRun;
 import io.dkron.agent.executor.call.Secrets;
 import io.dkron.agent.process.DaemonThreads;
+import io.dkron.core.execution.RunOrder;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.Executor;
 import io.dkron.core.executor.Run;
@@ -66,13 +67,18 @@ public final class BrokerExecutor implements Executor, AutoCloseable {
     }
 
     @Override
+    public boolean takesPayload(RunOrder order) {
+        return true;
+    }
+
+    @Override
     public List<ConfigKey> keys() {
         return broker.keys();
     }
 
     @Override
     public Run start(RunContext context) {
-        Map<String, String> config = context.order().config();
+        Map<String, String> config = broker.config(context.order());
         StringBuilder fault = new StringBuilder("timeout ");
         Optional<Duration> timeout =
                 CallTimeout.parse(config.getOrDefault("timeout", "").strip(), fault::append);
@@ -80,7 +86,7 @@ public final class BrokerExecutor implements Executor, AutoCloseable {
             return CallRun.failed(context, fault.toString());
         }
         CallRun run = new CallRun(context, "message to " + config.getOrDefault(broker.target(), ""), timeout.get());
-        BrokerJob job = new BrokerJob(run, context.order().timeLimit(timeout.filter(time -> !time.isZero())));
+        BrokerJob job = new BrokerJob(run, config, context.order().timeLimit(timeout.filter(time -> !time.isZero())));
         Future<?> work = threads.submit(() -> publish(run, job));
         run.aborting(() -> work.cancel(true));
         return run;

@@ -24,9 +24,9 @@ public final class BrokerJob {
     private final Map<String, String> config;
     private final long giveUp;
 
-    BrokerJob(CallRun run, Optional<Duration> limit) {
+    BrokerJob(CallRun run, Map<String, String> config, Optional<Duration> limit) {
         this.run = run;
-        config = run.context().order().config();
+        this.config = config;
         giveUp = System.nanoTime()
                 + limit.filter(time -> time.compareTo(LONGEST) < 0)
                                 .orElse(LONGEST)

@@ -44,11 +44,22 @@ final class GrpcCall {
                         "service \"" + job.service() + "\" has no method \"" + job.method() + "\"");
             }
             JsonMessages json = JsonMessages.of(service.getFile());
-            send(method, json.requests(method, job.body()), json);
+            send(method, requests(method, json), json);
         } catch (BadConfigException e) {
             run.fail(e.getMessage());
         } catch (RuntimeException e) { // gRPC would only log it, and the run would never end
             run.fail("the call cannot be made: " + e);
+        }
+    }
+
+    private List<DynamicMessage> requests(MethodDescriptor method, JsonMessages json) throws BadConfigException {
+        try {
+            return json.requests(method, job.body());
+        } catch (BadConfigException e) { // it quotes values, and errors reach logs and notifications
+            throw run.context().order().payloadInPlaceOf("body").isEmpty()
+                    ? e
+                    : new BadConfigException("the task's payload is not a "
+                            + method.getInputType().getFullName());
         }
     }
 

@@ -17,6 +17,8 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -41,9 +43,11 @@ final class GrpcCalls implements AutoCloseable {
     }
 
     Run start(RunContext context) {
+        Map<String, String> config = new HashMap<>(context.order().config());
+        context.order().payloadInPlaceOf("body").ifPresent(json -> config.put("body", json));
         GrpcJob job;
         try {
-            job = GrpcJob.of(context.order().config());
+            job = GrpcJob.of(config);
         } catch (BadConfigException e) {
             return CallRun.failed(context, e.getMessage());
         }

@@ -1,6 +1,7 @@
 package io.dkron.agent.executor.grpc;
 
 import io.dkron.agent.executor.call.CallTls;
+import io.dkron.core.execution.RunOrder;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.Executor;
 import io.dkron.core.executor.Run;
@@ -20,6 +21,11 @@ public final class GrpcExecutor implements Executor, AutoCloseable {
     @Override
     public String name() {
         return "grpc";
+    }
+
+    @Override
+    public boolean takesPayload(RunOrder order) {
+        return true;
     }
 
     @Override

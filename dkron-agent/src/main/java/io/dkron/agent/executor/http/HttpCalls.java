@@ -19,7 +19,9 @@ final class HttpCalls implements AutoCloseable {
 
     Run start(RunContext context) {
         try {
-            HttpJob job = HttpJob.of(context.order().config());
+            HttpJob job = context.order().variables().isTask()
+                    ? TaskRequests.of(context.order(), context.clock().instant())
+                    : HttpJob.of(context.order().config());
             CallRun run = new CallRun(context, job.text(), job.timeout());
             new HttpExchange(run, job, transport, matching).begin();
             return run;

@@ -2,10 +2,12 @@ package io.dkron.agent.executor.http;
 
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallRun;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.executor.Run.StopReason;
 import io.dkron.core.text.Re2;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,6 +17,8 @@ import java.util.concurrent.RejectedExecutionException;
  * not needed, or did not come in time.
  */
 final class HttpExchange {
+    private static final long MAX_RETRY_AFTER_SECONDS = Duration.ofDays(1).toSeconds();
+
     private final CallRun run;
     private final HttpJob job;
     private final HttpTransport transport;
@@ -37,6 +41,21 @@ final class HttpExchange {
             new Request(HttpStep.first(job, run.context())).send();
         } catch (UncheckedIOException e) {
             run.fail(e.getMessage());
+        }
+    }
+
+    private boolean isTask() {
+        return run.context().order().variables().isTask();
+    }
+
+    private void reportRetryAfter(ResponseHandler.Head head) {
+        if (isTask() && !job.codes().accept(head.status())) {
+            long seconds =
+                    RetryAfter.seconds(head.retryAfter(), run.context().clock().instant());
+            if (seconds > 0) {
+                run.context()
+                        .describe(RunDetails.RETRY_AFTER, Long.toString(Math.min(seconds, MAX_RETRY_AFTER_SECONDS)));
+            }
         }
     }
 
@@ -104,10 +123,16 @@ final class HttpExchange {
         public void onHead(Head head) {
             try {
                 Optional<HttpStep> next = step.after(head.status(), head.location());
-                if (next.isPresent()) {
+                // The success of the GET that follows would hide that the task was never delivered.
+                boolean dropsBody = isTask() && next.isPresent() && next.get().body().length < step.body().length;
+                if (dropsBody && !job.codes().accept(head.status())) {
+                    run.fail("the redirect " + head.status()
+                            + " would drop the task's body: correct the url, or add the code to expectCode");
+                } else if (next.isPresent() && !dropsBody) {
                     abort.run();
                     new Request(next.get()).send();
                 } else {
+                    reportRetryAfter(head);
                     body = Optional.of(
                             new ResponseBody(run, head, job.expression().isPresent()));
                 }

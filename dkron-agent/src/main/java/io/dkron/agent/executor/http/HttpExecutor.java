@@ -1,6 +1,7 @@
 package io.dkron.agent.executor.http;
 
 import io.dkron.agent.executor.call.CallTls;
+import io.dkron.core.execution.RunOrder;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.Executor;
 import io.dkron.core.executor.Run;
@@ -34,6 +35,11 @@ public final class HttpExecutor implements Executor, AutoCloseable {
     }
 
     @Override
+    public boolean takesPayload(RunOrder order) {
+        return true;
+    }
+
+    @Override
     public List<ConfigKey> keys() {
         List<ConfigKey> keys = new ArrayList<>(List.of(
                 new ConfigKey("url", true, false, "The address to request, with http:// or https://."),
@@ -47,6 +53,11 @@ public final class HttpExecutor implements Executor, AutoCloseable {
                         "Seconds to wait for the whole response; 30 by default, 0 for no limit."),
                 new ConfigKey("expectCode", false, false, "Accepted codes or classes, 200,3xx; empty for any."),
                 new ConfigKey("expectBody", false, false, "RE2 expression that the response must contain."),
+                new ConfigKey(
+                        "signingSecret",
+                        false,
+                        true,
+                        "whsec_… key that signs the requests of tasks by Standard Webhooks; other runs are not signed."),
                 new ConfigKey("debug", false, false, "If not empty, the output begins with the configuration.")));
         keys.addAll(CallTls.keys());
         return List.copyOf(keys);

@@ -109,7 +109,7 @@ record HttpJob(
         return text;
     }
 
-    private static boolean has(List<Header> headers, String name) {
+    static boolean has(List<Header> headers, String name) {
         return headers.stream().anyMatch(h -> h.name().equalsIgnoreCase(name));
     }
 
@@ -161,6 +161,7 @@ record HttpJob(
                 key,
                 switch (key) {
                     case "url" -> Secrets.url(value);
+                    case "signingSecret" -> Secrets.MASK;
                     case "body" -> value.getBytes(StandardCharsets.UTF_8).length + " bytes";
                     case "headers" -> {
                         Consumer<String> ignored = fault -> {}; // a run that has one fails before this
@@ -171,6 +172,10 @@ record HttpJob(
                     default -> value;
                 }));
         return new String(Json.write(shown), StandardCharsets.UTF_8);
+    }
+
+    HttpJob withHeaders(List<Header> others) {
+        return new HttpJob(url, method, body, List.copyOf(others), timeout, codes, expression, tls, remarks);
     }
 
     /** Method and address, fit for messages. */

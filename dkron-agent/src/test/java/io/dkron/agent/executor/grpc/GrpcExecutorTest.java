@@ -120,6 +120,20 @@ class GrpcExecutorTest {
                 .isEqualTo("{}\n");
     }
 
+    @Test
+    void thePayloadOfATaskIsTheRequestUnlessTheJobHasOne() throws IOException {
+        String url = ordinary().at(CHECK);
+        String payload = "{\"service\":\"up\"}";
+
+        assertThat(text(node.run(TestNode.task(order("grpc", "url", url), payload))))
+                .contains("SERVING");
+        assertThat(text(node.run(TestNode.task(order("grpc", "url", url, "body", "{}"), payload))))
+                .isEqualTo("{}\n");
+        assertThat(node.run(TestNode.task(order("grpc", "url", url), "[\"private\"]"))
+                        .error())
+                .isEqualTo("the task's payload is not a grpc.health.v1.HealthCheckRequest");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v1alpha", "both"})
     void eitherReflectionWillDo(String offered) throws IOException {

@@ -556,6 +556,7 @@ class HttpExecutorTest {
                             "timeout",
                             "expectCode",
                             "expectBody",
+                            "signingSecret",
                             "debug",
                             "tlsNoVerifyPeer",
                             "tlsCertificateFile",

@@ -9,7 +9,9 @@ import io.dkron.core.store.Page;
 import io.dkron.core.store.StoreClient;
 import io.dkron.core.store.StoreConnection;
 import io.dkron.core.store.StoreException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The connection that a caller holds for one or a few calls. Closing it twice is harmless; using it after that fails.
@@ -25,6 +27,11 @@ public class StoreHandle implements StoreConnection {
     @Override
     public Optional<Entry> get(String key) {
         return client().get(key);
+    }
+
+    @Override
+    public List<Entry> getAll(Set<String> keys) {
+        return client().getAll(keys);
     }
 
     @Override

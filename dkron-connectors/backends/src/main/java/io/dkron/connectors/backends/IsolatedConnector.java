@@ -9,6 +9,7 @@ import io.dkron.core.store.Limits;
 import io.dkron.core.store.Page;
 import io.dkron.core.store.StoreClient;
 import io.dkron.core.store.StoreRequest;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -43,6 +44,11 @@ record IsolatedConnector(Connector connector, ClassLoader loader) implements Con
         @Override
         public Optional<Entry> get(String key) {
             return within(loader, () -> client.get(key));
+        }
+
+        @Override
+        public List<Entry> getAll(Set<String> keys) {
+            return within(loader, () -> client.getAll(keys));
         }
 
         @Override

@@ -42,17 +42,23 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
 
     private static final long FORCE_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** The size at which deferred changes are committed. More would outgrow the buffer that MVStore reuses. */
+    private static final long MAX_DEFERRED_BYTES = 2 << 20;
+
     private final StoreDirectory directory;
     private final boolean fsync;
+    private final long maxDeferredBytes;
     private final CurrentFile file;
     private final GroupCommit commits;
     private final Object writing = new Object();
     private String told = "";
     private long toldAt;
     private long lastForce = System.nanoTime();
+    private boolean needsForce;
 
-    private EmbeddedStore(StoreDirectory directory, boolean fsync, Duration longestWait) {
+    private EmbeddedStore(StoreDirectory directory, boolean fsync, Duration longestWait, long maxDeferredBytes) {
         this.directory = directory;
+        this.maxDeferredBytes = maxDeferredBytes;
         this.file = new CurrentFile(directory);
         this.fsync = fsync;
         this.commits = new GroupCommit(this::write, longestWait);
@@ -68,7 +74,11 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
      * @throws StoreException if it is in use, damaged or cannot be written; the message names the file and what to do
      */
     public static EmbeddedStore open(Path folder, boolean fsync, Duration longestWait) {
-        EmbeddedStore store = new EmbeddedStore(new StoreDirectory(folder), fsync, longestWait);
+        return open(folder, fsync, longestWait, MAX_DEFERRED_BYTES);
+    }
+
+    static EmbeddedStore open(Path folder, boolean fsync, Duration longestWait, long maxDeferredBytes) {
+        EmbeddedStore store = new EmbeddedStore(new StoreDirectory(folder), fsync, longestWait, maxDeferredBytes);
         LOG.log(
                 System.Logger.Level.INFO,
                 "store opened file={0} applied={1} bytes={2}",
@@ -132,8 +142,8 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
     }
 
     /**
-     * Like {@link #commit}, but for batches of a log, with their indexes there. The log is forced to disk, so the file
-     * itself is forced only once a second. A refused batch takes its index too.
+     * Like {@link #commit}, but for batches of a log, with their indexes there. The log is forced to disk, so they
+     * wait in the {@link RedoFile} for a {@link #checkpoint}, or until there are many. A refused batch takes its index too.
      */
     @Override
     public List<LocalStore.Settled> apply(long first, List<Batch> batches) {
@@ -174,6 +184,16 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
                 throw new StoreException(unforced(current, e), e);
             }
             directory.acknowledged(current.applied());
+        }
+    }
+
+    @Override
+    public void checkpoint() {
+        synchronized (writing) {
+            if (needsForce && System.nanoTime() - lastForce > FORCE_EVERY_NANOS) {
+                sync();
+                compact(file.usable(), true);
+            }
         }
     }
 
@@ -235,7 +255,9 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
 
     @Override
     public void close() {
-        file.close();
+        synchronized (writing) { // closing commits, and must not catch half of a batch
+            file.close();
+        }
     }
 
     private CommitResult submit(Batch batch, OptionalLong index) {
@@ -249,7 +271,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
         }
     }
 
-    /** Applies a group in order, commits and forces it once, then shows it to readers and answers the callers. */
+    /** Applies a group in order, writes it once, then shows it to readers and answers the callers. */
     private void settle(List<Pending> group) {
         StoreFile current;
         try {
@@ -259,16 +281,17 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
             return;
         }
         GroupWrite write = new GroupWrite(current);
+        boolean logged = group.stream().allMatch(pending -> pending.index().isPresent());
+        boolean committed;
         try {
             group.forEach(write::apply);
-            if (write.isChanged()) {
-                current.commit(write.applied());
-            }
+            committed = write.isChanged() && commitOrDefer(current, write, logged);
         } catch (RuntimeException | OutOfMemoryError e) {
             settleAll(group, recovered(current, write, e));
             return;
         }
-        boolean force = write.isChanged() && mustForce(group);
+        // A commit is also forced once a second, since only that frees the space of earlier ones.
+        boolean force = committed && (fsync && !logged || System.nanoTime() - lastForce > FORCE_EVERY_NANOS);
         if (force && !forced(current, group)) {
             return;
         }
@@ -277,18 +300,26 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
             directory.acknowledged(write.applied());
         }
         write.settle();
-        compact(current, force);
+        if (committed) {
+            compact(current, force);
+        }
     }
 
-    /** Batches from a log are safe there. All others are forced at once, and everything once a second. */
-    private boolean mustForce(List<Pending> group) {
-        boolean logged = group.stream().allMatch(pending -> pending.index().isPresent());
-        return fsync && !logged || System.nanoTime() - lastForce > FORCE_EVERY_NANOS;
+    /** @return whether it was committed */
+    private boolean commitOrDefer(StoreFile current, GroupWrite write, boolean logged) {
+        needsForce = true;
+        if (logged && current.uncommittedBytes() < maxDeferredBytes) {
+            current.defer(write.applied(), write.changes());
+            return false;
+        }
+        current.commit(write.applied());
+        return true;
     }
 
     private void force(StoreFile current) {
         current.force();
         lastForce = System.nanoTime();
+        needsForce = false;
     }
 
     private boolean forced(StoreFile current, List<Pending> group) {

@@ -15,7 +15,7 @@ import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStoreException;
 
 /**
- * The folder of a store, with its file and its mark. Never takes a damaged, truncated or missing file for an empty
+ * The folder of a store, with its file, its redo file and its mark. Never takes a damaged, truncated or missing file for an empty
  * store. Deletes nothing but a store whose creation was interrupted.
  */
 final class StoreDirectory {
@@ -28,12 +28,14 @@ final class StoreDirectory {
     private final Path folder;
     private final Path file;
     private final Path markFile;
+    private final Path redoFile;
     private final Mark mark;
 
     StoreDirectory(Path folder) {
         this.folder = folder.toAbsolutePath();
         this.file = this.folder.resolve("dkron.store");
         this.markFile = this.folder.resolve("dkron.mark");
+        this.redoFile = this.folder.resolve("dkron.redo");
         this.mark = new Mark(markFile);
     }
 
@@ -59,8 +61,7 @@ final class StoreDirectory {
             if (position.isPresent()) {
                 checkNotBehind(opened, position.get());
             }
-            removeIncomplete(opened);
-            mark.write(opened.applied());
+            prepare(opened);
             return opened;
         } catch (IOException | RuntimeException e) {
             throw explain(e);
@@ -76,6 +77,7 @@ final class StoreDirectory {
         }
         Path unfinished = folder.resolve("dkron.store.new");
         Files.deleteIfExists(unfinished);
+        Files.deleteIfExists(redoFile); // every new store begins with the same index and hash
         StoreFile.create(unfinished, UUID.randomUUID());
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         forceFolder();
@@ -98,10 +100,14 @@ final class StoreDirectory {
         }
     }
 
-    private void removeIncomplete(StoreFile opened) throws IOException {
+    private void prepare(StoreFile opened) throws IOException {
         try {
             opened.removeIncomplete(file);
-        } catch (IOException e) {
+            mark.write(opened.applied()); // before the replay, since the redo file is not forced
+            RedoFile redo = new RedoFile(redoFile);
+            closeToOthers(redoFile);
+            opened.resume(redo);
+        } catch (IOException | RuntimeException e) {
             opened.abandon();
             throw e;
         }
@@ -139,6 +145,7 @@ final class StoreDirectory {
     void replaceBy(Path copy) throws IOException {
         mark.close();
         Files.deleteIfExists(markFile);
+        Files.deleteIfExists(redoFile);
         forceFolder();
         Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         forceFolder();
@@ -161,12 +168,18 @@ final class StoreDirectory {
 
     void close(StoreFile opened) {
         try {
-            if (!opened.isClosed()) {
+            if (!opened.isChanged()) { // commands that only read leave the files as they found them
+                opened.abandon();
+                if (Files.exists(redoFile) && Files.size(redoFile) == 0) {
+                    Files.delete(redoFile);
+                }
+            } else if (!opened.isClosed()) {
                 Applied last = opened.applied();
                 opened.close();
                 mark.write(last);
+                Files.deleteIfExists(redoFile);
             }
-        } catch (RuntimeException e) {
+        } catch (IOException | RuntimeException e) {
             LOG.log(System.Logger.Level.WARNING, "store not closed cleanly file=" + file, e);
             opened.abandon();
         } finally {

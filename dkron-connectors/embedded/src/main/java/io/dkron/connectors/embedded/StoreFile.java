@@ -24,7 +24,7 @@ import org.h2.mvstore.type.StringDataType;
  * thread at a time. A disk error closes MVStore, and the file must be opened again.
  *
  * <p>By default, MVStore also commits by time and by memory use, which would separate a batch from its index (protocol
- * P9). Both are off, and only {@link #commit} writes.
+ * P9). Both are off, and only {@link #commit} writes. Between two commits, changes can wait in memory and in a {@link RedoFile}.
  *
  * <p>Space: a chunk without live data is reused at once (retention 0). Two usage counters make that safe. One protects
  * the last forced version until the next {@link #force}. The other protects what readers see, until there is a newer
@@ -54,6 +54,9 @@ final class StoreFile implements AutoCloseable {
     private MVStore.TxCounter unforced;
 
     private long writtenSinceCompaction;
+
+    private volatile Optional<RedoFile> redo = Optional.empty();
+    private boolean changed;
     /** Commits that are incomplete. The opened one needs none of them. */
     private List<FoundChunk> incomplete = List.of();
 
@@ -169,6 +172,13 @@ final class StoreFile implements AutoCloseable {
         unforced = store.registerVersionUsage();
     }
 
+    /** Applies the changes that followed the last commit, and keeps that file for {@link #defer}. */
+    void resume(RedoFile changes) throws IOException {
+        redo = Optional.of(changes);
+        publish(changes.replay(
+                applied(), (key, value) -> value.ifPresentOrElse(put -> put(key, put), () -> delete(key))));
+    }
+
     Applied applied() {
         return published.applied;
     }
@@ -190,8 +200,31 @@ final class StoreFile implements AutoCloseable {
     /** Commits all puts and deletes since the last commit, together with the index that the store then has. */
     void commit(Applied now) {
         state.put(APPLIED, now.toBytes());
+        changed = true;
         write();
+        redo.ifPresent(RedoFile::rewind);
         writtenSinceCompaction += 2 * PAGE;
+    }
+
+    /** In place of a commit: records the changes since the published state, which a later commit will contain. */
+    void defer(Applied now, List<RedoFile.Change> changes) {
+        changed = true;
+        redo.orElseThrow().append(applied(), now, changes);
+    }
+
+    /** Whether anything was committed or deferred since the file was opened. */
+    boolean isChanged() {
+        return changed;
+    }
+
+    /** Whether changes wait for a commit. */
+    private boolean hasDeferred() {
+        return redo.filter(file -> file.size() > 0).isPresent();
+    }
+
+    /** What waits for a commit takes this many bytes, in memory or in the redo file. */
+    long uncommittedBytes() {
+        return Math.max(store.getUnsavedMemory(), redo.orElseThrow().size());
     }
 
     private void write() {
@@ -199,15 +232,19 @@ final class StoreFile implements AutoCloseable {
         store.commit();
     }
 
-    /** Forces what was committed to the disk. */
+    /** Forces all published or committed changes to the disk. */
     void force() {
+        if (hasDeferred()) {
+            commit(applied());
+            publish(applied()); // readers no longer hold on to the older version
+        }
         store.sync();
         StoreHeader.noteForced(store.getStoreHeader());
         store.deregisterVersionUsage(unforced);
         unforced = store.registerVersionUsage();
     }
 
-    /** Lets readers see what was committed. */
+    /** Lets readers see what was committed or deferred. */
     void publish(Applied now) {
         Published before = published;
         published = new Published(store, data, now);
@@ -307,10 +344,17 @@ final class StoreFile implements AutoCloseable {
     /** Closes without writing anything. */
     void abandon() {
         store.closeImmediately();
+        try {
+            if (redo.isPresent()) {
+                redo.get().close();
+            }
+        } catch (IOException e) { // nothing was buffered
+            LOG.log(System.Logger.Level.WARNING, "redo file not closed", e);
+        }
     }
 
     /**
-     * Forces what was committed. MVStore's clean shutdown is left out: the next start would rely on it, and could go
+     * Forces all changes. MVStore's clean shutdown is left out: the next start would rely on it, and could go
      * back to an old commit if a killed process overwrote obsolete chunks.
      */
     @Override
@@ -318,7 +362,7 @@ final class StoreFile implements AutoCloseable {
         if (unforced != null) { // not while a new file is written
             force();
         }
-        store.closeImmediately();
+        abandon();
     }
 
     /** Gets the index of an image. */

@@ -90,7 +90,7 @@ class DamagedLengthTest {
     /** The file of a store whose last two commits are not forced. */
     private Path killed() throws IOException {
         Path copy = Files.createDirectories(folder.resolve("copy")).resolve("dkron.store");
-        try (EmbeddedStore store = EmbeddedStore.open(folder.resolve("whole"), true, Duration.ofSeconds(10))) {
+        try (EmbeddedStore store = EmbeddedStore.open(folder.resolve("whole"), true, Duration.ofSeconds(10), 0)) {
             for (int i = 1; i <= FORCED + 2; i++) {
                 store.apply(i, List.of(new Batch().put("k" + i, new byte[] {1})));
                 if (i == FORCED) {

@@ -110,7 +110,7 @@ class EmbeddedStorePowerLossTest {
     @Test
     void P9APartOfAnUnforcedCommitThatCannotBeReadIsLeftOut() throws Exception {
         Path copy = Files.createDirectories(folder.resolve("copy")).resolve("dkron.store");
-        try (EmbeddedStore store = EmbeddedStore.open(folder.resolve("whole"), true, Duration.ofSeconds(10))) {
+        try (EmbeddedStore store = EmbeddedStore.open(folder.resolve("whole"), true, Duration.ofSeconds(10), 0)) {
             store.apply(1, List.of(new Batch().put("k", new byte[] {1})));
             store.sync();
             store.apply(2, List.of(new Batch().put("k", new byte[50_000])));
@@ -128,8 +128,9 @@ class EmbeddedStorePowerLossTest {
     private DiskRecorder live(Use use, Random random, Path place) {
         states.clear();
         states.add(Map.of());
+        long deferred = random.nextInt(4 * use.longest); // so that unforced commits hold one batch or several
         try (DiskRecorder disk = new DiskRecorder();
-                EmbeddedStore store = EmbeddedStore.open(place, true, Duration.ofSeconds(10))) {
+                EmbeddedStore store = EmbeddedStore.open(place, true, Duration.ofSeconds(10), deferred)) {
             int batches = use.keys + random.nextInt(200);
             for (int i = 1; i <= batches; i++) {
                 Batch batch = batch(use, random);

@@ -99,7 +99,7 @@ class TornCommitTest {
     }
 
     private static EmbeddedStore open(Path place) {
-        return EmbeddedStore.open(place, true, Duration.ofSeconds(10));
+        return EmbeddedStore.open(place, true, Duration.ofSeconds(10), 0); // a commit for each batch
     }
 
     private static Batch round(int number) {

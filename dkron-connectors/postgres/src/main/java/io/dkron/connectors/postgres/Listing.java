@@ -5,10 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.hibernate.StatelessSession;
 import org.hibernate.query.SelectionQuery;
 
-/** Lists entries as a range of the primary key's index. */
+/** Reads many entries with one query on the primary key's index. */
 final class Listing {
     private Listing() {}
 
@@ -26,5 +27,19 @@ final class Listing {
                 .setMaxResults(Math.toIntExact(Math.min(most, Integer.MAX_VALUE)));
         end.ifPresent(e -> query.setParameter("end", e));
         return query.getResultList().stream().map(StoredEntry::toEntry).toList();
+    }
+
+    /** With an array, one prepared statement serves any number of keys. */
+    static List<Entry> read(StatelessSession session, Set<String> keys) {
+        return session
+                .createNativeQuery(
+                        "select key, version, value from dkron_entry where key = any(:keys) and "
+                                + StoredEntry.ON_PRIMARY,
+                        StoredEntry.class)
+                .setParameter("keys", keys.toArray(String[]::new), String[].class)
+                .getResultList()
+                .stream()
+                .map(StoredEntry::toEntry)
+                .toList();
     }
 }

@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -89,6 +90,12 @@ final class PostgresStore implements StoreClient {
         KeyRange.checked(key);
         return reading(session -> Optional.ofNullable(session.get(StoredEntry.class, key)))
                 .map(StoredEntry::toEntry);
+    }
+
+    @Override
+    public List<Entry> getAll(Set<String> keys) {
+        keys.forEach(KeyRange::checked);
+        return keys.isEmpty() ? List.of() : reading(session -> Listing.read(session, keys));
     }
 
     @Override

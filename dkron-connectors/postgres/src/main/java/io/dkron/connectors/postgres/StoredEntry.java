@@ -15,8 +15,11 @@ import org.hibernate.annotations.SQLRestriction;
 @Entity
 @Table(name = "dkron_entry")
 @Immutable
-@SQLRestriction("(select sqrt(case when pg_is_in_recovery() then -1 else 1 end)) = 1") // evaluated once per statement
+@SQLRestriction(StoredEntry.ON_PRIMARY)
 class StoredEntry {
+    /** Evaluated once per statement. */
+    static final String ON_PRIMARY = "(select sqrt(case when pg_is_in_recovery() then -1 else 1 end)) = 1";
+
     @Id
     @Column(name = "key")
     private String name = "";

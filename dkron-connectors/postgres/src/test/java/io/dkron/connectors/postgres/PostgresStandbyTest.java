@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +48,7 @@ class PostgresStandbyTest {
                         .hasMessageContaining("is a standby");
             }
             assertThatThrownBy(() -> store.list("", "", 10)).hasMessageContaining("is a standby");
+            assertThatThrownBy(() -> store.getAll(Set.of("a"))).hasMessageContaining("is a standby");
             assertThat(store.commit(new Batch().put("a", new byte[] {2}))).isInstanceOf(CommitResult.Failed.class);
             assertThat(store.health().up()).isFalse();
             server.kill();

@@ -87,7 +87,7 @@ record AdmissionRule(
             reasons.add(WaitReason.SUSPENSION);
         }
         boolean behindOthers = queue.size(entry.name(), Lane.IN_TURN) > 0 || queue.size(entry.name(), lane) > 0;
-        if (isBusy(entry, run) || (behindOthers && WaitPolicy.isExclusive(entry.definition()))) {
+        if (isBusy(entry, run) || (behindOthers && entry.definition().isExclusive())) {
             reasons.add(WaitReason.OVERLAP);
         }
         scheduler.shortage(entry, queue.rank(entry, run, lane, now)).ifPresent(reasons::add);

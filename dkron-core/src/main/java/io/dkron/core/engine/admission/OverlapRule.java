@@ -9,7 +9,6 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.Overlap;
 import io.dkron.core.queue.QueuedRun;
-import io.dkron.core.queue.WaitPolicy;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +21,7 @@ final class OverlapRule {
 
     /** Whether the job allows one run at a time, and one of them runs, waits for a retry, or is lost and may still run. */
     static boolean isBusy(JobEntry entry) {
-        return !entry.groups().isEmpty() && WaitPolicy.isExclusive(entry.definition());
+        return !entry.groups().isEmpty() && entry.definition().isExclusive();
     }
 
     /** Whether a run of the job is under way that is neither a backfill's nor a rerun. Only such a one makes another run skip. */

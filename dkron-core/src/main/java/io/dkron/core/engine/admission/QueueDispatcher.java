@@ -418,6 +418,26 @@ public final class QueueDispatcher implements LeaderTask {
         return started(entry, runs.groups().start(entry, admitted, scheduler.reservedBefore(rank), now));
     }
 
+    /**
+     * Starts an attempt of a task in the present step, if there are slots for which no other run waits. Otherwise it changes
+     * nothing: a task waits in the store, not in the queue.
+     *
+     * @return whether it has started. Its group may have ended already
+     */
+    public boolean startTask(JobEntry entry, PendingRun run, Runnable beforeStart, Instant now) {
+        refresh();
+        Supplier<QueuedRun.Rank> rank = queue.rank(entry, run, Lane.BACKFILL, now);
+        Optional<Member> node = entry.definition().isSet(JobFields.POOLS)
+                        && !scheduler.fullPools(entry, rank.get()).isEmpty()
+                ? Optional.empty()
+                : runs.placement().chooseForTask(entry, scheduler.reservedBefore(rank));
+        node.ifPresent(member -> {
+            beforeStart.run();
+            started(entry, runs.groups().startOn(member, entry, withTicket(entry, run, Optional.empty()), now));
+        });
+        return node.isPresent();
+    }
+
     /** A run gets the slots that its job asks for now, and keeps them whatever becomes of the job's definition. */
     private static PendingRun withTicket(JobEntry entry, PendingRun run, Optional<Instant> queuedAt) {
         RunTicket ticket = new RunTicket(entry.definition().get(JobFields.POOLS), queuedAt);

@@ -4,6 +4,7 @@ import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.WorkOwner;
@@ -11,6 +12,7 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import java.util.List;
@@ -24,12 +26,17 @@ public final class ChainResumer {
     private final Writes writes;
     private final OpenChainRuns chains;
     private final FeatureSwitch feature;
+    private final ResumePlan.JobLookup lookup;
 
     ChainResumer(Jobs jobs, Writes writes, OpenChainRuns chains, FeatureSwitch feature) {
         this.jobs = jobs;
         this.writes = writes;
         this.chains = chains;
         this.feature = feature;
+        lookup = new ResumePlan.JobLookup(
+                name -> jobs.find(name).map(JobEntry::job),
+                jobs::childrenOf,
+                job -> jobs.find(job.name()).filter(jobs::isSuspended).isPresent());
     }
 
     /** Whether the chain run is running, or went on after these records were read. */
@@ -39,21 +46,24 @@ public final class ChainResumer {
 
     /** Where a resume starts that names no job; empty if it starts those that did not succeed. */
     public Optional<JobName> defaultStart(ChainRunRecords read) {
-        return feature.isOn() && restarts(read, Optional.empty(), Caller.SYSTEM).isEmpty()
-                ? ResumePlan.completion(read, jobs)
-                : Optional.empty();
+        return feature.isOn() ? ResumePlan.completion(read, lookup) : Optional.empty();
+    }
+
+    /** The jobs that a resume leaves out since they are suspended. */
+    public List<Job> suspended(ChainRunRecords read, Optional<JobName> from) {
+        return ResumePlan.suspended(read, from, lookup);
     }
 
     /** The jobs that this caller's resume starts at once; empty if there is nothing to resume. */
     public List<JobEntry> restarts(ChainRunRecords read, Optional<JobName> from, Caller caller) {
-        return ResumePlan.of(read.steps(), from, jobs, caller).restart().stream()
+        return ResumePlan.of(read, from, lookup, caller).restart().stream()
                 .flatMap(step -> jobs.find(step.job()).stream())
                 .toList();
     }
 
     /** A job that the resume would repeat, although its lost run may still do the work. */
     public Optional<JobEntry> lost(ChainRunRecords read, Optional<JobName> from, Caller caller) {
-        ResumePlan plan = ResumePlan.of(read.steps(), from, jobs, caller);
+        ResumePlan plan = ResumePlan.of(read, from, lookup, caller);
         // With overlap_scope any lost run holds the root, which a resume would release while it waits.
         boolean scoped = jobs.find(read.run().root())
                 .filter(root -> root.definition().isSet(JobFields.OVERLAP_SCOPE))
@@ -70,8 +80,8 @@ public final class ChainResumer {
         from.ifPresent(any -> feature.use());
         ChainRun again = read.run().resumed(from);
         OpenChainRun chain = chains.load(read);
-        ResumePlan own = ResumePlan.of(read.steps(), from, jobs, caller);
-        if (own.equals(ResumePlan.of(read.steps(), from, jobs, Caller.SYSTEM))) {
+        ResumePlan own = ResumePlan.of(read, from, lookup, caller);
+        if (own.equals(ResumePlan.of(read, from, lookup, Caller.SYSTEM))) {
             chains.reopen(chain, again);
         } else {
             // A next leader would not know the caller, and restart foreign jobs too. So the steps go first:
@@ -83,7 +93,8 @@ public final class ChainResumer {
 
     /** Resets the steps, each in a step of the engine. After a crash in between, the next leader does it again. */
     void reset(OpenChainRun chain) {
-        apply(ResumePlan.of(chain.steps(), chain.run().resume().from(), jobs, Caller.SYSTEM), chain);
+        ChainRunRecords records = new ChainRunRecords(chain.run(), List.copyOf(chain.steps()));
+        apply(ResumePlan.of(records, chain.run().resume().from(), lookup, Caller.SYSTEM), chain);
         chains.put(chain, chain.run().afterReset());
     }
 

@@ -365,7 +365,7 @@ public final class ChainRunner implements RunListener, LeaderTask {
     /** Ends the steps whose run no longer exists: its job was deleted, or a leader without chain runs saw it end. */
     private void endOrphans(OpenChainRun chain, Instant now) {
         for (ChainStep step : List.copyOf(chain.steps())) {
-            Optional<JobEntry> entry = ResumePlan.jobOf(step, jobs);
+            Optional<JobEntry> entry = jobs.find(step);
             if (step.state().isActive() && entry.isEmpty()) {
                 chains.record(
                         chain, step.ended(ParentEnd.of(StepState.CANCELLED), StepReason.of(StepReason.DELETED), now));

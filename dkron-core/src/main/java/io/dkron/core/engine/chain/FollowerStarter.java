@@ -66,7 +66,7 @@ record FollowerStarter(
     void recordAdded(OpenChainRun chain) {
         Jobs jobs = parents.jobs();
         List<JobEntry> added = chain.steps().stream()
-                .filter(step -> ResumePlan.jobOf(step, jobs).isPresent())
+                .filter(step -> jobs.find(step).isPresent())
                 .flatMap(step -> jobs.childrenOf(step.job()).stream())
                 .filter(child -> chain.step(child).isEmpty())
                 .distinct()

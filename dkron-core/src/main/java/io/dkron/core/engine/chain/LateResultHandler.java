@@ -29,8 +29,7 @@ record LateResultHandler(Jobs jobs, OpenChainRuns chains) {
 
     static boolean isUnsettled(ChainStep step, Jobs jobs) {
         return step.run()
-                .flatMap(run ->
-                        ResumePlan.jobOf(step, jobs).map(entry -> entry.groups().get(run.group())))
+                .flatMap(run -> jobs.find(step).map(entry -> entry.groups().get(run.group())))
                 .isPresent();
     }
 

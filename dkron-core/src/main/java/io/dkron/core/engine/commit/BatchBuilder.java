@@ -188,6 +188,8 @@ final class BatchBuilder {
         } else if (write instanceof UnitOfWork.PutExecution put) {
             return WorkOwner.of(put.execution().job())
                     .call(() -> layout.executions().write(put.execution()));
+        } else if (write instanceof UnitOfWork.PutLazily put) {
+            return put.bytes().get();
         }
         return write instanceof UnitOfWork.PutBytes put ? put.bytes() : new byte[0];
     }

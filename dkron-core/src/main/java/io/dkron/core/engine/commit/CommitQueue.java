@@ -141,6 +141,11 @@ public final class CommitQueue implements Writes {
     }
 
     @Override
+    public <T> void putLazily(StoredKind<T> kind, String name, T value) {
+        unit.writes().put(kind.key(layout.keys(), name), new UnitOfWork.PutLazily(() -> kind.write(value)));
+    }
+
+    @Override
     public void delete(StoredKind<?> kind, String name) {
         delete(kind.key(layout.keys(), name));
     }
@@ -290,6 +295,11 @@ public final class CommitQueue implements Writes {
     @Override
     public boolean full() {
         return queued >= (long) BATCHES_AHEAD * settings.batchWrites();
+    }
+
+    @Override
+    public boolean busy() {
+        return queued >= Math.min(settings.batchWrites(), limits.operations());
     }
 
     /** Whether a step waits for a batch. */

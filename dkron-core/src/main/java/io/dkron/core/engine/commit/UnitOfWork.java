@@ -61,6 +61,13 @@ final class UnitOfWork {
         }
     }
 
+    record PutLazily(Supplier<byte[]> bytes) implements Write {
+        @Override
+        public int weight() {
+            return 500;
+        }
+    }
+
     /** @param pruned it must not replace a result in the same batch, which events, metrics and logs would never see */
     record Delete(boolean pruned) implements Write {
         Delete() {

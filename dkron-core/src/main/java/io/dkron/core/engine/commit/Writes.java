@@ -37,6 +37,9 @@ public interface Writes {
     /** Writes a record of a kind other than jobs and executions, which have methods of their own. */
     <T> void put(StoredKind<T> kind, String name, T value);
 
+    /** The same for a small, immutable record that many steps write. Only its last value in a batch is encoded. */
+    <T> void putLazily(StoredKind<T> kind, String name, T value);
+
     void delete(StoredKind<?> kind, String name);
 
     /** Remembers a request that the present step does. It counts as done from the first part on. */
@@ -70,6 +73,9 @@ public interface Writes {
 
     /** Whether so much waits for the store that firings should wait too. */
     boolean full();
+
+    /** Whether a whole batch waits for the store. Work of low priority should wait, so that firings do not queue behind it. */
+    boolean busy();
 
     /** Logs a warning once everything written so far is stored. */
     default void warn(String message) {

@@ -63,6 +63,7 @@ import io.dkron.core.engine.state.MemoryLimit;
 import io.dkron.core.engine.state.Quarantine;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.engine.state.Timers;
+import io.dkron.core.engine.task.TaskCoordinator;
 import io.dkron.core.engine.worker.ApplicationRegistry;
 import io.dkron.core.engine.worker.JobDeclarer;
 import io.dkron.core.engine.worker.WorkerCoordinator;
@@ -84,6 +85,7 @@ final class LeaderParts {
     private static final FeatureSet RUN_LIFECYCLE = FeatureSet.of(Set.of(Feature.RUN_LIFECYCLE));
 
     private static final FeatureSet PERIODS = FeatureSet.of(Set.of(Feature.PIPELINE_PERIODS));
+    private static final FeatureSet REFILLS = FeatureSet.of(Set.of(Feature.WORKER_REFILLS));
 
     private final LeaderContext context;
     final CommitQueue commits;
@@ -99,6 +101,7 @@ final class LeaderParts {
     final ChainRunner chains;
     final PeriodRegistry periods;
     final BackfillRunner backfills;
+    final TaskCoordinator tasks;
     final Firing firing;
     final QueueDispatcher queue;
     final RunAdmission admission;
@@ -179,6 +182,7 @@ final class LeaderParts {
 
         backfills = new BackfillRunner(registry, jobs, commits, admission, runs.placement());
 
+        tasks = new TaskCoordinator(context, takeover, jobs, commits, sizes, runs, queue, notifications, tickets, uids);
         firing = new Firing(context, jobs, commits, admission, pending, misses);
         removal = new Removal(
                 layout.keys(),
@@ -227,8 +231,17 @@ final class LeaderParts {
                         jobs, commits, misses, new IncompleteChainReporter(jobs, commits, notifications, misses)));
         JobDeclarer declarer =
                 new JobDeclarer(jobs, saving, commits, job -> recordRequests.problems(job, Caller.NOBODY));
-        workers =
-                new WorkerCoordinator(context, applications, jobs, timers, commits, runs, changes, declarer, admission);
+        workers = new WorkerCoordinator(
+                context,
+                applications,
+                jobs,
+                timers,
+                commits,
+                runs,
+                changes,
+                declarer,
+                admission,
+                new FeatureSwitch(REFILLS, members, commits));
         load(takeover);
         alerts = new Alerts(context, jobs, commits, notifications);
         days = new DayClosing(layout.keys(), jobs, commits, takeover.days(), context.electedAt());
@@ -279,14 +292,16 @@ final class LeaderParts {
                                 saving,
                                 new Restoring(layout.jobs(), jobs, commits, sizes, saving),
                                 removal,
-                                changes),
+                                changes,
+                                tasks),
                         new ChainRunRequests(replies, jobs, chains.resumer(), changes),
                         new RunRequests(replies, jobs, commits, sizes, admission, retention, outbox, changes),
                         new CancelRequests(
                                 replies, jobs, commits, runs, admission, backfillRequests, applications, changes),
                         new QueueRequests(jobs, records.all(StoredKinds.POOLS), admission, replies, changes),
                         hooks,
-                        backfillRequests));
+                        backfillRequests,
+                        tasks));
     }
 
     /** Those that may write in further parts of a step come last, so that the others' records are in the outcome's batch. */
@@ -297,6 +312,7 @@ final class LeaderParts {
                         new QueuedRequestRecorder(memory, commits),
                         hooks,
                         backfills,
+                        tasks.listener(),
                         chains,
                         misses,
                         removal));

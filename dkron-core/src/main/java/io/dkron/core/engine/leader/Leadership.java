@@ -72,6 +72,7 @@ final class Leadership {
                                 parts.firing,
                                 parts.chains,
                                 parts.backfills, // after all fresh runs
+                                parts.tasks,
                                 parts.periods,
                                 parts.workers,
                                 parts.retention,
@@ -103,6 +104,7 @@ final class Leadership {
                 clock.now());
         parts.maintenance.recover(clock.now());
         parts.backfills.recover(context.afterRollback(), clock.now());
+        parts.tasks.recover(context.afterRollback(), clock.now());
         parts.admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
         parts.commits.found(UnrecordedFeatures.in(takeover));
         parts.commits.endStep();
@@ -136,6 +138,8 @@ final class Leadership {
             parts.outbox.notified(notified);
         } else if (event instanceof Event.ExecutionRead read) {
             parts.outbox.executionRead(read);
+        } else if (event instanceof Event.RecordsRead read) {
+            parts.tasks.recordsRead(read);
         } else if (event instanceof Event.ExecutionsListed listed) {
             WorkOwner.of(listed.job()).run(() -> parts.retention.listed(listed));
         } else if (event instanceof Event.ListFailed failed) {

@@ -10,6 +10,7 @@ import io.dkron.core.execution.Notification.Channel;
 import io.dkron.core.execution.Notification.Moment;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.NotifyOn;
@@ -45,6 +46,9 @@ public final class NotificationPolicy {
 
     /** Notifies that an execution started, which the present step records. */
     public void started(JobEntry entry, Execution execution, Instant now) {
+        if (execution.input().task().isPresent()) {
+            return;
+        }
         if (!execution.notifications().isEmpty() || outbox.isOpen(entry.name(), execution.id())) {
             return; // told before its first order, which did not arrive
         }
@@ -62,6 +66,9 @@ public final class NotificationPolicy {
      * @param wasLost a notification said before that it was lost
      */
     public void ended(JobEntry entry, RunGroup group, Execution execution, boolean wasLost, Instant now) {
+        if (execution.input().task().isPresent()) {
+            return; // see tasksFailed
+        }
         if (execution.replacement().isPresent() || (wasLost && !execution.success())) {
             return; // it never ran, or there is nothing new to say
         }
@@ -71,8 +78,12 @@ public final class NotificationPolicy {
             return;
         }
         tell(Channel.CRONITOR, moment, execution, group, now); // without an end, Cronitor reports the run as hanging
+        // The recent groups of a job with tasks do not tell how its last other run ended.
+        boolean byCount =
+                entry.definition().isSet(JobFields.TASKS) && entry.definition().notifyOn() == NotifyOn.CHANGE;
         if (rules.channels().isEmpty() && rules.routes().isEmpty()
-                || !rules.repeat().isZero() && counted(entry, group, execution, moment, now)) {
+                || (byCount || !rules.repeat().isZero()) && counted(entry, group, execution, moment, now)
+                || byCount) {
             return;
         }
         subject(entry, group, execution)
@@ -143,6 +154,25 @@ public final class NotificationPolicy {
 
     private static void remember(JobEntry entry, JobWatch.Failures row) {
         entry.set(entry.state().with().watch(entry.state().watch().with(row)));
+    }
+
+    /** One message for any number of tasks that have failed for good. */
+    public void tasksFailed(JobEntry entry, long count, String lastKey, Instant since, Instant now) {
+        long number = Nanos.of(now);
+        String headline = "Failed: " + entry.name() + ", "
+                + (count == 1 ? "the task " : count + " failures of tasks, last ") + lastKey;
+        Notice.Subject about = new Notice.Subject(
+                entry.name(),
+                new ExecutionId(number, "tasks"),
+                number,
+                "",
+                ExecutionState.FAILED,
+                since,
+                Optional.empty(),
+                List.of(),
+                0,
+                headline);
+        send(entry, Moment.ALERT, about, "failed", now, now);
     }
 
     /** Sends the next message of an alert, whatever {@code notify_on} says. */

@@ -76,9 +76,11 @@ public record RunWatch(Jobs jobs, Writes writes) {
 
     /** A node has taken the execution, or reports its end. */
     public void started(JobEntry entry, Execution run, Instant now) {
-        if (Optional.ofNullable(entry.groups().get(run.group()))
-                .map(entry::isCurrent)
-                .orElse(run.input().backfill().isEmpty())) {
+        // A task says nothing about whether the schedule is kept.
+        if (run.input().task().isEmpty()
+                && Optional.ofNullable(entry.groups().get(run.group()))
+                        .map(entry::isCurrent)
+                        .orElse(run.input().backfill().isEmpty())) {
             change(entry, now, rules -> rules.started(run));
         }
     }

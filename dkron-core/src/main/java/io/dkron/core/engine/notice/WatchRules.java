@@ -10,7 +10,6 @@ import io.dkron.core.job.Expectations;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
-import io.dkron.core.queue.WaitPolicy;
 import io.dkron.core.time.GoDuration;
 import io.dkron.core.time.Nanos;
 import java.time.Duration;
@@ -168,7 +167,7 @@ record WatchRules(JobEntry job, Instant now) {
     JobWatch elapsed() {
         JobWatch watch = watch();
         for (Kind kind : Kind.values()) {
-            if (!expect().has(kind) && kind != Kind.SUSPEND_AFTER && kind != Kind.QUARANTINE) {
+            if (kind.isExpectation() && !expect().has(kind)) {
                 watch = watch.changing(
                         kind, alert -> alert.closedAt(now).withTold(2)); // not good, but no longer wanted
             }
@@ -257,7 +256,7 @@ record WatchRules(JobEntry job, Instant now) {
     /** Whether {@code longest} applies. It does to a run of a backfill that can keep the job's fresh runs waiting. */
     private boolean isTimed(RunGroup group) {
         return !group.isBackfill()
-                || WaitPolicy.isExclusive(job.definition())
+                || job.definition().isExclusive()
                 || job.definition().isSet(JobFields.POOLS);
     }
 

@@ -67,6 +67,23 @@ public final class Placement {
         return candidates.size() <= count ? candidates : ranking.best(entry, candidates, count, reserved);
     }
 
+    /** The one node for a task, whatever count the job's tags have; empty if none that runs tasks has room. */
+    public Optional<Member> chooseForTask(JobEntry entry, ToIntFunction<String> reserved) {
+        JobDefinition job = entry.definition();
+        Optional<WorkerTarget> method = WorkerTarget.of(job);
+        if (method.isPresent()) {
+            return method.filter(target -> workers.takesTasks(target) && !workers.isBusy(target, entry))
+                    .map(Placement::application);
+        }
+        return TargetSelector.wantsMoreThan(0, job.tags())
+                ? best(
+                        entry,
+                        available(job).stream()
+                                .filter(member -> member.runsTasks() && slots.hasRoom(member, job, reserved))
+                                .toList())
+                : Optional.empty();
+    }
+
     /** Whether {@link #choose} would find a node. */
     public boolean canPlace(JobDefinition job) {
         Optional<WorkerTarget> method = WorkerTarget.of(job);
@@ -246,7 +263,10 @@ public final class Placement {
      */
     private List<Member> alternatives(JobEntry entry, Execution from, int attempt) {
         JobDefinition job = entry.definition();
-        if (!TargetSelector.counted(job.tags()) || (attempt > 1 && job.get(JobFields.RETRY_NODE) == RetryNode.SAME)) {
+        boolean task = from.input().task().isPresent();
+        if (!task
+                && (!TargetSelector.counted(job.tags())
+                        || (attempt > 1 && job.get(JobFields.RETRY_NODE) == RetryNode.SAME))) {
             return List.of(); // a job that runs everywhere has no other member
         }
         Set<String> used = new HashSet<>();
@@ -257,8 +277,9 @@ public final class Placement {
                 closed.add(each.node()); // it has its own part of the run, or has seen this run key
             }
         }
-        List<Member> open =
-                available(job).stream().filter(m -> !closed.contains(m.name())).toList();
+        List<Member> open = available(job).stream()
+                .filter(m -> !closed.contains(m.name()) && (!task || m.runsTasks()))
+                .toList();
         List<Member> unused =
                 open.stream().filter(m -> !used.contains(m.name())).toList();
         return unused.isEmpty() ? open : unused;

@@ -10,6 +10,9 @@ public interface WorkerCapacity {
     /** Why no worker has the method; empty if one has. */
     Optional<WaitReason> absence(WorkerTarget target);
 
+    /** Whether a worker has the method, and has announced that it takes tasks. */
+    boolean takesTasks(WorkerTarget target);
+
     /** See {@link WaitReason#WORKERS_BUSY}. */
     boolean isBusy(WorkerTarget target, JobEntry entry);
 }

@@ -57,11 +57,16 @@ public record ChainRunRequests(Replies replies, Jobs jobs, ChainResumer resumer,
 
     private Outcome resume(Event.ResumeChainRun event, Optional<JobName> from) {
         List<JobEntry> broken = resumer.restarts(event.records(), from, Caller.SYSTEM);
+        Caller caller = event.request().caller();
         if (broken.isEmpty()) {
             return new Outcome.NotResumable(
-                    "None of its jobs failed, was cancelled or was skipped, except for disabled and deleted ones. To repeat a job, name it with from.");
+                    resumer.suspended(event.records(), from).stream()
+                            .filter(job -> caller.may(Role.READ, job.definition()))
+                            .findFirst()
+                            .map(job -> job.name() + " is suspended, and would be skipped. Lift the suspension first.")
+                            .orElse(
+                                    "None of its jobs failed, was cancelled or was skipped, except for disabled, suspended and deleted ones. To repeat a job, name it with from."));
         }
-        Caller caller = event.request().caller();
         List<JobEntry> restarted = resumer.restarts(event.records(), from, caller);
         if (restarted.isEmpty()) {
             return new Outcome.Forbidden(

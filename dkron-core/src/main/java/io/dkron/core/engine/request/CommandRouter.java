@@ -2,6 +2,7 @@ package io.dkron.core.engine.request;
 
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.task.TaskCoordinator;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.problem.Problem;
 import java.time.Instant;
@@ -19,7 +20,8 @@ public record CommandRouter(
         CancelRequests cancelRequests,
         QueueRequests queueRequests,
         HookRequests hookRequests,
-        BackfillRequests backfillRequests) {
+        BackfillRequests backfillRequests,
+        TaskCoordinator tasks) {
     /** A new command needs a branch here. */
     void route(Event.Command asked, Instant now) {
         if (asked instanceof Event.ChangeAccess change) {
@@ -59,6 +61,8 @@ public record CommandRouter(
             replies.answer(asked, backfillRequests.start(start));
         } else if (asked instanceof Event.StopBackfill stop) {
             replies.answer(asked, backfillRequests.stop(stop));
+        } else if (asked instanceof Event.ChangeTasks change) {
+            tasks.handle(change, outcome -> replies.answer(asked, outcome), now);
         } else if (asked instanceof Event.Pause pause) {
             replies.answer(asked, jobRequests.pause(pause));
         } else if (asked instanceof Event.CancelExecutions cancel) {

@@ -15,6 +15,7 @@ import io.dkron.core.engine.job.Saving;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.SizeLimits;
+import io.dkron.core.engine.task.TaskCoordinator;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.job.Job;
@@ -40,6 +41,7 @@ public final class JobRequests {
     private final Restoring restoring;
     private final Removal removal;
     private final ChangeLog changes;
+    private final TaskCoordinator tasks;
 
     /** @param pausedKey the key in the store that is there while new jobs are refused */
     public JobRequests(
@@ -52,7 +54,9 @@ public final class JobRequests {
             Saving saving,
             Restoring restoring,
             Removal removal,
-            ChangeLog changes) {
+            ChangeLog changes,
+            TaskCoordinator tasks) {
+        this.tasks = tasks;
         this.pausedKey = pausedKey;
         this.replies = replies;
         this.jobs = jobs;
@@ -68,10 +72,11 @@ public final class JobRequests {
     /** Saves a job, and runs it at once where that is asked. */
     Outcome save(Event.Save event) {
         Optional<Outcome> refused = saving.refuse(
-                event.definition(),
-                event.unlessStored(),
-                event.condition(),
-                event.request().caller());
+                        event.definition(),
+                        event.unlessStored(),
+                        event.condition(),
+                        event.request().caller())
+                .or(() -> tasks.refuseSave(event.definition()));
         if (refused.isPresent()) {
             return refused.get();
         }
@@ -126,7 +131,8 @@ public final class JobRequests {
             replies.answer(event, new Outcome.JobNotFound(event.job()));
             return;
         }
-        Optional<Outcome> unmet = saving.refuse(event.job(), event.condition());
+        Optional<Outcome> unmet = saving.refuse(event.job(), event.condition())
+                .or(() -> tasks.refuseDeletion(event.cascade() ? removal.family(entry.get()) : List.of(entry.get())));
         List<JobName> children = List.copyOf(jobs.childrenOf(event.job()));
         if (unmet.isPresent()) {
             replies.answer(event, unmet.get());
@@ -169,6 +175,12 @@ public final class JobRequests {
                 jobs.refuse(event.jobs().stream().map(Job::definition).toList(), any -> true);
         if (noRoom.isPresent()) {
             return noRoom.get();
+        }
+        Optional<Outcome> stranding = event.jobs().stream()
+                .flatMap(job -> tasks.refuseSave(job.definition()).stream())
+                .findFirst();
+        if (stranding.isPresent()) {
+            return stranding.get();
         }
         Outcome restored = restoring.restore(event.jobs(), event.dryRun(), event.now(), changes.of(event));
         if (!event.dryRun()) {

@@ -18,6 +18,7 @@ import io.dkron.core.job.JobParameter;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.task.TaskRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,12 @@ public final class Permissions {
             return save(caller, save);
         } else if (asked instanceof Event.Delete delete) {
             return delete(caller, delete);
+        } else if (asked instanceof Event.ChangeTasks change
+                && !(change.wanted() instanceof TaskRequest.Bulk)
+                && jobs.find(change.job())
+                        .filter(entry -> caller.worksOn(entry.definition()))
+                        .isPresent()) {
+            return Optional.empty();
         } else if (asked instanceof Event.ResumeChainRun && caller.may(Role.RUN)) {
             return Optional.empty(); // the handler knows which jobs start
         } else if ((asked instanceof Event.Suspend || asked instanceof Event.Resume) && caller.may(Role.RUN)) {

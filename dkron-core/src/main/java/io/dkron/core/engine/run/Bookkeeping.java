@@ -67,7 +67,7 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
     public void ended(RunOutcome outcome, Instant now) {
         if (outcome instanceof RunOutcome.Started run && run.isFinal()) {
             watch.settled(run.entry(), run.group(), now);
-            if (!run.group().isBackfill()) {
+            if (!run.entry().isSideWork(run.group())) {
                 count(run.entry(), run.group(), now);
             }
             if (!run.group().isBackfill() || run.entry().state().next().isEmpty()) {
@@ -75,6 +75,7 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
             }
             if (run instanceof RunOutcome.Succeeded
                     && run.group().input().at().isPresent()
+                    && run.group().input().task().isEmpty()
                     && !run.entry().state().missed().isEmpty()) {
                 makeUp(run.entry(), run.group());
             }
@@ -107,7 +108,9 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
 
     private void count(JobEntry entry, RunGroup group, Instant now) {
         JobStatus status = group.status();
-        new FailureCounter(watch).count(entry, group, now);
+        if (group.input().task().isEmpty()) { // a task counts once, after its last attempt
+            new FailureCounter(watch).count(entry, group, now);
+        }
         Tally.Sums sums = entry.state().tally().sums();
         if (status == JobStatus.SUCCESS) {
             Duration took = group.took();

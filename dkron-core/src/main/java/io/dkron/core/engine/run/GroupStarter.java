@@ -82,6 +82,11 @@ public final class GroupStarter {
         return start(entry, run, placement.choose(entry, reserved), false, now);
     }
 
+    /** As {@link #start}, on this one node. */
+    public long startOn(Member node, JobEntry entry, PendingRun run, Instant now) {
+        return start(entry, run, List.of(node), false, now);
+    }
+
     /** As {@link #start}, but the run, or its first wave, starts on full nodes too. */
     public long force(JobEntry entry, PendingRun run, Instant now) {
         return start(entry, run, placement.choose(entry, NodeSlots.NONE_RESERVED), true, now);
@@ -225,7 +230,7 @@ public final class GroupStarter {
 
     private void started(JobEntry entry, RunGroup group, Instant now) {
         entry.set(entry.state().with().live(entry.live()));
-        if (!group.isBackfill()) {
+        if (!entry.isSideWork(group)) {
             results.books().started(entry, group, now);
             entry.set(
                     entry.state().with().lastGroup(group.number()).lastNodes(Placement.nodesToRemember(entry, group)));

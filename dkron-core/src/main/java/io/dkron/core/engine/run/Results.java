@@ -92,10 +92,13 @@ public final class Results implements ExecutionFinisher {
             delivery.forget(ended);
         }
         writes.put(ended);
-        if (!group.isBackfill()) {
+        if (!entry.isSideWork(group)) {
             count(entry, wasLost, ended, entry.isCurrent(group));
         }
-        if (mayRetry && retries.wanted(entry, ended)) {
+        if (ended.input().task().isPresent()) {
+            lifecycle.taskAttemptEnded(
+                    entry, ended, mayRetry ? retries.taskPause(entry, ended, now) : Optional.empty());
+        } else if (mayRetry && retries.wanted(entry, ended)) {
             retries.repeat(entry, ended, now);
         } else if (!neverStarted || !ended.isLeftOut() || group.ended()) { // not one message for each node left out
             notifications.ended(entry, group, ended, wasLost, now);

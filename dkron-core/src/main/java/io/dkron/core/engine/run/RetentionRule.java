@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 
 /**
  * Decides which ended executions of a job are too many. Failures have a limit of their own, and so have the runs of
- * backfills, so that neither successes nor a backfill evict a failure. Pure.
+ * backfills and tasks, so that none of them evicts a failure. Pure.
  *
  * @param defaultLimit executions that are kept where the job names no number of runs
  */
@@ -19,17 +19,18 @@ record RetentionRule(RetentionLimits keep, int defaultLimit) {
     /** @param ended oldest first, and those of one group together */
     List<ExecutionSummary> excess(List<ExecutionSummary> ended) {
         List<ExecutionSummary> excess = new ArrayList<>();
-        collect(ended, false, excess);
-        collect(ended, true, excess);
+        for (ExecutionSummary.Kind kind : ExecutionSummary.Kind.values()) {
+            collect(ended, kind, excess);
+        }
         return excess;
     }
 
-    private void collect(List<ExecutionSummary> ended, boolean backfill, List<ExecutionSummary> excess) {
+    private void collect(List<ExecutionSummary> ended, ExecutionSummary.Kind kind, List<ExecutionSummary> excess) {
         Quota runs = new Quota(keep.runs(), defaultLimit);
         Quota failures = new Quota(keep.failures(), defaultLimit);
         for (int i = ended.size() - 1; i >= 0; i--) {
             ExecutionSummary each = ended.get(i);
-            if (each.backfill() == backfill) {
+            if (each.kind() == kind) {
                 boolean recent = runs.take(each);
                 boolean recentFailure = each.failed() && failures.take(each);
                 if (!recent && !recentFailure) {

@@ -91,14 +91,29 @@ public final class RetryHandler {
         return fits;
     }
 
-    /** Records the next attempt, and starts it now or after the job's pause. */
-    void repeat(JobEntry entry, Execution failed, Instant now) {
+    /** The pause before the next attempt of a task; empty if it has none. A job that is disabled only delays that attempt. */
+    Optional<Duration> taskPause(JobEntry entry, Execution ended, Instant now) {
+        boolean wanted = ended.state() == ExecutionState.FAILED
+                && !ended.cancelAsked()
+                && ended.attempt() <= entry.definition().retry().retries()
+                && RetryCauses.cover(entry.definition(), ended.termination().retryCauses());
+        String asked = ended.details().values().getOrDefault(RunDetails.RETRY_AFTER, "");
+        Duration atLeast = Duration.ofSeconds(asked.matches("\\d{1,5}") ? Long.parseLong(asked) : 0);
+        return wanted ? Optional.of(Collections.max(List.of(atLeast, pause(entry, ended, now)))) : Optional.empty();
+    }
+
+    private Duration pause(JobEntry entry, Execution failed, Instant now) {
         Duration took = Duration.between(failed.startedAt(), failed.finishedAt().orElse(now));
-        Duration pause = RetryPause.of(
+        return RetryPause.of(
                 entry.definition().retry(),
                 took.isNegative() ? Duration.ZERO : took,
                 failed.attempt() + 1,
                 context.random());
+    }
+
+    /** Records the next attempt, and starts it now or after the job's pause. */
+    void repeat(JobEntry entry, Execution failed, Instant now) {
+        Duration pause = pause(entry, failed, now);
         Instant due = now.plus(pause);
         String node = placement.chooseForRetry(entry, failed).map(Member::name).orElse(failed.node());
         boolean atOnce = pause.isZero()

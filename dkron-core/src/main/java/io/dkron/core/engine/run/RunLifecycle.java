@@ -4,10 +4,13 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunInput;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /** The one way in which parts of the engine learn that a run has started or ended (protocol P38). */
 public final class RunLifecycle {
@@ -26,6 +29,10 @@ public final class RunLifecycle {
             group = input.equals(group.input()) ? group : group.withInput(input);
         }
         return group;
+    }
+
+    void taskAttemptEnded(JobEntry entry, Execution ended, Optional<Duration> retry) {
+        listeners.forEach(listener -> listener.taskAttemptEnded(entry, ended, retry));
     }
 
     public void ended(RunOutcome outcome, Instant now) {

@@ -20,6 +20,7 @@ import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -35,6 +36,8 @@ public final class JobEntry {
     private final BiFunction<JobDefinition, Instant, Timetable> timetables;
     private final KeptExecutions kept;
     private NavigableMap<Long, RunGroup> groups = Collections.emptyNavigableMap(); // most jobs do not run now
+    private List<ExecutionId> live = List.of(); // of the groups; a job with tasks has hundreds
+    private Map<ExecutionId, RunGroup> groupOf = Map.of();
     private Job job;
     private Optional<Timetable> timetable = Optional.empty();
     private Optional<Instant> queuedDue = Optional.empty();
@@ -98,24 +101,47 @@ public final class JobEntry {
     public RunGroup open(long number) {
         if (groups.isEmpty()) {
             groups = new TreeMap<>();
+            live = new ArrayList<>();
+            groupOf = new HashMap<>(2);
         }
-        return groups.computeIfAbsent(number, RunGroup::new);
+        return groups.computeIfAbsent(number, key -> new RunGroup(key, this::added));
+    }
+
+    private void added(RunGroup group, ExecutionId id) {
+        live.add(id);
+        groupOf.put(id, group);
     }
 
     /** Forgets a group of which nothing runs, waits or is lost any more. */
     public void close(long number) {
-        Optional.ofNullable(groups.get(number)).ifPresent(kept::add);
-        if (groups.containsKey(number) && groups.size() == 1) {
+        RunGroup group = groups.get(number);
+        if (group == null) {
+            return;
+        }
+        kept.add(group);
+        if (groups.size() == 1) {
             groups = Collections.emptyNavigableMap();
+            live = List.of();
+            groupOf = Map.of();
             checked = Optional.empty();
-        } else if (!groups.isEmpty()) {
+        } else {
             groups.remove(number);
+            for (Execution execution : group.executions()) {
+                live.remove(execution.id());
+                groupOf.remove(execution.id());
+            }
         }
     }
 
-    /** Whether the group says something about the job's health: not that of a backfill, nor a rerun beside newer work. */
+    /** Whether the job's status and counts leave the group out. A task's success must not hide a failed scheduled run. */
+    public boolean isSideWork(RunGroup group) {
+        return group.isBackfill()
+                || (group.input().task().isPresent() && definition().startsByItself());
+    }
+
+    /** Whether the group says something about the job's health: neither side work, nor a rerun beside newer work. */
     public boolean isCurrent(RunGroup group) {
-        return !group.isBackfill() && (!group.input().rerun() || isNewestRecent(group));
+        return !isSideWork(group) && (!group.input().rerun() || isNewestRecent(group));
     }
 
     /** Whether the job's status is that of this group. */
@@ -209,13 +235,8 @@ public final class JobEntry {
     }
 
     public Optional<Execution> find(ExecutionId id) {
-        for (RunGroup group : groups.values()) {
-            Optional<Execution> found = group.find(id);
-            if (found.isPresent()) {
-                return found;
-            }
-        }
-        return Optional.empty();
+        RunGroup group = groupOf.get(id);
+        return group == null ? Optional.empty() : group.find(id);
     }
 
     /** Executions that run or wait, oldest first. */
@@ -238,9 +259,7 @@ public final class JobEntry {
 
     /** Every execution of a group of which something runs, waits or is lost. */
     public List<ExecutionId> live() {
-        List<ExecutionId> all = new ArrayList<>();
-        groups.values().forEach(g -> g.executions().forEach(e -> all.add(e.id())));
-        return all;
+        return List.copyOf(live);
     }
 
     /** All its executions; complete only once the {@link #kept} ones are known. */

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.state;
 
+import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.engine.Timetable;
@@ -78,6 +79,11 @@ public final class Jobs {
     /** Whether a suspension covers the job now, or its own failures have suspended it (protocol P30). */
     public boolean isSuspended(JobEntry entry) {
         return Suspension.isSuspended(entry.job(), suspensions.values());
+    }
+
+    /** The job of this step; empty if it was deleted since. */
+    public Optional<JobEntry> find(ChainStep step) {
+        return find(step.job()).filter(entry -> entry.state().uid().equals(step.uid()));
     }
 
     /** The names of the jobs that this one follows directly; empty if there is no such job. */

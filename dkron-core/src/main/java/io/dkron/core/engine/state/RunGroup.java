@@ -13,15 +13,23 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** All executions of one firing or manual run, while one of them runs, waits or is lost. Settled ones have no output here. */
 public final class RunGroup {
     private final long number;
+    private final BiConsumer<RunGroup, ExecutionId> onAdded;
     private final TreeMap<ExecutionId, Execution> executions = new TreeMap<>();
 
     public RunGroup(long number) {
+        this(number, (group, id) -> {});
+    }
+
+    /** @param onAdded gets the group and the id of each execution that is new to the group */
+    RunGroup(long number, BiConsumer<RunGroup, ExecutionId> onAdded) {
         this.number = number;
+        this.onAdded = onAdded;
     }
 
     public long number() {
@@ -46,10 +54,14 @@ public final class RunGroup {
     public void put(Execution execution) {
         // A lost one may be stored again from this copy, and its output is only the reason.
         boolean printed = execution.output().size() > 0 && execution.state() != ExecutionState.LOST;
+        int before = executions.size();
         executions.merge(
                 execution.id(),
                 printed ? execution.with().output(OutputTail.EMPTY).build() : execution,
                 RunGroup::replace);
+        if (executions.size() > before) {
+            onAdded.accept(this, execution.id());
+        }
     }
 
     private static Execution replace(Execution before, Execution after) {

@@ -7,16 +7,19 @@ import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobState;
+import io.dkron.core.job.ParameterValues;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.Limits;
 import io.dkron.core.store.ParsedJob;
+import io.dkron.core.task.TaskSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /**
  * How large records may become, so that each part of a step fits into a batch of the store (protocol P5). The record of
@@ -71,7 +74,11 @@ public final class SizeLimits {
     }
 
     private static int bytes(RunInput input) {
-        return input.params().isEmpty() && input.upstream().isEmpty() ? 0 : RunInputJson.write(input).length;
+        return input.params().isEmpty()
+                        && input.upstream().isEmpty()
+                        && input.task().isEmpty()
+                ? 0
+                : RunInputJson.write(input).length;
     }
 
     /** As {@link #executions()}, if each of them and the record of the remaining work hold this input. */
@@ -90,6 +97,11 @@ public final class SizeLimits {
         return Math.min(MOST_UPSTREAM, record / 4);
     }
 
+    /** Most bytes of a task's payload. Its execution holds it as a JSON text, which can double it, beside the parameters. */
+    public int taskPayload() {
+        return Math.min(TaskSpec.MAX_PAYLOAD, (record - EXECUTION) / 4 - ParameterValues.MAX_BYTES / 2 - (1 << 10));
+    }
+
     /** How many keys are deleted in one part. */
     public int deletes() {
         return Math.min(MOST_DELETES, limits.operations() / 2);
@@ -97,12 +109,23 @@ public final class SizeLimits {
 
     /** Whether a job may have these executions in addition to its unfinished ones. */
     public boolean runs(Collection<ExecutionId> live, Collection<ExecutionId> more) {
-        if (!bounded()) {
-            return true;
+        long room = record - definition() - STATE;
+        return !bounded()
+                || sum(live, SizeLimits::maxBytes) + sum(more, SizeLimits::maxBytes) <= room
+                || sum(live, SizeLimits::bytes) + sum(more, SizeLimits::bytes) <= room;
+    }
+
+    private static long sum(Collection<ExecutionId> ids, ToIntFunction<ExecutionId> size) {
+        long sum = 0;
+        for (ExecutionId id : ids) {
+            sum += size.applyAsInt(id);
         }
-        long bytes = live.stream().mapToLong(SizeLimits::bytes).sum()
-                + more.stream().mapToLong(SizeLimits::bytes).sum();
-        return bytes <= record - definition() - STATE;
+        return sum;
+    }
+
+    /** An upper bound of {@link #bytes(ExecutionId)} that encodes nothing. */
+    private static int maxBytes(ExecutionId id) {
+        return 24 + 3 * id.node().length();
     }
 
     private static int bytes(ExecutionId id) {

@@ -71,6 +71,10 @@ final class Application {
                 .map(group -> group.iterator().next().deployment);
     }
 
+    boolean servesTasks(String method) {
+        return workers.values().stream().anyMatch(worker -> worker.takesTasks && worker.has(method));
+    }
+
     boolean serves(String method) {
         return byDeployment.values().stream()
                 .anyMatch(group -> group.iterator().next().has(method));

@@ -64,6 +64,13 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
     }
 
     @Override
+    public boolean takesTasks(WorkerTarget target) {
+        return find(target.app())
+                .filter(app -> app.servesTasks(target.method()))
+                .isPresent();
+    }
+
+    @Override
     public boolean isBusy(WorkerTarget target, JobEntry entry) {
         if (find(target.app())
                 .filter(app -> app.unclaimed(entry.name()) >= MAX_UNCLAIMED)

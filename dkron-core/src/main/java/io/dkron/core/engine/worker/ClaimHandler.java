@@ -9,6 +9,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunVariables;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.JobDefinition;
@@ -101,7 +102,7 @@ final class ClaimHandler {
         JobDefinition job = entry.definition();
         Map<String, Object> grant = JsonObjects.of("id", run.id, "method", run.method, "job", run.job.value());
         grant.put("execution", execution.id().toString());
-        grant.put("run_id", Long.toString(execution.group()));
+        grant.put("run_id", RunVariables.runId(execution));
         grant.put("attempt", execution.attempt());
         grant.put("trigger", execution.trigger().text());
         grant.put("scheduled_at", Rfc3339.format(execution.worksFor()));
@@ -120,6 +121,14 @@ final class ClaimHandler {
                         .map(limit -> Math.max(1, limit.toMillis()))
                         .orElse(0L));
         grant.put("upstream", execution.input().upstream());
+        // As text, so that the worker's own JSON library reads it as it was sent.
+        execution
+                .input()
+                .task()
+                .ifPresent(task -> grant.put(
+                        "task",
+                        JsonObjects.of(
+                                "key", task.key(), "payload", task.payload().isEmpty() ? "null" : task.payload())));
         return grant;
     }
 }

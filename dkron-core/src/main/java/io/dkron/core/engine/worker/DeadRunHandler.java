@@ -83,11 +83,15 @@ final class DeadRunHandler {
     }
 
     private void withoutWorker(Application app, OpenRun run, Execution execution, Instant now) {
-        if (WorkerTarget.isRetired(jobs.find(run.job).orElseThrow().definition())) { // a deployment is no failure
+        boolean retired =
+                WorkerTarget.isRetired(jobs.find(run.job).orElseThrow().definition());
+        // A deployment is no failure. But a cancelled attempt would cancel its task, while one without a target lets it
+        // wait.
+        if (retired && !run.isTask) {
             String reason = "its method was removed before it started";
             finisher.end(execution, ExecutionState.CANCELLED, Reason.CANCELLED, reason, false, now);
             writes.endStep();
-        } else if (!now.isBefore(run.giveUpAt)) {
+        } else if (retired || !now.isBefore(run.giveUpAt)) {
             String reason = "no worker of the application " + app.name + " has the job's method";
             fail(execution, Reason.NO_TARGET, reason, false, now);
         }

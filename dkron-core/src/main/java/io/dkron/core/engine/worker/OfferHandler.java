@@ -46,11 +46,14 @@ final class OfferHandler {
         app.polling.add(worker);
         List<String> cancel = new ArrayList<>();
         for (OpenRun run : app.claimedBy(worker.id)) {
-            if (poll.running().contains(run.id)) {
+            boolean named = poll.running().contains(run.id);
+            if (named) {
                 run.heard = applications.second();
-                if (!poll.cancelling().contains(run.id) && isCancelled(app, run)) {
-                    cancel.add(run.id);
-                }
+                run.unnamed = false;
+            }
+            if ((named || run.unnamed) && !poll.cancelling().contains(run.id) && isCancelled(app, run)) {
+                cancel.add(run.id);
+                run.unnamed = false; // only once, or a worker that lacks the run would poll without a pause
             }
         }
         if (!cancel.isEmpty()) {
@@ -95,9 +98,10 @@ final class OfferHandler {
         Set<String> unserved = new HashSet<>();
         for (Iterator<OpenRun> runs = app.waiting.iterator(); runs.hasNext() && !takers.isEmpty(); ) {
             OpenRun run = runs.next();
-            Optional<Worker> taker = unserved.contains(run.method) ? Optional.empty() : take(takers, run);
+            String demand = run.isTask ? "task " + run.method : run.method;
+            Optional<Worker> taker = unserved.contains(demand) ? Optional.empty() : take(takers, run);
             if (taker.isEmpty()) {
-                unserved.add(run.method);
+                unserved.add(demand);
                 continue;
             }
             runs.remove();
@@ -124,10 +128,9 @@ final class OfferHandler {
         Iterator<Worker> each = run.ignoredBy.isPresent() ? takers.descendingIterator() : takers.iterator();
         while (each.hasNext()) {
             Worker worker = each.next();
-            if (worker.has(run.method)
-                    && run.ignoredBy.filter(worker.id::equals).isPresent()) {
+            if (worker.canRun(run) && run.ignoredBy.filter(worker.id::equals).isPresent()) {
                 last = Optional.of(worker);
-            } else if (worker.has(run.method)) {
+            } else if (worker.canRun(run)) {
                 each.remove();
                 return Optional.of(worker);
             }

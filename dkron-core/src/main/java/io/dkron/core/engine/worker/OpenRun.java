@@ -16,6 +16,7 @@ final class OpenRun {
     final String id;
     final JobName job;
     final String method;
+    final boolean isTask;
     final QueuedRun.Rank rank;
 
     Optional<Worker> offeredTo = Optional.empty();
@@ -23,6 +24,7 @@ final class OpenRun {
     Instant giveUpAt = Instant.MAX; // while unclaimed: the time at which it fails if no worker has its method
 
     Optional<String> claimedBy = Optional.empty();
+    boolean unnamed; // granted by a refill, so a poll that is under way cannot name it yet
     long heard; // see ApplicationRegistry.second()
     OutputTail output = OutputTail.EMPTY;
     OptionalDouble progress = OptionalDouble.empty();
@@ -32,6 +34,7 @@ final class OpenRun {
         this.id = WorkerRunId.of(execution);
         this.job = execution.job();
         this.method = method;
+        this.isTask = execution.input().task().isPresent();
         long position = execution
                 .input()
                 .ticket()
@@ -39,7 +42,8 @@ final class OpenRun {
                 .filter(any -> execution.attempt() == 1)
                 .map(Nanos::of)
                 .orElse(execution.id().number());
-        this.rank = QueuedRun.Rank.of(definition, execution.input().backfill().isPresent(), position, id);
+        this.rank = QueuedRun.Rank.of(
+                definition, isTask || execution.input().backfill().isPresent(), position, id);
     }
 
     /** Frees the slot that an offer of this run takes. */

@@ -9,13 +9,16 @@ final class Worker {
     final String id;
     final String host;
     final Deployment deployment;
+    final boolean takesTasks;
     final Request registration; // the audit log names its caller if this worker's deployment comes to rule
     int slots;
     int offered; // offers that are neither claimed nor lapsed
     long heard; // see ApplicationRegistry.second()
     Optional<String> poll = Optional.empty(); // the request id of its open poll
+    Optional<String> refillToken = Optional.empty(); // with which its next report may take runs
 
-    Worker(String id, String host, Deployment deployment, Request registration, long heard) {
+    Worker(String id, String host, Deployment deployment, boolean takesTasks, Request registration, long heard) {
+        this.takesTasks = takesTasks;
         this.id = id;
         this.host = host;
         this.deployment = deployment;
@@ -25,5 +28,9 @@ final class Worker {
 
     boolean has(String method) {
         return deployment.methods().contains(method);
+    }
+
+    boolean canRun(OpenRun run) {
+        return has(run.method) && (takesTasks || !run.isTask);
     }
 }

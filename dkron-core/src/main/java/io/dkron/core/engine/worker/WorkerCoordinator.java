@@ -11,6 +11,7 @@ import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.run.Runs;
+import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -26,9 +27,11 @@ import io.dkron.core.worker.WorkerRequest;
 import io.dkron.core.worker.WorkerRunId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Function;
 
 /** Constructs the parts that serve workers, and takes requests and the passing of time to them. */
@@ -46,10 +49,15 @@ public final class WorkerCoordinator implements LeaderTask {
     private final OfferHandler offers;
     private final ClaimHandler claims;
     private final ReportHandler reports;
+    private final RefillHandler refills;
     private final DeadRunHandler deadRuns;
     private final ApplicationViewer viewer;
     private final RunAdmission admission;
+    private final Queue<PendingRefill> pendingRefills = new ArrayDeque<>();
     private boolean counting;
+
+    /** A report whose response waits until the runs that its results let start are recorded. */
+    private record PendingRefill(Event.Work event, WorkerCall.Refill call, List<String> done) {}
 
     public WorkerCoordinator(
             LeaderContext context,
@@ -60,7 +68,8 @@ public final class WorkerCoordinator implements LeaderTask {
             Runs runs,
             ChangeLog changes,
             JobDeclarer declarer,
-            RunAdmission admission) {
+            RunAdmission admission,
+            FeatureSwitch refilling) {
         this.context = context;
         this.applications = applications;
         this.timers = timers;
@@ -74,6 +83,7 @@ public final class WorkerCoordinator implements LeaderTask {
                 applications, timers, writes, context.settings().lostAfter());
         claims = new ClaimHandler(applications, jobs, writes, runs.results(), admission);
         reports = new ReportHandler(applications, runs.reports(), writes);
+        refills = new RefillHandler(context, applications, claims, refilling);
         deadRuns = new DeadRunHandler(context, applications, jobs, writes, runs.results());
         viewer = new ApplicationViewer(applications, deployments, declarer, jobs);
     }
@@ -128,8 +138,13 @@ public final class WorkerCoordinator implements LeaderTask {
             return refusal.get();
         }
         app.worker(id).ifPresent(earlier -> remove(app, earlier));
-        Worker worker =
-                new Worker(id, call.host(), shared.orElse(call.deployment()), event.request(), applications.second());
+        Worker worker = new Worker(
+                id,
+                call.host(),
+                shared.orElse(call.deployment()),
+                call.tasks(),
+                event.request(),
+                applications.second());
         app.add(worker);
         boolean ruling = deployments.registered(app, worker, now);
         if (shared.isEmpty()) {
@@ -172,11 +187,21 @@ public final class WorkerCoordinator implements LeaderTask {
 
     private void report(Event.Work event, WorkerCall.Report call, Instant now) {
         List<String> done = reports.report(event.work().app(), event.work().worker(), call, now);
-        if (done.isEmpty()) {
+        if (call.refill().isPresent()) {
+            pendingRefills.add(new PendingRefill(event, call.refill().get(), done));
+        } else if (done.isEmpty()) {
             reply(event, Map.of("done", done));
         } else {
             replyConfirmed(event, Map.of("done", done));
         }
+    }
+
+    private void refill(PendingRefill pending, Instant now) {
+        WorkerRequest request = pending.event().work();
+        Map<String, Object> body = JsonObjects.of("done", pending.done());
+        body.putAll(refills.refill(request.app(), request.worker(), pending.call(), now));
+        replyConfirmed(pending.event(), body);
+        writes.endStep();
     }
 
     private void leave(Application app, String id, Instant now) {
@@ -210,12 +235,16 @@ public final class WorkerCoordinator implements LeaderTask {
     /** Comes after the tasks that start runs, so that all runs of one event share the answers to the polls. */
     @Override
     public boolean advance(Instant now) {
-        if (applications.all().isEmpty()) {
+        if (applications.all().isEmpty() && pendingRefills.isEmpty()) {
             return false;
         }
         if (!applications.cancelled.isEmpty()) {
             next(applications.cancelled.poll()).ifPresent(execution -> cancel(execution, now));
 
+            return true;
+        }
+        if (!pendingRefills.isEmpty()) {
+            refill(pendingRefills.remove(), now);
             return true;
         }
         applications.changed.forEach(app -> offers.offer(app, now));

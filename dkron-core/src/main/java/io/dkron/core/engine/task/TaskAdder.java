@@ -1,0 +1,134 @@
+package io.dkron.core.engine.task;
+
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.task.Task;
+import io.dkron.core.task.TaskSpec;
+import io.dkron.core.task.TaskState;
+import io.dkron.core.task.TaskVolume;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Carries out one request that adds tasks. Each task is a step, and a large request goes on only once its last part is stored,
+ * so that it delays no firing. After a crash in between, the repeated request finds the keys that it has stored.
+ */
+final class TaskAdder {
+    private static final int PART = 100;
+
+    private final TaskRequestHandler handler;
+    private final TaskLedger ledger;
+    private final TaskRequestHandler.Call call;
+    private final List<TaskSpec> specs;
+    private final boolean replace;
+    private final List<Map<String, Object>> answers = new ArrayList<>();
+    private TaskVolume reserved = TaskVolume.NONE;
+
+    /** @param specs checked, and each with its key */
+    TaskAdder(
+            TaskRequestHandler handler,
+            TaskLedger ledger,
+            TaskRequestHandler.Call call,
+            List<TaskSpec> specs,
+            boolean replace) {
+        this.handler = handler;
+        this.ledger = ledger;
+        this.call = call;
+        this.specs = specs;
+        this.replace = replace;
+    }
+
+    /** Near a limit, and if it is late, all keys are read first: then it may have to be refused as a whole. */
+    void start(JobEntry entry, Instant now) {
+        JobTasks tasks = call.tasks();
+        TaskVolume whole = volume(specs);
+        boolean inParts = handler.refuseMore(tasks, entry, specs.size(), whole).isEmpty() && !call.isLate();
+        reserve(inParts ? whole : TaskVolume.NONE);
+        next(inParts, now);
+    }
+
+    private static TaskVolume volume(List<TaskSpec> some) {
+        return new TaskVolume(
+                some.size(),
+                some.stream().mapToLong(spec -> spec.payload().bytes()).sum());
+    }
+
+    private void reserve(TaskVolume wanted) {
+        ledger.reserve(call.tasks(), wanted.minus(reserved));
+        reserved = wanted;
+    }
+
+    private void next(boolean inParts, Instant now) {
+        List<TaskSpec> part =
+                specs.subList(answers.size(), inParts ? Math.min(specs.size(), answers.size() + PART) : specs.size());
+        handler.withTasks(
+                call.answering(this::finish), part.stream().map(TaskSpec::key).toList(), now, (entry, later) -> {
+                    Optional<Outcome> refusal = handler.refuseAdding(call.tasks(), entry)
+                            .or(() -> inParts ? Optional.empty() : refusal(entry));
+                    if (refusal.isPresent()) {
+                        finish(refusal.get());
+                        return;
+                    }
+                    part.forEach(this::add);
+                    reserve(inParts ? reserved.minus(volume(part)) : TaskVolume.NONE);
+                    if (answers.size() < specs.size()) {
+                        next(inParts, later);
+                    } else {
+                        finish(new Outcome.Reply(Map.of("tasks", answers)));
+                    }
+                });
+    }
+
+    private void finish(Outcome outcome) {
+        reserve(TaskVolume.NONE);
+        call.answer().accept(outcome);
+    }
+
+    private Optional<Outcome> refusal(JobEntry entry) {
+        long opened = 0;
+        TaskVolume more = TaskVolume.NONE;
+        for (TaskSpec spec : specs) {
+            Optional<Task> known = handler.task(call.tasks(), spec.key());
+            if (known.isEmpty()) {
+                opened++;
+                more = more.plus(new TaskVolume(1, spec.payload().bytes()));
+            } else if (replaces(known.get())) {
+                if (call.isLate()) {
+                    return Optional.of(new Outcome.TooLate()); // it could undo a newer change (protocol P16)
+                }
+                TaskState state = known.get().state();
+                opened += state == TaskState.SUCCESS || state == TaskState.CANCELLED ? 1 : 0;
+                int freed = state == TaskState.RUNNING ? 0 : known.get().payloadBytes();
+                more = more.plus(new TaskVolume(0, spec.payload().bytes() - freed));
+            }
+        }
+        return handler.refuseMore(call.tasks(), entry, opened, more);
+    }
+
+    private boolean replaces(Task known) {
+        return replace && !known.wasChangedBy(call.requestId());
+    }
+
+    private void add(TaskSpec spec) {
+        JobTasks tasks = call.tasks();
+        Optional<Task> known = handler.task(tasks, spec.key());
+        Task task = known.filter(old -> !replaces(old)).orElseGet(() -> {
+            Task.Work work = ledger.newWork(tasks, spec.dueAt(call.arrivedAt()), spec.partition(), spec.payload());
+            Task changed = known.map(old -> old.state() == TaskState.RUNNING
+                            ? old.withSuccessor(work)
+                            : old.replacedBy(work, tasks.totals.epoch()))
+                    .orElseGet(() -> Task.scheduled(spec.key(), work, tasks.totals.epoch()))
+                    .changedBy(call.requestId());
+            handler.store(tasks, known, changed);
+            return changed;
+        });
+        // A server repeats a request whose answer a change of leader has lost.
+        answers.add(handler.shown(
+                tasks,
+                task,
+                known.map(old -> old.wasCreatedBy(call.requestId())).orElse(true)));
+    }
+}

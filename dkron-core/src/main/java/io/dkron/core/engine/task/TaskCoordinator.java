@@ -1,0 +1,186 @@
+package io.dkron.core.engine.task;
+
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Takeover;
+import io.dkron.core.engine.admission.QueueDispatcher;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.notice.NotificationPolicy;
+import io.dkron.core.engine.run.ExecutionCanceller;
+import io.dkron.core.engine.run.RunListener;
+import io.dkron.core.engine.run.Runs;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderContext;
+import io.dkron.core.engine.state.LeaderTask;
+import io.dkron.core.engine.state.SizeLimits;
+import io.dkron.core.execution.Termination;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.task.Task;
+import io.dkron.core.task.TaskResult;
+import io.dkron.core.task.TaskState;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Connects the parts that handle tasks, and is their only face to the rest of the engine. One for each leadership. */
+public final class TaskCoordinator implements LeaderTask {
+    private static final int WINDOW_SHARE = 8; // of the memory for jobs
+
+    private final Jobs jobs;
+    private final Writes writes;
+    private final RecordWindow window;
+    private final TaskLedger ledger;
+    private final TaskDispatcher dispatcher;
+    private final TaskSweeper sweeper;
+    private final TaskResultHandler results;
+    private final TaskRequestHandler requests;
+
+    public TaskCoordinator(
+            LeaderContext context,
+            Takeover takeover,
+            Jobs jobs,
+            Writes writes,
+            SizeLimits sizes,
+            Runs runs,
+            QueueDispatcher queue,
+            NotificationPolicy notifications,
+            LongSupplier tickets,
+            Supplier<String> uids) {
+        this.jobs = jobs;
+        this.writes = writes;
+        window = new RecordWindow(
+                context.layout().keys(),
+                writes,
+                tickets,
+                Math.min(context.settings().jobsHeap() / WINDOW_SHARE, 32 << 20));
+        ledger = new TaskLedger(takeover, jobs, writes, window);
+        TaskReporter reporter = new TaskReporter(jobs, writes, ledger, notifications);
+        dispatcher = new TaskDispatcher(jobs, ledger, window, queue, reporter, uids);
+        sweeper = new TaskSweeper(jobs, ledger, window, dispatcher.agenda);
+        results = new TaskResultHandler(ledger, dispatcher, sweeper, reporter);
+        requests = new TaskRequestHandler(
+                ledger,
+                window,
+                writes,
+                new ExecutionCanceller(writes, runs.results(), runs.cancellations()),
+                sweeper.agenda,
+                sizes.taskPayload(),
+                context.settings().taskLimit());
+        ledger.onChange(this::changed);
+    }
+
+    /** A change of a known task may have freed its partition, or may close an alert. */
+    private void changed(JobTasks tasks, Task task, boolean created) {
+        dispatcher.agenda.by(tasks, created ? task.time() : Instant.EPOCH);
+        if (task.state().ended()) {
+            sweeper.agenda.by(tasks, task.time().plus(task.state().retention()));
+        }
+    }
+
+    public RunListener listener() {
+        return results;
+    }
+
+    /** Holds the tasks that may have run although the store does not say so (protocol P43). Call it after the runs are recovered. */
+    public void recover(boolean afterRollback, Instant now) {
+        for (JobTasks tasks : List.copyOf(ledger.all())) {
+            if (afterRollback || ledger.isNewlyRestored(tasks)) {
+                ledger.put(tasks, tasks.totals.inNextEpoch(ledger.restored()));
+                writes.endStep();
+            }
+            tasks.running.values().stream()
+                    .filter(task -> task.epoch() < tasks.totals.epoch())
+                    .forEach(task -> ledger.keepTurn(tasks, task));
+            ledger.jobOf(tasks)
+                    .ifPresent(entry -> jobs.quarantine().guard(entry.name(), () -> settleOrphans(tasks, entry, now)));
+            dispatcher.agenda.by(tasks, now);
+            sweeper.agenda.by(tasks, now);
+        }
+    }
+
+    /** A restore ends the executions that were unfinished, without their tasks. */
+    private void settleOrphans(JobTasks tasks, JobEntry entry, Instant now) {
+        List<Task> orphans = tasks.running.values().stream()
+                .filter(task -> entry.groups().values().stream()
+                        .noneMatch(group -> TaskRequestHandler.isAttemptOf(group.input(), task)))
+                .sorted(Comparator.comparingLong(Task::sequence))
+                .toList();
+        for (Task task : orphans) {
+            TaskResult unknown = TaskResult.failure(
+                    Termination.Reason.OUTCOME_UNKNOWN, "outcome unknown: it was running when the stored data ended");
+            Task.Attempts made = new Task.Attempts(task.attempts().count(), 0, false, Optional.of(unknown));
+            Task outcome = task.epoch() < tasks.totals.epoch()
+                    ? task.become(TaskState.SCHEDULED, task.time(), made)
+                    : task.become(TaskState.FAILED, now, made);
+            results.settle(
+                    tasks,
+                    task,
+                    task.attempts().cancelRequested() ? task.become(TaskState.CANCELLED, now, made) : outcome);
+            writes.endStep();
+        }
+    }
+
+    /** @param answer is called once, perhaps in a later step */
+    public void handle(Event.ChangeTasks event, Consumer<Outcome> answer, Instant now) {
+        jobs.find(event.job())
+                .ifPresentOrElse(
+                        entry -> requests.handle(event, entry, answer, now),
+                        () -> answer.accept(new Outcome.JobNotFound(event.job())));
+    }
+
+    public void recordsRead(Event.RecordsRead read) {
+        window.loaded(read);
+    }
+
+    /** An older client saves a job without the fields that it does not know. */
+    public Optional<Outcome> refuseSave(JobDefinition wanted) {
+        return jobs.find(wanted.name())
+                .filter(stored -> stored.definition().isSet(JobFields.TASKS) && !wanted.isSet(JobFields.TASKS))
+                .flatMap(entry -> refuse(entry, "Keep its field tasks, or cancel them first."));
+    }
+
+    public Optional<Outcome> refuseDeletion(List<JobEntry> deleted) {
+        return deleted.stream()
+                .flatMap(entry -> refuse(entry, "Cancel them first.").stream())
+                .findFirst();
+    }
+
+    private Optional<Outcome> refuse(JobEntry entry, String advice) {
+        return ledger.find(entry)
+                .map(tasks -> tasks.totals.open())
+                .filter(open -> open > 0)
+                .map(open -> new Outcome.TasksRefused(
+                        Outcome.TasksRefused.Why.CONFLICT,
+                        "Job " + entry.name() + " has " + open + " scheduled, running or failed "
+                                + (open == 1 ? "task. " : "tasks. ") + advice));
+    }
+
+    @Override
+    public boolean advance(Instant now) {
+        if (!writes.busy() && (dispatcher.agenda.advance(now) || sweeper.agenda.advance(now))) {
+            return true;
+        }
+        window.evict();
+        return false;
+    }
+
+    /** While the store is busy, its answer wakes the engine. */
+    @Override
+    public Optional<Instant> nextDue() {
+        return Stream.concat(dispatcher.agenda.nextDue().stream(), sweeper.agenda.nextDue().stream())
+                .filter(any -> !writes.busy())
+                .min(Instant::compareTo);
+    }
+
+    @Override
+    public boolean admitsRuns() {
+        return true;
+    }
+}

@@ -1,0 +1,262 @@
+package io.dkron.core.engine.task;
+
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.admission.QueueDispatcher;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.task.RecordWindow.Listed;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.TaskInput;
+import io.dkron.core.execution.Termination;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.TaskPolicy;
+import io.dkron.core.task.Task;
+import io.dkron.core.task.TaskIndexEntry;
+import io.dkron.core.task.TaskNames;
+import io.dkron.core.task.TaskPayload;
+import io.dkron.core.task.TaskResult;
+import io.dkron.core.task.TaskState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Starts the due tasks of each job in their order, within its limits and one at a time in each partition (protocol P42). */
+final class TaskDispatcher {
+    /** No event tells when a job may run again, or when a node or a pool has room. */
+    private static final Duration RECHECK = Duration.ofMillis(250);
+
+    /** The engine wakes a little late, and without this much catching up a high rate could not be reached. */
+    private static final Duration RATE_TOLERANCE = Duration.ofMillis(20);
+
+    /** A page of the index stays in memory if it is needed within this time. */
+    private static final Duration SOON = Duration.ofSeconds(10);
+
+    private final Jobs jobs;
+    private final TaskLedger ledger;
+    private final RecordWindow window;
+    private final TaskPrefetcher prefetcher;
+    private final QueueDispatcher starter;
+    private final TaskReporter reporter;
+    private final Supplier<String> uids;
+    private final Set<JobTasks> withoutSlots = new LinkedHashSet<>();
+    final TaskAgenda agenda;
+
+    TaskDispatcher(
+            Jobs jobs,
+            TaskLedger ledger,
+            RecordWindow window,
+            QueueDispatcher starter,
+            TaskReporter reporter,
+            Supplier<String> uids) {
+        this.jobs = jobs;
+        this.ledger = ledger;
+        this.window = window;
+        this.starter = starter;
+        this.reporter = reporter;
+        this.uids = uids;
+        prefetcher = new TaskPrefetcher(window);
+        agenda =
+                new TaskAgenda(window, (tasks, now) -> ledger.jobOf(tasks).ifPresent(entry -> look(tasks, entry, now)));
+    }
+
+    /** A run of any job has ended. */
+    void slotsFreed(Instant now) {
+        withoutSlots.forEach(tasks -> agenda.by(tasks, now));
+        withoutSlots.clear();
+    }
+
+    private void look(JobTasks tasks, JobEntry entry, Instant now) {
+        if (jobs.quarantine().contains(entry.name())) {
+            agenda.by(tasks, now.plus(RECHECK));
+            return;
+        }
+        reporter.report(tasks, entry, now).ifPresent(next -> agenda.by(tasks, next));
+        String due = tasks.names.due(tasks.totals.epoch());
+        if (!agenda.has(tasks, prefetcher.index(tasks, entry))) {
+            return;
+        }
+        prefetcher.readAhead(tasks, entry, now, later -> agenda.by(tasks, later));
+        Optional<Listed<TaskIndexEntry>> first =
+                window.first(StoredKinds.TASK_INDEX, due).findFirst();
+        if (first.isEmpty()) {
+            watchAge(tasks, entry, Optional.empty(), now);
+        } else if (first.get().value().isEmpty()) {
+            discard(tasks, first.get().name(), now);
+        } else if (first.get().value().get().isRelease()) {
+            handOn(tasks, entry, first.get().name(), first.get().value().get(), now);
+        } else {
+            dispatch(tasks, entry, first.get().name(), first.get().value().get(), now);
+        }
+    }
+
+    private void watchAge(JobTasks tasks, JobEntry entry, Optional<Instant> firstDue, Instant now) {
+        Optional<Instant> oldest = Stream.concat(firstDue.stream(), prefetcher.oldestBlocked(tasks, entry).stream())
+                .min(Comparator.naturalOrder());
+        reporter.oldestDue(entry, oldest, now).ifPresent(next -> agenda.by(tasks, next));
+    }
+
+    private void discard(JobTasks tasks, String name, Instant now) {
+        window.delete(StoredKinds.TASK_INDEX, name);
+        prefetcher.taken(tasks);
+        agenda.by(tasks, now);
+    }
+
+    /** If not, they are read with the index and with the records of the next entries, so that the next look lacks nothing. */
+    private boolean has(JobTasks tasks, JobEntry entry, RecordWindow.Query needed, Instant now) {
+        return agenda.has(tasks, needed, () -> prefetcher.withNext(prefetcher.index(tasks, entry), tasks, entry, now));
+    }
+
+    /** Gives a partition to its first parked task, if the task that has left it was the one whose turn it was. */
+    private void handOn(JobTasks tasks, JobEntry entry, String name, TaskIndexEntry release, Instant now) {
+        if (!has(tasks, entry, TaskPrefetcher.withRecords(window.query(), tasks, release), now)) {
+            return;
+        }
+        String partition = tasks.names.partition(release);
+        if (window.get(StoredKinds.TASK_PARTITIONS, partition).equals(Optional.of(release.sequence()))) {
+            Optional<Listed<TaskIndexEntry>> next = window.first(StoredKinds.TASK_INDEX, tasks.names.parked(release))
+                    .findFirst();
+            if (next.filter(parked -> parked.value().isEmpty()).isPresent()) {
+                discard(tasks, next.get().name(), now); // it is damaged; the next look takes the one behind it
+                return;
+            }
+            next.flatMap(Listed::value)
+                    .ifPresentOrElse(
+                            holder -> {
+                                ledger.unpark(tasks, holder);
+                                window.put(
+                                        StoredKinds.TASK_INDEX,
+                                        tasks.names.due(holder.epoch()) + TaskNames.position(holder),
+                                        holder);
+                                window.put(StoredKinds.TASK_PARTITIONS, partition, holder.sequence());
+                            },
+                            () -> {
+                                window.delete(StoredKinds.TASK_PARTITIONS, partition);
+                                window.forget(StoredKinds.TASK_INDEX, tasks.names.parked(release));
+                            });
+        }
+        discard(tasks, name, now);
+    }
+
+    private void dispatch(JobTasks tasks, JobEntry entry, String name, TaskIndexEntry first, Instant now) {
+        watchAge(tasks, entry, Optional.of(first.time()), now);
+        if (first.time().isAfter(now)) {
+            agenda.by(tasks, first.time());
+            if (first.time().isAfter(now.plus(SOON))) {
+                window.forget(StoredKinds.TASK_INDEX, tasks.names.due(first.epoch()));
+            }
+            return;
+        }
+        Optional<TaskPolicy> policy =
+                entry.definition().get(JobFields.TASKS).filter(any -> isActive(tasks, entry, now));
+        if (policy.isEmpty()) {
+            agenda.by(tasks, now.plus(RECHECK));
+        } else if (tasks.running.size() >= policy.get().parallel()) {
+            agenda.by(tasks, now.plus(RECHECK)); // for a higher limit; the end of a task brings it back at once
+        } else if (has(tasks, entry, TaskPrefetcher.withTurn(window.query(), tasks, first), now)) {
+            parkOrStart(tasks, entry, name, first, now);
+        }
+    }
+
+    private boolean isActive(JobTasks tasks, JobEntry entry, Instant now) {
+        JobDefinition job = entry.definition();
+        return !job.disabledOrRetired()
+                && !jobs.isSuspended(entry)
+                && job.startsAt().filter(now::isBefore).isEmpty()
+                && job.expiresAt().filter(now::isAfter).isEmpty()
+                && tasks.totals
+                        .bulk()
+                        .filter(bulk -> bulk.change().pausesStarts())
+                        .isEmpty();
+    }
+
+    private void parkOrStart(JobTasks tasks, JobEntry entry, String name, TaskIndexEntry first, Instant now) {
+        boolean blocked = !first.partition().isEmpty()
+                && window.get(StoredKinds.TASK_PARTITIONS, tasks.names.partition(first))
+                        .filter(holder -> holder != first.sequence())
+                        .isPresent();
+        if (blocked) {
+            ledger.park(tasks, first);
+            discard(tasks, name, now);
+        } else if (has(tasks, entry, TaskPrefetcher.withRecords(window.query(), tasks, first), now)) {
+            ledger.taskOf(tasks, first, TaskState.SCHEDULED)
+                    .ifPresentOrElse(task -> startAtRate(tasks, entry, task, now), () -> {
+                        ledger.leavePartition(tasks, first); // it may have had the turn
+                        discard(tasks, name, now);
+                    });
+        }
+    }
+
+    private void startAtRate(JobTasks tasks, JobEntry entry, Task task, Instant now) {
+        Optional<Duration> interval = entry.definition().get(JobFields.TASKS).flatMap(TaskPolicy::interval);
+        // Further ahead than one interval, it is from a lower rate, or from before the clock was set back.
+        Instant allowed = Collections.min(List.of(tasks.totals.nextStart(), now.plus(interval.orElse(Duration.ZERO))));
+        if (allowed.isAfter(now)) {
+            if (allowed.isBefore(tasks.totals.nextStart())) {
+                ledger.put(tasks, tasks.totals.withNextStart(allowed));
+            }
+            agenda.by(tasks, Collections.min(List.of(allowed, now.plus(RECHECK))));
+        } else {
+            Instant from = allowed.isBefore(now.minus(RATE_TOLERANCE)) ? now : allowed;
+            start(tasks, entry, task, interval.map(from::plus).orElse(Instant.EPOCH), now);
+        }
+    }
+
+    private void start(JobTasks tasks, JobEntry entry, Task task, Instant nextStart, Instant now) {
+        Optional<TaskPayload> payload = task.work().hasPayload()
+                ? window.get(StoredKinds.TASK_PAYLOADS, tasks.names.payload(task.sequence()))
+                : Optional.of(TaskPayload.NONE);
+        Task.Attempts made = task.attempts();
+        if (payload.isEmpty()) {
+            TaskResult result =
+                    TaskResult.failure(Termination.Reason.NOT_STARTED, "its stored payload is missing or damaged");
+            ledger.change(
+                    tasks,
+                    Optional.of(task),
+                    task.become(TaskState.FAILED, now, new Task.Attempts(made.count(), 0, false, Optional.of(result))));
+            reporter.failed(tasks, task.key(), now);
+            return;
+        }
+        Task running = task.become(
+                TaskState.RUNNING,
+                task.time(),
+                new Task.Attempts(made.count() + 1, made.unstarted(), false, made.last()));
+        Runnable record = () -> {
+            if (!task.work().partition().isEmpty()) {
+                window.put(
+                        StoredKinds.TASK_PARTITIONS, tasks.names.partition(TaskIndexEntry.of(task)), task.sequence());
+            }
+            if (!nextStart.equals(tasks.totals.nextStart())) {
+                ledger.put(tasks, tasks.totals.withNextStart(nextStart));
+            }
+            ledger.change(tasks, Optional.of(task), running);
+            prefetcher.started(tasks, TaskIndexEntry.of(task));
+        };
+        if (starter.startTask(entry, run(entry, running, payload.get(), now), record, now)) {
+            agenda.by(tasks, now);
+        } else {
+            withoutSlots.add(tasks);
+            agenda.by(tasks, now.plus(RECHECK));
+        }
+    }
+
+    /** The cause is random, since a restore takes sequences and attempts back, and agents refuse a run key that they know. */
+    private PendingRun run(JobEntry entry, Task task, TaskPayload payload, Instant now) {
+        RunInput input = RunInput.NONE
+                .withAt(task.work().at())
+                .withParams(payload.params())
+                .withAlone(true)
+                .withTask(new TaskInput(
+                        task.key(), task.sequence(), task.attempts().count(), payload.json()));
+        return new PendingRun(entry.name(), entry.state().uid(), Trigger.TASK, "task:" + uids.get(), now, "", input);
+    }
+}

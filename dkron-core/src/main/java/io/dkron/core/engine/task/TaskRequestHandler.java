@@ -1,0 +1,316 @@
+package io.dkron.core.engine.task;
+
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Outcome.TasksRefused.Why;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.run.ExecutionCanceller;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.ParameterValues;
+import io.dkron.core.job.TaskPolicy;
+import io.dkron.core.problem.Problems;
+import io.dkron.core.problem.Validated;
+import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.Task;
+import io.dkron.core.task.TaskJson;
+import io.dkron.core.task.TaskPayload;
+import io.dkron.core.task.TaskRequest;
+import io.dkron.core.task.TaskSpec;
+import io.dkron.core.task.TaskState;
+import io.dkron.core.task.TaskTotals;
+import io.dkron.core.task.TaskVolume;
+import io.dkron.core.text.Digests;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Answers requests about tasks, once the records that they concern are in memory. */
+final class TaskRequestHandler {
+    private final TaskLedger ledger;
+    private final RecordWindow window;
+    private final Writes writes;
+    private final ExecutionCanceller canceller;
+    private final TaskAgenda sweeper;
+    private final int maxPayload;
+    private final TaskVolume storeLimit;
+
+    /** A request in progress. */
+    record Call(Event.ChangeTasks event, JobTasks tasks, boolean isLate, Consumer<Outcome> answer) {
+        String requestId() {
+            return event.request().id();
+        }
+
+        Instant arrivedAt() {
+            return event.now();
+        }
+
+        Call answering(Consumer<Outcome> other) {
+            return new Call(event, tasks, isLate, other);
+        }
+    }
+
+    TaskRequestHandler(
+            TaskLedger ledger,
+            RecordWindow window,
+            Writes writes,
+            ExecutionCanceller canceller,
+            TaskAgenda sweeper,
+            int maxPayload,
+            TaskVolume storeLimit) {
+        this.ledger = ledger;
+        this.window = window;
+        this.writes = writes;
+        this.canceller = canceller;
+        this.sweeper = sweeper;
+        this.maxPayload = maxPayload;
+        this.storeLimit = storeLimit;
+    }
+
+    void handle(Event.ChangeTasks event, JobEntry job, Consumer<Outcome> answer, Instant now) {
+        if (!job.definition().isSet(JobFields.TASKS) && ledger.find(job).isEmpty()) {
+            answer.accept(takesNone(job));
+            return;
+        }
+        Call call = new Call(event, ledger.of(job), event.request().isLate(now), answer);
+        TaskRequest wanted = event.wanted();
+        if (wanted instanceof TaskRequest.Add add) {
+            Problems problems = new Problems();
+            List<TaskSpec> specs = checked(call, job, add.tasks(), problems);
+            if (problems.isEmpty()) {
+                new TaskAdder(this, ledger, call, specs, add.replace()).start(job, now);
+            } else {
+                answer.accept(new Outcome.Invalid(problems.list()));
+            }
+        } else if (wanted instanceof TaskRequest.Cancel cancel) {
+            withTasks(
+                    call,
+                    List.of(cancel.key()),
+                    now,
+                    (entry, later) -> answer.accept(cancel(call, entry, cancel.key(), later)));
+        } else if (wanted instanceof TaskRequest.Retry retry) {
+            withTasks(
+                    call, List.of(retry.key()), now, (entry, later) -> answer.accept(retry(call, retry.key(), later)));
+        } else {
+            answer.accept(startBulk(call, ((TaskRequest.Bulk) wanted).change(), now));
+        }
+    }
+
+    /** A key that the client left out follows from the request's id, so that a repeated request finds its tasks. */
+    private List<TaskSpec> checked(Call call, JobEntry job, List<TaskSpec> wanted, Problems problems) {
+        List<TaskSpec> specs = new ArrayList<>();
+        Set<String> keys = new HashSet<>();
+        Map<Map<String, String>, Validated<SortedMap<String, String>>> resolved =
+                new HashMap<>(); // patterns are costly
+        for (TaskSpec spec : wanted) {
+            String prefix = wanted.size() == 1 ? "" : "[" + specs.size() + "].";
+            String key = spec.key().isEmpty()
+                    ? Digests.hex((call.requestId() + "/" + specs.size()).getBytes(StandardCharsets.UTF_8), 16)
+                    : spec.key();
+            int bytes = spec.payload().json().getBytes(StandardCharsets.UTF_8).length;
+            problems.unless(keys.add(key), prefix + "key", "occurs twice in this request")
+                    .unless(
+                            bytes <= maxPayload,
+                            prefix + "payload",
+                            TaskSpec.tooLarge(bytes, maxPayload) + " on this store")
+                    .unless(
+                            !spec.dueAt(call.arrivedAt())
+                                    .isAfter(call.arrivedAt().plus(TaskSpec.MAX_DELAY)),
+                            prefix + (spec.at().isPresent() ? "at" : "in"),
+                            "must be within " + TaskSpec.MAX_DELAY.toDays() + " days");
+            Validated<SortedMap<String, String>> params = resolved.computeIfAbsent(
+                    spec.payload().params(), given -> ParameterValues.resolve(job.definition(), given));
+            params.problems().forEach(problem -> problems.add(prefix + problem.field(), problem.message()));
+            specs.add(params.problems().isEmpty() ? spec.withKey(key).withParams(params.orThrow()) : spec);
+        }
+        return specs;
+    }
+
+    /** Goes on with the job once the records of these keys are in memory, or answers the request. */
+    void withTasks(Call call, List<String> keys, Instant now, BiConsumer<JobEntry, Instant> action) {
+        JobTasks tasks = call.tasks();
+        RecordWindow.Query query = window.query();
+        keys.forEach(key -> query.record(StoredKinds.TASKS, tasks.names.task(key)));
+        RecordWindow.Listener listener = (failure, later) -> {
+            Optional<JobEntry> entry = ledger.jobOf(tasks);
+            if (failure.isPresent()) {
+                call.answer()
+                        .accept(new Outcome.Unavailable(
+                                call.requestId(), "the store cannot be read: " + failure.get()));
+            } else if (entry.isEmpty()) {
+                call.answer().accept(new Outcome.JobNotFound(tasks.totals.job()));
+            } else {
+                tasks.owner().run(() -> action.accept(entry.get(), later));
+            }
+        };
+        if (keys.size() == 1 && query.isKnown()) {
+            listener.loaded(Optional.empty(), now);
+        } else {
+            window.load(query, listener);
+        }
+    }
+
+    Optional<Task> task(JobTasks tasks, String key) {
+        return window.get(StoredKinds.TASKS, tasks.names.task(key));
+    }
+
+    void store(JobTasks tasks, Optional<Task> before, Task after) {
+        ledger.change(tasks, before, after);
+        writes.endStep();
+    }
+
+    Map<String, Object> shown(JobTasks tasks, Task task, boolean created) {
+        Map<String, Object> json = TaskJson.shown(task, tasks.totals);
+        json.put("created", created);
+        return json;
+    }
+
+    private Outcome reply(JobTasks tasks, Task task) {
+        return new Outcome.Reply(TaskJson.shown(task, tasks.totals));
+    }
+
+    private static Outcome takesNone(JobEntry job) {
+        return conflict("Job " + job.name() + " takes no tasks. Give it the field tasks, such as {\"parallel\": 10}.");
+    }
+
+    private static Outcome conflict(String reason) {
+        return new Outcome.TasksRefused(Why.CONFLICT, reason);
+    }
+
+    /** A task that is added while all scheduled ones are cancelled would be cancelled too. */
+    Optional<Outcome> refuseAdding(JobTasks tasks, JobEntry entry) {
+        if (!entry.definition().isSet(JobFields.TASKS)) {
+            return Optional.of(takesNone(entry));
+        }
+        return Optional.of(busy(BulkChange.CANCEL_SCHEDULED))
+                .filter(any -> tasks.totals.isUnderWay(BulkChange.CANCEL_SCHEDULED));
+    }
+
+    private static Outcome busy(BulkChange change) {
+        return conflict("A change of many tasks (" + change.text() + ") is under way. Try again when it is done.");
+    }
+
+    /**
+     * @param opened how many more tasks would be open
+     * @param more what would be stored in addition
+     */
+    Optional<Outcome> refuseMore(JobTasks tasks, JobEntry entry, long opened, TaskVolume more) {
+        int limit = entry.definition()
+                .get(JobFields.TASKS)
+                .orElse(TaskPolicy.DEFAULT)
+                .limit();
+        if (opened > 0 && tasks.totals.open() + tasks.reserved + opened > limit) {
+            return Optional.of(
+                    new Outcome.TasksRefused(
+                            Why.LIMIT,
+                            "Job " + entry.name() + " can have " + limit
+                                    + " scheduled, running and failed tasks. Wait, discard failed ones, or raise tasks.limit."));
+        }
+        TaskVolume left = storeLimit.minus(ledger.used());
+        if (more.tasks() > Math.max(0, left.tasks())) {
+            return storeFull(
+                    storeLimit.tasks() + " tasks of all jobs, ended ones included. Wait until some have expired.");
+        } else if (more.payloadBytes() > Math.max(0, left.payloadBytes())) {
+            return storeFull((storeLimit.payloadBytes() >> 20)
+                    + " MiB of payloads of all jobs. Wait until tasks have run, or discard failed ones.");
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Outcome> storeFull(String limit) {
+        return Optional.of(new Outcome.TasksRefused(Why.LIMIT, "This store can hold " + limit));
+    }
+
+    private Outcome cancel(Call call, JobEntry entry, String key, Instant now) {
+        JobTasks tasks = call.tasks();
+        Optional<Task> known = task(tasks, key);
+        if (known.isEmpty()) { // the task may still be on its way
+            return refuseMore(tasks, entry, 0, new TaskVolume(1, 0)).orElseGet(() -> {
+                Task.Work none = ledger.newWork(tasks, now, "", TaskPayload.NONE);
+                Task tombstone = TaskLedger.cancelled(Task.scheduled(key, none, tasks.totals.epoch()), now)
+                        .changedBy(call.requestId());
+                store(tasks, known, tombstone);
+                return new Outcome.Reply(shown(tasks, tombstone, true));
+            });
+        }
+        Task task = known.get();
+        if (task.state() == TaskState.CANCELLED || task.wasChangedBy(call.requestId())) {
+            return reply(tasks, task);
+        } else if (task.state() == TaskState.SUCCESS) {
+            return conflict("The task has succeeded already.");
+        } else if (call.isLate()) {
+            return new Outcome.TooLate(); // it could undo a newer change (protocol P16)
+        } else if (task.state() == TaskState.RUNNING) {
+            stop(call, entry, task, now);
+        } else {
+            store(tasks, known, TaskLedger.cancelled(task, now).changedBy(call.requestId()));
+        }
+        return reply(tasks, task(tasks, key).orElseThrow());
+    }
+
+    private void stop(Call call, JobEntry entry, Task task, Instant now) {
+        Task.Attempts made = task.attempts();
+        Task.Attempts last = new Task.Attempts(made.count(), made.unstarted(), true, made.last());
+        ledger.change(
+                call.tasks(),
+                Optional.of(task),
+                task.become(TaskState.RUNNING, task.time(), last).changedBy(call.requestId()));
+        entry.unsettled().stream()
+                .filter(run -> !run.cancelAsked() && isAttemptOf(run.input(), task))
+                .forEach(run -> canceller.cancel(
+                        entry, run, call.event().request().caller().name(), now));
+    }
+
+    static boolean isAttemptOf(RunInput input, Task task) {
+        return input.task().filter(its -> its.sequence() == task.sequence()).isPresent();
+    }
+
+    private Outcome retry(Call call, String key, Instant now) {
+        JobTasks tasks = call.tasks();
+        Optional<Task> known = task(tasks, key);
+        if (known.isEmpty()) {
+            return new Outcome.TasksRefused(Why.NOT_FOUND, "Job " + tasks.totals.job() + " has no such task.");
+        }
+        Task task = known.get();
+        if (task.wasChangedBy(call.requestId())) {
+            return reply(tasks, task);
+        } else if (task.state() != TaskState.FAILED && !tasks.totals.holds(task)) {
+            return conflict("The task is neither failed nor held; its state is "
+                    + task.state().text() + ".");
+        } else if (tasks.totals.isUnderWay(BulkChange.CANCEL_SCHEDULED)) {
+            return busy(BulkChange.CANCEL_SCHEDULED);
+        } else if (call.isLate()) {
+            return new Outcome.TooLate();
+        }
+        Task again = TaskLedger.retried(task, tasks.totals, now).changedBy(call.requestId());
+        store(tasks, known, again);
+        return reply(tasks, again);
+    }
+
+    private Outcome startBulk(Call call, BulkChange change, Instant now) {
+        JobTasks tasks = call.tasks();
+        Optional<TaskTotals.Bulk> other = tasks.totals.bulk().filter(bulk -> bulk.change() != change);
+        if (other.isPresent()) {
+            return busy(other.get().change());
+        } else if (call.isLate()) {
+            return new Outcome.TooLate();
+        }
+        long count = change.onlyHeld() ? tasks.totals.held() : tasks.totals.count(change.state());
+        if (count > 0) {
+            ledger.put(tasks, tasks.totals.withBulk(Optional.of(new TaskTotals.Bulk(change, now))));
+            sweeper.by(tasks, now);
+        }
+        return new Outcome.Reply(Map.of("count", count));
+    }
+}

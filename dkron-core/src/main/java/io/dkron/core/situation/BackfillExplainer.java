@@ -1,0 +1,147 @@
+package io.dkron.core.situation;
+
+import static io.dkron.core.situation.SituationState.SCHEDULED;
+import static io.dkron.core.situation.SituationState.WAITING;
+
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillHistory;
+import io.dkron.core.cluster.TargetSelector;
+import io.dkron.core.engine.Exclusion;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.queue.QueueSnapshot.Item;
+import io.dkron.core.queue.WaitReason;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Explains what backfills wait for, and what they have done or will do with an instant. For one request. */
+public final class BackfillExplainer {
+    static final String CODE = "backfill";
+    private static final String FOLLOWERS = "followers";
+
+    private final JobFacts facts;
+    private final TimeFormatter times;
+
+    public BackfillExplainer(JobFacts facts) {
+        this(facts, new TimeFormatter(facts));
+    }
+
+    BackfillExplainer(JobFacts facts, TimeFormatter times) {
+        this.facts = facts;
+        this.times = times;
+    }
+
+    /**
+     * Empty while it makes progress.
+     *
+     * @param queued its runs in the queue, those of followers too
+     */
+    public List<String> waitsFor(Backfill backfill, List<Item> queued) {
+        boolean allQueued =
+                !queued.isEmpty() && queued.size() == backfill.cursor().open().size();
+        return obstacle(backfill, queued)
+                .map(List::of)
+                .orElseGet(() -> allQueued ? queued.get(0).waitsFor() : List.of());
+    }
+
+    /** What the job's own queued runs do not tell. A follower's reason is left out, since the caller may not see that job. */
+    private Optional<String> obstacle(Backfill backfill, List<Item> queued) {
+        return queued.stream().anyMatch(item -> item.run().run().trigger() != Trigger.BACKFILL)
+                ? Optional.of(FOLLOWERS)
+                : facts.jobs()
+                        .apply(backfill.job())
+                        .filter(any -> backfill.wantsMore())
+                        .flatMap(this::obstacleAtCursor);
+    }
+
+    /** Why the leader does not submit the next instant; the counterpart of {@code BackfillRunner.canRun}. */
+    private Optional<String> obstacleAtCursor(Job job) {
+        JobDefinition definition = job.definition();
+        if (facts.quarantineOf(job).isPresent()) {
+            return Optional.of("quarantine");
+        } else if (definition.disabled()) {
+            return Optional.of("disabled");
+        } else if (!facts.suspensionsOf(job).isEmpty()) {
+            return Optional.of(WaitReason.SUSPENSION.text());
+        } else if (WorkerTarget.of(definition).isPresent()) {
+            return Optional.of(WaitReason.NO_WORKER.text()); // by elimination: only the leader knows the workers
+        }
+        boolean hasNode = TargetSelector.wantsMoreThan(0, definition.tags())
+                && facts.nodes().apply(definition).containsValue(Optional.<Exclusion>empty());
+        return hasNode ? Optional.empty() : Optional.of(WaitReason.NODE_AWAY.text());
+    }
+
+    /** @param queued the runs in the queue, by the id of their backfill */
+    Optional<SituationReason> ofWaiting(Job job, Function<String, List<Item>> queued) {
+        return facts.backfillsOf(job).earlier().stream()
+                .filter(backfill -> backfill.state() == Backfill.State.RUNNING)
+                .flatMap(backfill -> obstacle(backfill, queued.apply(backfill.id()))
+                        .map(why -> new SituationReason(WAITING, CODE, "A backfill waits for " + awaited(why) + ".")
+                                .with("backfill", backfill.id()))
+                        .stream())
+                .findFirst();
+    }
+
+    private static String awaited(String obstacle) {
+        return switch (obstacle) {
+            case FOLLOWERS -> "a dependent job that is queued";
+            case "quarantine" -> "the end of the quarantine";
+            case "disabled" -> "the job to be enabled";
+            case "suspension" -> "the end of the suspension";
+            case "workers" -> "a free worker";
+            default -> "a node";
+        };
+    }
+
+    /**
+     * What the newest backfill with such an instant says of it. An instant that is under way has records of its own.
+     *
+     * @param below whether a follower asks, whom only backfills with {@code chain} reach
+     */
+    Optional<SituationReason> ofInstant(Job job, Instant at, boolean below) {
+        BackfillHistory history = facts.backfillsOf(job);
+        ZoneId zone = times.zone(job);
+        return history.earlier().stream()
+                .filter(backfill -> !below || backfill.request().chain())
+                .filter(backfill -> !at.isBefore(backfill.request().start(zone))
+                        && !at.isAfter(backfill.request().end(zone)))
+                .flatMap(backfill -> history
+                        .plans()
+                        .apply(backfill.id())
+                        .flatMap(plan ->
+                                ofInstant(job, backfill, at, plan.instants().indexOf(at)))
+                        .map(reason -> reason.with("backfill", backfill.id()))
+                        .stream())
+                .findFirst();
+    }
+
+    private Optional<SituationReason> ofInstant(Job job, Backfill backfill, Instant at, int index) {
+        Backfill.Cursor cursor = backfill.cursor();
+        String time = times.format(job, at);
+        if (index < 0 || cursor.open().contains(at)) {
+            return Optional.empty();
+        } else if (index < cursor.next()) {
+            boolean failed = cursor.failed().contains(at);
+            return Optional.of(new SituationReason(
+                    failed ? SituationState.FAILED : SituationState.SUCCESS,
+                    "The backfill of " + time + (failed ? " failed" : " succeeded")
+                            + ". Its output is no longer kept."));
+        }
+        int ahead = index - cursor.next() + cursor.open().size();
+        return Optional.of(new SituationReason(
+                        SCHEDULED,
+                        CODE,
+                        "A backfill will run " + time
+                                + (ahead == 0 ? " next" : " after " + MessageText.count(ahead, "other instant"))
+                                + obstacle(backfill, List.of())
+                                        .map(why -> ", but waits for " + awaited(why))
+                                        .orElse("")
+                                + "."))
+                .filter(any -> cursor.stopped().isEmpty());
+    }
+}

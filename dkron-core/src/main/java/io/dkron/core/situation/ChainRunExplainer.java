@@ -1,0 +1,169 @@
+package io.dkron.core.situation;
+
+import io.dkron.core.backfill.BackfillHistory;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.ResumePlan;
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.Lineage;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Says whether a chain run should be resumed, and what that would start. For one request. */
+public final class ChainRunExplainer {
+    private final JobFacts facts;
+    private final JobArchive archive;
+    private final ResumePlan.JobLookup jobs;
+    private final Map<JobName, List<ChainRun>> kept = new HashMap<>();
+    private final Map<ChainRun, ResumePlan> plans = new HashMap<>();
+    private final Map<ChainRun, Boolean> repeated = new HashMap<>();
+
+    public ChainRunExplainer(JobFacts facts, JobArchive archive) {
+        this.facts = facts;
+        this.archive = archive;
+        jobs = new ResumePlan.JobLookup(
+                facts.jobs(),
+                facts.dependents()::apply,
+                job -> !facts.suspensionsOf(job).isEmpty());
+    }
+
+    /** The jobs that this caller's resume would start. Empty if none would, or if the work was repeated since. */
+    public List<JobName> restarts(ChainRun run, Collection<ChainStep> steps) {
+        return isRepeated(run, steps)
+                ? List.of()
+                : plan(run, steps).restart().stream().map(ChainStep::job).toList();
+    }
+
+    /** Whether this caller's resume would get to the step. It reads no store, and so ignores whether the work was repeated. */
+    public boolean resumeReaches(ChainRun run, Map<JobName, ChainStep> steps, ChainStep step) {
+        ResumePlan plan = plan(run, steps.values());
+        Set<JobName> again = Stream.concat(plan.restart().stream(), plan.reset().stream())
+                .map(ChainStep::job)
+                .collect(Collectors.toSet());
+        return again.contains(step.job()) && (!isBlocked(step) || again.containsAll(blockers(step, steps)));
+    }
+
+    private ResumePlan plan(ChainRun run, Collection<ChainStep> steps) {
+        if (!isBroken(run) || run.steps() != steps.size()) {
+            return new ResumePlan(List.of(), List.of());
+        }
+        return plans.computeIfAbsent(run, any -> {
+            ChainRunRecords records = new ChainRunRecords(run, List.copyOf(steps));
+            return ResumePlan.of(records, ResumePlan.completion(records, jobs), jobs, facts.caller());
+        });
+    }
+
+    /** The visible jobs that a resume leaves out until their suspension is lifted. */
+    public List<JobName> suspended(ChainRun run, Collection<ChainStep> steps) {
+        return isBroken(run)
+                ? ResumePlan.suspended(new ChainRunRecords(run, List.copyOf(steps)), Optional.empty(), jobs).stream()
+                        .map(Job::name)
+                        .filter(facts::isVisible)
+                        .toList()
+                : List.of();
+    }
+
+    /** Whether it did not succeed, and later runs have taken up the same instant with the same values. */
+    public boolean isRepeated(ChainRun run, Collection<ChainStep> steps) {
+        return isBroken(run)
+                && repeated.computeIfAbsent(run, any -> {
+                    List<ChainStep> broken = plan(run, steps).restart();
+                    return facts.jobs()
+                                    .apply(run.root())
+                                    .filter(root -> hasSuccessor(root, run) || isMadeUp(root, run))
+                                    .isPresent()
+                            || (!broken.isEmpty() && broken.stream().allMatch(step -> wasRerun(step.job(), run)));
+                });
+    }
+
+    /** By hand, outside the chain run, and with what follows it. */
+    private boolean wasRerun(JobName job, ChainRun run) {
+        return archive.executions(job).stream()
+                .filter(each -> each.success()
+                        && each.input().rerun()
+                        && each.worksFor().equals(run.at()))
+                .filter(each -> each.startedAt().isAfter(run.finishedAt().orElseThrow()))
+                .filter(each ->
+                        !each.input().alone() || facts.dependents().apply(job).isEmpty())
+                .anyMatch(each -> each.input().params().entrySet().stream()
+                        .allMatch(value -> run.origin()
+                                .params()
+                                .getOrDefault(value.getKey(), value.getValue())
+                                .equals(value.getValue())));
+    }
+
+    private static boolean isBroken(ChainRun run) {
+        return run.finishedAt().isPresent() && run.state() != ChainRun.State.SUCCESS;
+    }
+
+    private boolean hasSuccessor(Job root, ChainRun run) {
+        return kept.computeIfAbsent(root.name(), any -> archive.chainRuns(root).toList()).stream()
+                .anyMatch(other -> other.at().equals(run.at())
+                        && other.startedAt().isAfter(run.startedAt())
+                        && other.origin()
+                                .params()
+                                .entrySet()
+                                .containsAll(run.origin().params().entrySet()));
+    }
+
+    /** A failed chain run is kept longer than the successful one that repeated it. */
+    private boolean isMadeUp(Job root, ChainRun run) {
+        BackfillHistory history = facts.backfillsOf(root);
+        return history.earlier().stream()
+                .filter(backfill -> run.backfill().equals(Optional.of(backfill.id())))
+                .anyMatch(backfill -> history.madeUp(backfill).contains(run.at()));
+    }
+
+    /** Whether the step is a handler of failures, or on a branch that was not taken, so that nothing is missing. */
+    public static boolean isNotNeeded(ChainStep step, Map<JobName, ChainStep> steps) {
+        return isBlocked(step) && blockers(step, steps).isEmpty();
+    }
+
+    /** The jobs at which the chain run broke, however far above the step they are. */
+    static List<JobName> blockers(ChainStep step, Map<JobName, ChainStep> steps) {
+        Function<JobName, Optional<ChainStep>> find = name -> Optional.ofNullable(steps.get(name));
+        return Lineage.reachable(
+                        List.of(step.job()),
+                        name -> find.apply(name)
+                                .filter(ChainRunExplainer::isBlocked)
+                                .map(its -> JobFacts.regular(its.needs()).stream()
+                                        .filter(its.reason().parents()::contains)
+                                        .toList())
+                                .orElse(List.of()))
+                .stream()
+                .filter(name -> find.apply(name)
+                        .filter(its -> isBlocked(its) || its.state() == StepState.SUCCESS)
+                        .isEmpty())
+                .toList();
+    }
+
+    static boolean isBlocked(ChainStep step) {
+        return step.state() == StepState.NOT_REACHED
+                && Set.of(StepReason.CONDITION, StepReason.CANCELLED)
+                        .contains(step.reason().code());
+    }
+
+    /** Such a run counts as failed for its job and as cancelled for its followers, as when a retry is cancelled. */
+    public boolean failedBeforeCancel(ChainStep step) {
+        return step.state() == StepState.CANCELLED
+                && jobs.of(step).stream()
+                        .flatMap(job -> job.state().lastGroups().stream())
+                        .anyMatch(group -> step.run()
+                                        .filter(run -> run.group() == group.group())
+                                        .isPresent()
+                                && Set.of(JobStatus.FAILED, JobStatus.PARTIALLY_FAILED)
+                                        .contains(group.status()));
+    }
+}

@@ -1,0 +1,38 @@
+package io.dkron.core.situation;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.history.Revision;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.store.StoreException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What the store still has of the past. For one request. Methods throw {@link io.dkron.core.store.StoreException}. */
+public interface JobArchive {
+    List<Execution> executions(JobName job);
+
+    /** The chain runs that began with this job. */
+    Stream<ChainRun> chainRuns(Job root);
+
+    ChainRunSteps withSteps(ChainRun run);
+
+    /** The root's chain run for its newest instant; empty if none is kept. */
+    Optional<ChainRunSteps> currentChainRun(Job root);
+
+    /** The job's revision in force at that time; empty if the kept revisions begin later. */
+    Optional<Revision> revision(JobName job, Instant at);
+
+    boolean calendarChangedSince(String name, Instant at);
+
+    /** A suspension that covered the job then. Once it is lifted, only its alert or the audit log knows it. */
+    Optional<Suspension> suspension(Job job, Instant at);
+
+    /** Hears of a failure that did not fail the request, since the answer goes on without those records. */
+    void unavailable(StoreException failure);
+}

@@ -1,0 +1,191 @@
+package io.dkron.core.situation;
+
+import static io.dkron.core.situation.SituationState.CANCELLED;
+import static io.dkron.core.situation.SituationState.FAILED;
+import static io.dkron.core.situation.SituationState.MISSED;
+import static io.dkron.core.situation.SituationState.NOT_REACHED;
+import static io.dkron.core.situation.SituationState.PARTIALLY_FAILED;
+import static io.dkron.core.situation.SituationState.RUNNING;
+import static io.dkron.core.situation.SituationState.SKIPPED;
+import static io.dkron.core.situation.SituationState.SUCCESS;
+import static io.dkron.core.situation.SituationState.UNKNOWN;
+import static io.dkron.core.situation.SituationState.UNTRIGGERED;
+
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.queue.QueueSnapshot;
+import io.dkron.core.store.StoreException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** The situations of jobs, as one caller may see them at one moment. For one request. */
+public final class SituationReader {
+    /** These never give the job's state. */
+    private static final Set<String> SIDE_NOTES =
+            Set.of(StepExplainer.NOT_NEEDED, StepReason.PERIOD_JOINED, BackfillExplainer.CODE);
+
+    private final JobFacts facts;
+    private final TimeFormatter times;
+    private final WaitExplainer waits;
+    private final OutcomeExplainer outcomes;
+    private final StepExplainer steps;
+    private final NextRunExplainer next;
+    private final ScheduleExplainer schedules;
+    private final BackfillExplainer backfills;
+    private final TaskExplainer tasks;
+    private final JobArchive archive;
+
+    public SituationReader(
+            JobFacts facts,
+            QueueSnapshot queue,
+            List<QueueSnapshot.Item> items,
+            JobArchive archive,
+            TaskSource taskSource) {
+        this.archive = archive;
+        this.facts = facts;
+        times = new TimeFormatter(facts);
+        waits = new WaitExplainer(facts, times, queue, items);
+        outcomes = new OutcomeExplainer(facts, times);
+        steps = new StepExplainer(facts, times, waits, archive);
+        schedules = new ScheduleExplainer(facts, times, archive);
+        backfills = new BackfillExplainer(facts, times);
+        next = new NextRunExplainer(facts, times);
+        tasks = new TaskExplainer(facts, times, taskSource, waits::fullPool);
+    }
+
+    public Situation of(Job job) {
+        Optional<Instant> nextRun = upcoming(job, 1).stream().findFirst();
+        return new Situation(
+                job.name(),
+                reasons(job).stream().map(reason -> withChain(job, reason)).toList(),
+                times.zone(job),
+                nextRun,
+                next.message(job, nextRun),
+                waits.nextRetry(job),
+                JobFacts.lastRun(job),
+                queued(job),
+                tasks.summary(job));
+    }
+
+    /** When its next runs will start; fewer if no more are known. */
+    public List<Instant> upcoming(Job job, int count) {
+        return next.upcoming(job, count);
+    }
+
+    /** Its next retry, or else its next run; the due time of its first task if that is earlier. */
+    public Optional<Instant> nextStart(Job job) {
+        Optional<Instant> run =
+                waits.nextRetry(job).or(() -> upcoming(job, 1).stream().findFirst());
+        return Stream.concat(run.stream(), tasks.summary(job).flatMap(TaskSummary::firstDue).stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    public int queued(Job job) {
+        return waits.queued(job).size();
+    }
+
+    /** Never empty. What goes on now comes first, then what stops the job, then its past. */
+    public List<SituationReason> reasons(Job job) {
+        List<SituationReason> reasons = new ArrayList<>();
+        outcomes.ofQuarantine(job).ifPresent(reasons::add);
+        reasons.addAll(waits.ofUnended(job, waits.unsettled(job)));
+        reasons.addAll(waits.ofQueued(waits.queued(job)));
+        waits.ofOverdue(job).ifPresent(reasons::add);
+
+        reasons.addAll(outcomes.ofInactivity(job));
+        reasons.addAll(tasks.reasons(job));
+        reasons.addAll(past(job));
+        waits.ofLost(waits.unsettled(job)).ifPresent(reasons::add);
+        schedules.ofExclusion(job).ifPresent(reasons::add);
+        backfills.ofWaiting(job, waits::queuedFor).ifPresent(reasons::add);
+        if (reasons.stream().allMatch(SituationReader::isSideNote)) {
+            reasons.add(0, withoutResult(job));
+        }
+        return reasons;
+    }
+
+    private static SituationReason withoutResult(Job job) {
+        if (job.state().status() == JobStatus.RUNNING) {
+            return new SituationReason(RUNNING, "Running."); // it started or ended while this request read
+        }
+        return job.state().lastNumber() == 0
+                ? new SituationReason(UNTRIGGERED, "It has not run yet.")
+                : new SituationReason(SituationState.BACKFILLED, "It has run only for backfills so far.");
+    }
+
+    /** A success is left out once a later run did not happen, so that no filter or count shows the job as healthy. */
+    private List<SituationReason> past(Job job) {
+        Optional<SituationReason> miss = OutcomeExplainer.openMiss(job)
+                .filter(open -> open.reason() != MissedFirings.Reason.SUSPENDED
+                        || facts.suspensionsOf(job).isEmpty())
+                .map(open -> outcomes.ofMiss(job, open));
+        Optional<SituationReason> step = step(job);
+        if (miss.isPresent() && step.filter(its -> its.state() == SKIPPED).isPresent()) { // two records of one skip
+            miss = Optional.of(miss.get().withDetailsOf(step.get()));
+            step = Optional.empty();
+        }
+        boolean awaitsStep =
+                step.filter(its -> its.state() == SituationState.WAITING).isPresent();
+        List<SituationReason> all = Stream.of(
+                        miss.stream(),
+                        step.stream(),
+                        steps.ofPipelineStart(job).filter(its -> !awaitsStep || its.state() == NOT_REACHED),
+                        outcomes.ofLastResult(job).stream())
+                .flatMap(Function.identity())
+                .sorted(Comparator.comparingInt(SituationReader::rank))
+                .toList();
+        boolean behind = all.stream().anyMatch(each -> each.state() == NOT_REACHED || each.state() == MISSED);
+        return all.stream().filter(each -> !behind || each.state() != SUCCESS).toList();
+    }
+
+    private static int rank(SituationReason reason) {
+        return switch (reason.state()) {
+            case NOT_REACHED -> 0;
+            case FAILED, PARTIALLY_FAILED -> 1;
+            case SUCCESS, CANCELLED -> 3;
+            default -> isSideNote(reason) ? 4 : 2;
+        };
+    }
+
+    private static boolean isSideNote(SituationReason reason) {
+        return reason.state() == SituationState.EXCLUDED || SIDE_NOTES.contains(reason.code());
+    }
+
+    private Optional<SituationReason> step(Job job) {
+        try {
+            return steps.ofFollower(job);
+        } catch (StoreException e) {
+            archive.unavailable(e);
+            return Optional.of(new SituationReason(
+                    UNKNOWN, "store", "Unknown: the runs of its pipeline cannot be read at present."));
+        }
+    }
+
+    private SituationReason withChain(Job job, SituationReason reason) {
+        try {
+            return Set.of(FAILED, PARTIALLY_FAILED, CANCELLED).contains(reason.state())
+                    ? steps.withCurrentChain(job, reason)
+                    : reason;
+        } catch (StoreException e) {
+            archive.unavailable(e);
+            return reason; // still true, only without the link
+        }
+    }
+
+    /**
+     * What became of that instant; never empty.
+     *
+     * @throws StoreException if the store cannot be read
+     */
+    public List<SituationReason> at(Job job, Instant at) {
+        return new InstantExplainer(facts, times, waits, steps, archive).explain(job, at);
+    }
+}

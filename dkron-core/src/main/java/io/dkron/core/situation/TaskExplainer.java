@@ -1,0 +1,174 @@
+package io.dkron.core.situation;
+
+import static io.dkron.core.situation.SituationState.WAITING;
+
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.TaskPolicy;
+import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.task.TaskState;
+import io.dkron.core.task.TaskTotals;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Counts a job's tasks, and explains why held and due ones do not start. For one request. */
+public final class TaskExplainer {
+    private static final String PARALLEL = "tasks-parallel";
+    private static final String PARTITION = "tasks-partition";
+    private static final String RATE = "tasks-rate";
+
+    /** The codes of waits that the job's own limits cause, which need nobody's attention. */
+    public static final Set<String> THROTTLED = Set.of(PARTITION, PARALLEL, RATE);
+
+    /** A busy job nearly always has a task that has just become due. */
+    private static final Duration ON_TIME = Duration.ofSeconds(5);
+
+    private final JobFacts facts;
+    private final TimeFormatter times;
+    private final TaskSource source;
+    private final Function<JobDefinition, Optional<String>> fullPool;
+    private final Map<JobName, Optional<TaskBacklog>> backlogs = new HashMap<>();
+
+    /** @param fullPool gives a pool that has no room for another run of the job */
+    TaskExplainer(
+            JobFacts facts,
+            TimeFormatter times,
+            TaskSource source,
+            Function<JobDefinition, Optional<String>> fullPool) {
+        this.facts = facts;
+        this.times = times;
+        this.source = source;
+        this.fullPool = fullPool;
+    }
+
+    private Optional<TaskBacklog> backlog(Job job) {
+        return backlogs.computeIfAbsent(job.name(), any -> source.backlog(job));
+    }
+
+    Optional<TaskSummary> summary(Job job) {
+        return backlog(job).map(its -> new TaskSummary(its.totals(), its.due(facts.now()), its.firstDue()));
+    }
+
+    List<SituationReason> reasons(Job job) {
+        return backlog(job).stream()
+                .flatMap(its -> Stream.concat(ofHeld(job, its.totals()).stream(), ofDue(job, its).stream()))
+                .toList();
+    }
+
+    private static Optional<SituationReason> ofHeld(Job job, TaskTotals totals) {
+        if (totals.held() == 0) {
+            return Optional.empty();
+        }
+        String arguments = " " + MessageText.argument(job.name()) + " --all held";
+        return Optional.of(new SituationReason(
+                        WAITING,
+                        "tasks-held",
+                        "Waiting for a decision on " + MessageText.count(totals.held(), "held task")
+                                + ", which may have run before a restore or rollback.")
+                .withAdvice("Decide with dkron task retry" + arguments + ", or dkron task cancel" + arguments));
+    }
+
+    private Optional<SituationReason> ofDue(Job job, TaskBacklog backlog) {
+        return backlog.firstDue().filter(first -> !first.isAfter(facts.now())).flatMap(first -> {
+            String head = "Due tasks are waiting"
+                    + MessageText.lasting(first, facts.now()).replace(" for ", ", the oldest for ");
+            boolean late = first.plus(ON_TIME).isBefore(facts.now());
+            return stop(job, backlog.totals())
+                    .or(() -> limit(job, backlog, late))
+                    .map(cause -> new SituationReason(WAITING, cause.code(), head + ": " + cause.text() + ".")
+                            .withOptional("advice", Optional.of(cause.advice()).filter(text -> !text.isEmpty()))
+                            .with("since", first));
+        });
+    }
+
+    /** @param advice may be empty */
+    private record Cause(String code, String text, String advice) {}
+
+    /** What keeps every task of the job from starting. */
+    private Optional<Cause> stop(Job job, TaskTotals totals) {
+        JobDefinition definition = job.definition();
+        OutcomeExplainer outcomes = new OutcomeExplainer(facts, times);
+        return outcomes.ofQuarantine(job)
+                .or(() -> outcomes.ofInactivity(job).stream().findFirst())
+                .map(reason -> "the job is " + reason.state().text())
+                .or(() -> definition
+                        .startsAt()
+                        .filter(facts.now()::isBefore)
+                        .map(at -> "the job starts at " + times.format(job, at)))
+                .or(() -> Optional.of("the job has lost its field tasks")
+                        .filter(any -> !definition.isSet(JobFields.TASKS)))
+                .map(text -> new Cause("tasks-inactive", text, ""))
+                .or(() -> totals.bulk()
+                        .filter(bulk -> bulk.change().pausesStarts())
+                        .map(bulk -> new Cause(
+                                "tasks-change", "the change " + bulk.change().text() + " is under way", "")))
+                .or(() -> absence(job));
+    }
+
+    private Optional<Cause> absence(Job job) {
+        if (WorkerTarget.of(job.definition()).isPresent()) {
+            return Optional.empty();
+        }
+        return switch (source.nodes(job.definition())) {
+            case NONE -> Optional.of(ofNodes(job, "no node can take the job"));
+            case UNSUPPORTED ->
+                Optional.of(new Cause("tasks-nodes", "none of its available nodes supports tasks", "Upgrade them."));
+            case READY, FULL -> Optional.empty();
+        };
+    }
+
+    /** What lets tasks start more slowly than they become due. A shortage counts only once a task is late. */
+    private Optional<Cause> limit(Job job, TaskBacklog backlog, boolean late) {
+        if (backlog.oldestBlocked()) {
+            return Optional.of(new Cause(PARTITION, "an earlier task of the partition has not ended", ""));
+        }
+        TaskTotals totals = backlog.totals();
+        JobDefinition definition = job.definition();
+        TaskPolicy policy = definition.get(JobFields.TASKS).orElseThrow();
+        if (totals.count(TaskState.RUNNING) >= policy.parallel()) {
+            return Optional.of(new Cause(PARALLEL, "tasks.parallel allows " + policy.parallel() + " at once", ""));
+        }
+        // The time is slightly in the past just before each start, and at high rates.
+        if (policy.interval().isPresent() && totals.nextStart().plus(ON_TIME).isAfter(facts.now())) {
+            return Optional.of(new Cause(RATE, "tasks.rate allows " + policy.rate(), ""));
+        }
+        return late ? Optional.of(shortage(job)) : Optional.empty();
+    }
+
+    private Cause shortage(Job job) {
+        JobDefinition definition = job.definition();
+        return fullPool.apply(definition)
+                .map(pool -> new Cause(
+                        "tasks-pool",
+                        "pool " + pool + " is full",
+                        "To add slots: dkron pool set " + pool + " --slots N"))
+                // Only the leader's memory knows the workers.
+                .or(
+                        () -> WorkerTarget.of(definition)
+                                .map(
+                                        target -> new Cause(
+                                                "tasks-workers",
+                                                "no worker of " + target.app() + " has taken them yet",
+                                                "See whether the application is up, supports tasks and has free threads: dkron app list")))
+                .orElseGet(
+                        () -> source.nodes(definition) == TaskSource.Nodes.FULL
+                                ? ofNodes(job, "its nodes are full")
+                                : new Cause(
+                                        "tasks-leader",
+                                        "the leader has not started them yet",
+                                        "Queued runs go first. If there are none, check the leader and the store: dkron status"));
+    }
+
+    private static Cause ofNodes(Job job, String text) {
+        return new Cause(
+                "tasks-nodes", text, "See each node's state: dkron job nodes " + MessageText.argument(job.name()));
+    }
+}

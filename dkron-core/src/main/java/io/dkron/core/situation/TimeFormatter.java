@@ -1,0 +1,29 @@
+package io.dkron.core.situation;
+
+import io.dkron.core.job.Job;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
+
+/** Writes times in the zone of a job. A follower without a zone has that of its parents, like the dates of its runs. */
+final class TimeFormatter {
+    private final AncestorFold<ZoneId> zones;
+
+    TimeFormatter(JobFacts facts) {
+        zones = new AncestorFold<>(facts, facts::parents, TimeFormatter::ownZone, (first, other) -> first);
+    }
+
+    private static Optional<ZoneId> ownZone(Job job) {
+        return Optional.of(job.definition())
+                .filter(its -> !its.hasParents() || !its.timezone().isEmpty())
+                .map(its -> JobFacts.SCHEDULES.plain(its, job.state().anchor()).zone());
+    }
+
+    ZoneId zone(Job job) {
+        return ownZone(job).or(() -> zones.above(job.name())).orElseGet(ZoneId::systemDefault);
+    }
+
+    String format(Job job, Instant at) {
+        return MessageText.time(at, zone(job));
+    }
+}

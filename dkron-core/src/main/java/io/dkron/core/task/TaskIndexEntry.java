@@ -1,0 +1,38 @@
+package io.dkron.core.task;
+
+import java.time.Instant;
+
+/**
+ * An entry in a job's index of tasks. It has what is needed to read or delete all records of its task at once.
+ *
+ * @param key empty if it stands for no task, but says that the task with this sequence has left its partition
+ */
+public record TaskIndexEntry(String key, long sequence, int epoch, Instant time, String partition, int payloadBytes) {
+    public static TaskIndexEntry of(Task task) {
+        return new TaskIndexEntry(
+                task.key(),
+                task.sequence(),
+                task.epoch(),
+                task.time(),
+                task.work().partition(),
+                task.payloadBytes());
+    }
+
+    /** It sorts before all tasks, so a partition is handed on before any of its tasks is looked at. */
+    public TaskIndexEntry release() {
+        return new TaskIndexEntry("", sequence, epoch, Instant.EPOCH, partition, 0);
+    }
+
+    public boolean hasPayload() {
+        return payloadBytes > 0;
+    }
+
+    public boolean isRelease() {
+        return key.isEmpty();
+    }
+
+    @Override
+    public String toString() {
+        return "TaskIndexEntry[" + sequence + " at " + time + "]";
+    }
+}

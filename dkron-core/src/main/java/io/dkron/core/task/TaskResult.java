@@ -1,0 +1,55 @@
+package io.dkron.core.task;
+
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.Termination;
+import io.dkron.core.json.Json;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * How an attempt ended. It outlives the execution, which the job's {@code keep} may delete within seconds.
+ *
+ * @param execution its id
+ * @param error the first line of its output, which is the reason, and the end; empty after a success
+ * @param values its result; empty also if that is larger than {@link #MAX_VALUES}
+ */
+public record TaskResult(String execution, Termination termination, String error, SortedMap<String, String> values) {
+    private static final int MAX_ERROR = 1 << 10;
+    private static final int MAX_FIRST_LINE = 300;
+    private static final String GAP = "\n...\n";
+    private static final int MAX_VALUES = 4 << 10;
+
+    public TaskResult {
+        values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
+    }
+
+    public static TaskResult of(Execution ended) {
+        byte[] output = ended.success() ? new byte[0] : ended.output().bytes();
+        return new TaskResult(
+                ended.id().toString(),
+                ended.termination(),
+                shortened(output).strip(),
+                Json.write(ended.result()).length <= MAX_VALUES ? ended.result() : new TreeMap<>());
+    }
+
+    private static String shortened(byte[] output) {
+        if (output.length <= MAX_ERROR) {
+            return new String(output, StandardCharsets.UTF_8);
+        }
+        String first = new String(output, 0, MAX_FIRST_LINE, StandardCharsets.UTF_8).split("\n", 2)[0];
+        int end = MAX_ERROR - MAX_FIRST_LINE - GAP.length();
+        return first + GAP + new String(output, output.length - end, end, StandardCharsets.UTF_8);
+    }
+
+    /** For a task whose execution is not known. */
+    public static TaskResult failure(Termination.Reason reason, String error) {
+        return new TaskResult("", Termination.of(reason), error, new TreeMap<>());
+    }
+
+    @Override
+    public String toString() {
+        return "TaskResult[" + execution + "]";
+    }
+}

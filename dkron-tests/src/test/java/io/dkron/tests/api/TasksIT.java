@@ -1,0 +1,148 @@
+package io.dkron.tests.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.LoginServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Tasks through the API, down to the process that reads the payload. */
+@ResourceLock(LoginServer.ONE_AT_A_TIME)
+class TasksIT {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String TASKS = "jobs/task-remind/tasks";
+
+    private final String admin = LoginServer.admin();
+
+    @TempDir
+    Path folder;
+
+    private static Api.Answer as(String token, String method, String path, String body) {
+        return LoginServer.get()
+                .api()
+                .send(
+                        method,
+                        "/v1/" + path,
+                        body.replace('\'', '"').getBytes(StandardCharsets.UTF_8),
+                        "Authorization",
+                        "Bearer " + token);
+    }
+
+    private int status(String method, String path, String body) {
+        return as(admin, method, path, body).status();
+    }
+
+    private JsonNode get(String path) {
+        return as(admin, "GET", path, "").json();
+    }
+
+    private void save(String command, String fields) {
+        String job = "{'executor':'shell','executor_config':{'shell':'true','command':'" + command
+                + "'},'name':'task-remind','schedule':'@manually'," + fields + "}";
+        assertThat(status("PUT", "jobs/task-remind", job)).isEqualTo(201);
+    }
+
+    private JsonNode awaitState(String key, String state) {
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> get(TASKS + "/" + key),
+                        task -> task.path("state").asText().equals(state));
+    }
+
+    @AfterEach
+    void cleanUp() {
+        await().atMost(TIMEOUT).until(() -> {
+            Stream.of("cancel-scheduled", "cancel-failed")
+                    .forEach(change -> status("POST", "jobs/task-remind/task-changes", "{'change':'" + change + "'}"));
+            return status("DELETE", "jobs/task-remind", "") != 409;
+        });
+        Stream.of("tokens/task-shop", "jobs/task-method").forEach(path -> status("DELETE", path, ""));
+    }
+
+    @Test
+    void aProcessGetsThePayloadAsDataAndOnlyOnce() throws IOException {
+        save("cat $DKRON_PAYLOAD >> " + folder + "/$DKRON_TASK_KEY", "'tasks':{}");
+        String task = "{'payload':{'text':'$(touch x) ${secret:a} \u00fc','n':1.50}}";
+        assertThat(status("PUT", TASKS + "/order-17", task)).isEqualTo(201);
+        JsonNode done = awaitState("order-17", "success");
+        assertThat(status("PUT", TASKS + "/order-17", "{'payload':2}")).isEqualTo(200);
+        assertThat(status("DELETE", TASKS + "/order-17", "")).isEqualTo(409);
+
+        assertThat(Files.readString(folder.resolve("order-17")))
+                .isEqualTo("{\"text\":\"$(touch x) ${secret:a} \u00fc\",\"n\":1.50}");
+        assertThat(get("jobs/task-remind/executions/" + done.path("execution").asText())
+                        .path("task")
+                        .asText())
+                .isEqualTo("order-17");
+    }
+
+    @Test
+    void aFailedTaskKeepsItsErrorAndPayloadAndCanBeRetried() throws IOException {
+        save("echo attempt $DKRON_ATTEMPT; test -e " + folder + "/mended", "'tasks':{},'retries':1");
+        status("PUT", TASKS + "/a", "{'payload':[1]}");
+        JsonNode failed = awaitState("a", "failed");
+        assertThat(failed.path("error").asText()).contains("attempt 2");
+        assertThat(failed.path("payload")).hasToString("[1]");
+        assertThat(status("DELETE", "jobs/task-remind", "")).isEqualTo(409);
+
+        Files.createFile(folder.resolve("mended"));
+        assertThat(status("POST", TASKS + "/a/retry", "")).isEqualTo(200);
+        assertThat(awaitState("a", "success").path("attempts").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void aBatchIsStoredWholeOrNotAtAllAndListedByItsTimes() {
+        save("true", "'tasks':{'limit':3}");
+        assertThat(status("POST", TASKS, "[{'key':'a','in':'1h'},{'key':'b/c'}]"))
+                .isEqualTo(400);
+        assertThat(status("POST", TASKS, "[{'in':'1h'},{'in':'1h'},{'in':'1h'},{'in':'1h'}]"))
+                .isEqualTo(429);
+        assertThat(status("PUT", TASKS + "/big", "{'payload':'" + "x".repeat(64 << 10) + "'}"))
+                .isEqualTo(400);
+        assertThat(status("PUT", TASKS + "/a;b", "{'in':'1h'}")).isEqualTo(400);
+        assertThat(get(TASKS).at("/counts/scheduled").asInt()).isZero();
+
+        status("POST", TASKS, "[{'key':'c','in':'3h'},{'key':'a','in':'1h'},{'key':'b','in':'2h'}]");
+        JsonNode first = get(TASKS + "?limit=2");
+        assertThat(first.findValuesAsText("key")).containsExactly("a", "b");
+        assertThat(get(TASKS + "?cursor=" + first.path("cursor").asText()).findValuesAsText("key"))
+                .containsExactly("c");
+        assertThat(first.path("first_due_at")).isEqualTo(first.at("/tasks/0/at"));
+    }
+
+    @Test
+    void anApplicationReachesOnlyTheTasksOfItsOwnJobs() {
+        save("true", "'tasks':{}");
+        String method =
+                "{'name':'task-method','schedule':'@manually','executor':'worker','executor_config':{'app':'task-shop','method':'m'},'tasks':{}}";
+        assertThat(status("PUT", "jobs/task-method", method)).isEqualTo(201);
+        String shop = as(admin, "POST", "tokens", "{'name':'task-shop','grants':['work:task-shop']}")
+                .json()
+                .path("token")
+                .asText();
+
+        assertThat(as(shop, "PUT", "jobs/task-method/tasks/a", "").status()).isEqualTo(201);
+        assertThat(as(shop, "DELETE", "jobs/task-method/tasks/a", "")
+                        .json()
+                        .path("state")
+                        .asText())
+                .isEqualTo("cancelled");
+        assertThat(as(shop, "PUT", TASKS + "/a", "").status()).isEqualTo(403);
+        assertThat(status("GET", TASKS + "/a", "")).isEqualTo(404);
+        assertThat(as(shop, "PUT", "jobs/task-shop-undeclared/tasks/a", "").status())
+                .isEqualTo(404);
+        assertThat(as(shop, "PUT", "jobs/task-other-undeclared/tasks/a", "").status())
+                .isEqualTo(403);
+    }
+}
