@@ -23,6 +23,7 @@ import io.dkron.cli.job.Commands;
 import io.dkron.cli.job.JobCommand;
 import io.dkron.cli.job.RunsCommand;
 import io.dkron.cli.job.Surroundings;
+import io.dkron.cli.job.TaskCommand;
 import io.dkron.cli.job.ValidateCommand;
 import io.dkron.cli.notify.NotifyCommand;
 import io.dkron.cli.print.Safe;
@@ -63,6 +64,7 @@ public final class DkronCommand implements Callable<Integer> {
     private static final Set<String> WITH_USAGE_ERROR = Set.of(
             "job",
             "runs",
+            "task",
             "status",
             "node",
             "app",
@@ -151,6 +153,7 @@ public final class DkronCommand implements Callable<Integer> {
         Map<String, Class<?>> commands = new LinkedHashMap<>();
         commands.put("job", JobCommand.class);
         commands.put("runs", RunsCommand.class);
+        commands.put("task", TaskCommand.class);
         commands.put("status", StatusCommand.class);
         commands.put("chain", ChainCommand.class);
         commands.put("node", NodeCommand.class);

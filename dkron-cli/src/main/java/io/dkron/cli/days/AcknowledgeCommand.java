@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
 /** {@code dkron alerts ack}. */
 @Command(name = "ack", description = "Acknowledge the open alerts of a job.")
 public final class AcknowledgeCommand extends ApiCommand {
-    private static final String KINDS = "start_within, done_by, longest, unusual, suspend_after or quarantine";
+    private static final String KINDS =
+            "start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held or tasks_late";
 
     @Spec
     private CommandSpec command;

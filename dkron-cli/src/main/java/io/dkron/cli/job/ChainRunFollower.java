@@ -43,7 +43,7 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
             String state = Fields.text(run, "state");
             if (!state.equals("running")
                     || deadline.filter(surroundings.clock().instant()::isAfter).isPresent()) {
-                summarize(id, state, OmittedSteps.describe(List.of(run)));
+                summarize(id, state, run);
                 return state;
             }
             out.flush();
@@ -67,10 +67,14 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
                 });
     }
 
-    private void summarize(String id, String state, String omitted) {
+    private void summarize(String id, String state, Map<String, Object> run) {
+        String omitted = OmittedSteps.describe(List.of(run));
+        // An older server does not say what a resume would start.
+        boolean resumable =
+                !run.containsKey("restarts") || !Fields.list(run, "restarts").isEmpty();
         out.println(
                 Safe.text("chain run " + id + ": " + (state.equals("running") ? "still running" : state)) + omitted);
-        if (!state.equals("running") && !state.equals("success")) {
+        if (!state.equals("running") && !state.equals("success") && resumable) {
             out.println("  continue with: dkron chain resume " + Safe.text(id));
         }
     }
@@ -88,7 +92,9 @@ record ChainRunFollower(ApiClient api, Surroundings surroundings, PrintWriter ou
     }
 
     static String state(Map<String, Object> job) {
-        return Fields.text(job, "state").replace('_', ' ');
+        return Boolean.FALSE.equals(job.get("needed"))
+                ? "not needed"
+                : Fields.text(job, "state").replace('_', ' ');
     }
 
     /** Of a chain run or one of its jobs; empty unless it has started and ended. */

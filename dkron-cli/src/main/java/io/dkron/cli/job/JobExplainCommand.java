@@ -78,8 +78,13 @@ final class JobExplainCommand extends ApiCommand {
             lines.add(Fields.text(reason, "message"));
             lines.add("  " + Fields.text(reason, "advice"));
         }
+        lines.add(JobText.tasks(situation));
         lines.add(Fields.text(situation, "next_message"));
-        new JobText(inJobZone).lastRun(situation).ifPresent(run -> lines.add("Last run: " + run + "."));
+        new JobText(inJobZone)
+                .lastRun(situation)
+                .filter(run -> !Fields.text(Fields.object(situation, "last_run"), "status")
+                        .equals("running")) // a reason tells of that
+                .ifPresent(run -> lines.add("Last run: " + run + "."));
         lines.stream().filter(line -> !line.isBlank()).map(Safe::text).forEach(out()::println);
     }
 }

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -90,8 +91,11 @@ final class JobGetCommand extends ApiCommand {
     }
 
     private static String messages(Map<String, Object> situation) {
-        return Fields.objects(Fields.list(situation, "reasons")).stream()
-                .map(reason -> Safe.text(Fields.text(reason, "message")))
+        return Stream.concat(
+                        Fields.objects(Fields.list(situation, "reasons")).stream()
+                                .map(reason -> Fields.text(reason, "message")),
+                        Stream.of(JobText.tasks(situation)).filter(text -> !text.isEmpty()))
+                .map(Safe::text)
                 .collect(Collectors.joining("\n"));
     }
 

@@ -39,7 +39,8 @@ final class JobListCommand extends ApiCommand {
             paramLabel = "<status>",
             description =
                     "success, failed, partially_failed, cancelled, running, untriggered (never ran); or missed, skipped,"
-                            + " not_reached, queued, waiting, retrying, suspended, quarantined, disabled, retired, expired")
+                            + " not_reached, queued, waiting, retrying, suspended, quarantined, disabled, retired, expired,"
+                            + " excluded, backfilled")
     private Optional<String> status = Optional.empty();
 
     @Option(
@@ -133,7 +134,7 @@ final class JobListCommand extends ApiCommand {
                     text.last(job, situation),
                     text.next(job, situation),
                     cell(text.targets(job)),
-                    JobText.held(situation)));
+                    why(situation)));
         });
         if (rows.isEmpty()) {
             err().println(query().isEmpty() ? "no jobs" : "no jobs match");
@@ -142,6 +143,11 @@ final class JobListCommand extends ApiCommand {
         boolean held = rows.stream().anyMatch(row -> !row.get(row.size() - 1).isEmpty());
         rows.add(0, List.of("NAME", "SCHEDULE", "STATUS", "RECENT", "LAST", "NEXT", "RUNS ON", held ? "WHY" : ""));
         TextTable.print(rows, out());
+    }
+
+    /** What holds the job back, and the counts of its tasks. */
+    private static String why(Map<String, Object> situation) {
+        return (JobText.held(situation) + " " + Safe.text(JobText.tasks(situation))).strip();
     }
 
     private String cell(String text) {

@@ -22,6 +22,8 @@ public final class JobText {
     static final Set<String> STATUSES =
             Set.of("success", "failed", "partially_failed", "cancelled", "running", "untriggered");
 
+    private static final String BACKFILLED = "backfilled";
+
     private final When when;
 
     JobText(When when) {
@@ -36,7 +38,7 @@ public final class JobText {
         if (state.isEmpty() || state.equals("untriggered")) {
             return result;
         }
-        if (STATUSES.contains(state)) {
+        if (STATUSES.contains(state) || state.equals(BACKFILLED)) {
             return state;
         }
         // A run that waits for a retry or a node has the status running, which is no result.
@@ -54,24 +56,35 @@ public final class JobText {
     /** What holds the job back, also beside a run that is under way; empty if nothing does. */
     public static String held(Map<String, Object> situation) {
         return Fields.objects(Fields.list(situation, "reasons")).stream()
-                .filter(reason -> !STATUSES.contains(Fields.text(reason, "state")))
+                .filter(reason -> !STATUSES.contains(Fields.text(reason, "state"))
+                        && !Fields.text(reason, "state").equals(BACKFILLED))
                 .map(reason -> Safe.text(Fields.text(reason, "message")))
                 .findFirst()
                 .orElse("");
     }
 
+    /** The counts of the job's tasks as a sentence; empty for a job without tasks. */
+    static String tasks(Map<String, Object> situation) {
+        return Fields.text(Fields.object(situation, "tasks"), "message");
+    }
+
     /** Its time and result. */
     Optional<String> lastRun(Map<String, Object> situation) {
         Map<String, Object> run = Fields.object(situation, "last_run");
-        return Fields.time(run, "at").map(at -> when.both(at) + ", " + Fields.text(run, "status"));
+        return timeOf(run).map(at -> when.both(at) + ", " + Fields.text(run, "status"));
     }
 
-    /** How long ago the last run began. */
+    /** Its end, since retries can put that long after its start; the start while it runs. */
+    private static Optional<Instant> timeOf(Map<String, Object> run) {
+        return Fields.time(run, "finished_at").or(() -> Fields.time(run, "at"));
+    }
+
+    /** How long ago the last run was. */
     String last(Map<String, Object> job, Map<String, Object> situation) {
         Map<String, Object> run = situation.isEmpty()
                 ? Fields.objects(Fields.list(job, "recent")).stream().reduce(Map.of(), (older, newer) -> newer)
                 : Fields.object(situation, "last_run");
-        return Fields.time(run, "at").map(when::relative).orElse("-");
+        return timeOf(run).map(when::relative).orElse("-");
     }
 
     /** Whether the job has not run since it missed a run. */
@@ -94,12 +107,15 @@ public final class JobText {
                 .collect(Collectors.joining());
     }
 
-    /** The next retry or run; for a dependent job, its parents. */
+    /** The next retry, run or task; for a dependent job, its parents. */
     String next(Map<String, Object> job, Map<String, Object> situation) {
         String parent = JobParents.describe(job);
         Optional<Instant> run = situation.isEmpty() ? Fields.time(job, "next") : Fields.time(situation, "next_run");
-        return Fields.time(situation, "next_retry")
-                .map(at -> "retry " + when.both(at))
+        Optional<Instant> retry = Fields.time(situation, "next_retry");
+        return Fields.time(Fields.object(situation, "tasks"), "first_due_at")
+                .filter(due -> retry.or(() -> run).map(due::isBefore).orElse(true))
+                .map(due -> "task due " + when.both(due))
+                .or(() -> retry.map(at -> "retry " + when.both(at)))
                 .or(() -> run.map(when::both))
                 .orElse(parent.isEmpty() ? "-" : "after " + Safe.text(parent));
     }

@@ -71,8 +71,8 @@ record RunSearch(ApiClient api, Map<String, String> filters, List<String> states
         if (!wants(NOT_REACHED)) {
             return List.of();
         }
-        Optional<Answer> steps =
-                api.askIfPresent(Call.get("/v1/chain-steps?state=not_reached&_end=" + limit + jobsAndPeriod()));
+        Optional<Answer> steps = api.askIfPresent(
+                Call.get("/v1/chain-steps?state=not_reached&unstarted&_end=" + limit + jobsAndPeriod()));
         if (steps.isEmpty() && !states.isEmpty()) {
             throw new IllegalStateException("the server does not support --state not_reached; upgrade it");
         }

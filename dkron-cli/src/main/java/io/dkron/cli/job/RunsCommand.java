@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 public final class RunsCommand extends ApiCommand {
     private static final String STATES =
             "failed, running, waiting, success, cancelled, lost, queued, not_reached, missed, suspended, skipped";
-    private static final String TRIGGERS = "schedule, manual, dependent, retry, create, backfill, hook";
+    private static final String TRIGGERS = "schedule, manual, dependent, retry, create, backfill, hook, task";
     private static final String EXECUTIONS = "executions";
     private static final int MAX_ROWS = 10_000;
     private static final int QUEUED_ROWS = 10; // a long queue would push all other runs out of the list
@@ -207,12 +207,15 @@ public final class RunsCommand extends ApiCommand {
         if (kind.equals(RunSearch.NOT_REACHED)) {
             return Stream.of(
                     Fields.text(run, "job_name"),
-                    "not reached",
+                    run.containsKey("chain_run") ? "not reached" : "not reached (" + Fields.text(run, "message") + ")",
                     "-",
                     "-",
                     "-",
-                    RunText.worksFor(run, when()),
-                    Fields.text(run, "chain_run"));
+                    RunText.worksFor(run, when())
+                            + (Fields.number(run, "count").matches("1?")
+                                    ? ""
+                                    : " and " + (Long.parseLong(Fields.number(run, "count")) - 1) + " before"),
+                    run.containsKey("chain_run") ? Fields.text(run, "chain_run") : "-");
         }
         boolean queued = kind.equals(RunSearch.QUEUED);
         return Stream.of(

@@ -62,10 +62,7 @@ final class TimeExpression {
 
     /** A positive duration, such as {@code 90m} or {@code 7d}. */
     static Optional<Duration> duration(String text) {
-        Optional<Duration> parsed = text.matches("\\d{1,5}d")
-                ? Optional.of(Duration.ofDays(Long.parseLong(text.replace("d", ""))))
-                : GoDuration.parse(text);
-        return parsed.filter(duration -> duration.compareTo(Duration.ZERO) > 0);
+        return GoDuration.parseOrDays(text).filter(duration -> duration.compareTo(Duration.ZERO) > 0);
     }
 
     static String complaint(String option, String typed) {

@@ -53,6 +53,7 @@ public final class FakeApi implements AutoCloseable {
     private final Map<String, List<Map<String, Object>>> recent = new ConcurrentHashMap<>();
     private Runnable beforeSave = () -> {};
     private int revision;
+    private volatile String lastBody = "";
 
     /** An answer. */
     private record Reply(int status, Map<String, String> headers, String type, byte[] body) {}
@@ -112,6 +113,10 @@ public final class FakeApi implements AutoCloseable {
         synchronized (asked) {
             return List.copyOf(asked);
         }
+    }
+
+    public String lastBody() {
+        return lastBody;
     }
 
     /** A header of the last request that had it. */
@@ -192,6 +197,7 @@ public final class FakeApi implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
+            lastBody = new String(body, StandardCharsets.UTF_8);
             String query = exchange.getRequestURI().getRawQuery();
             String path = exchange.getRequestURI().getRawPath();
             asked.add(exchange.getRequestMethod() + " " + path + (query == null ? "" : "?" + query));

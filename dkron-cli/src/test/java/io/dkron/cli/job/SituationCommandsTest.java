@@ -29,6 +29,18 @@ class SituationCommandsTest extends CommandTest {
     }
 
     @Test
+    void aJobWithTasksShowsTheirCounts() {
+        String situation = """
+                {'state':'untriggered','upcoming':[],'reasons':[{'state':'untriggered','message':'It has not run yet.'}],
+                 'tasks':{'message':'Tasks: 7 scheduled.','first_due_at':'2030-01-01T00:00:00Z'}}""";
+        answers(situation, "{'name':'a'}", "{}", situation, "[{'name':'a','situation':" + situation + "}]");
+
+        assertThat(dkron("job", "explain", "a").ends(0).out()).contains("Tasks: 7 scheduled.");
+        assertThat(dkron("job", "get", "a").ends(0).out()).contains("Tasks: 7 scheduled.");
+        assertThat(dkron("job", "list").ends(0).out()).contains("task due 2030-01-01", "Tasks: 7 scheduled.");
+    }
+
+    @Test
     void anInstantIsInTheZoneOfTheJob() {
         answers(SUSPENDED, "{'at':'2025-12-31T17:00:00Z','reasons':[{'message':'It ran.'}]}", SUSPENDED);
 
