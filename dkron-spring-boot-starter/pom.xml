@@ -50,6 +50,19 @@
             </exclusions>
         </dependency>
         <dependency>
+            <!-- Transactions and the outbox, if the application has them. -->
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-jdbc</artifactId>
+            <version>${version.spring-boot3}</version>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>com.h2database</groupId>
+            <artifactId>h2</artifactId>
+            <version>${version.h2}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>io.dkron</groupId>
             <artifactId>dkron-worker-test</artifactId>
             <version>${project.version}</version>
@@ -132,6 +145,16 @@
                                     <groupId>io.micrometer</groupId>
                                     <artifactId>micrometer-tracing-bridge-brave</artifactId>
                                     <version>${version.tracing-boot4}</version>
+                                </dependency>
+                                <dependency>
+                                    <groupId>org.springframework.boot</groupId>
+                                    <artifactId>spring-boot-starter-jdbc</artifactId>
+                                    <version>${version.spring-boot4}</version>
+                                </dependency>
+                                <dependency>
+                                    <groupId>org.springframework.boot</groupId>
+                                    <artifactId>spring-boot-starter-jackson</artifactId>
+                                    <version>${version.spring-boot4}</version>
                                 </dependency>
                             </additionalClasspathDependencies>
                             <systemPropertyVariables>

@@ -53,7 +53,10 @@ class Worker:
 
     def register(self) -> Json:
         jobs = [{"name": name} | fields for name, (fields, _) in self.methods.items()]
-        response = self.call("PUT", "", {"version": os.environ.get("DKRON_APP_VERSION", ""), "jobs": jobs})
+        registration: Json = {"version": os.environ.get("DKRON_APP_VERSION", ""), "jobs": jobs}
+        if any("tasks" in job for job in jobs):
+            registration["tasks"] = True  # promises that methods get their payloads
+        response = self.call("PUT", "", registration)
         self.registered = True
         return response
 
@@ -113,5 +116,10 @@ def hello(run: Json, stop: threading.Event) -> str:
     return f"Hello from Python, for {run['scheduled_at']}\n"
 
 
+def remind(run: Json, stop: threading.Event) -> str:
+    payload = json.loads(run["task"]["payload"])
+    return f"Task {run['task']['key']}: a reminder of order {payload['order']}\n"
+
+
 if __name__ == "__main__":
-    Worker({"hello": ({"schedule": "@every 10s"}, hello)}).serve()
+    Worker({"hello": ({"schedule": "@every 10s"}, hello), "remind": ({"tasks": {"parallel": 4}}, remind)}).serve()

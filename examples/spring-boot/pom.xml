@@ -19,6 +19,11 @@
             <artifactId>spring-boot-starter</artifactId>
         </dependency>
         <dependency>
+            <!-- For the payloads of tasks. -->
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-json</artifactId>
+        </dependency>
+        <dependency>
             <groupId>io.dkron</groupId>
             <artifactId>dkron-spring-boot-starter</artifactId>
             <version>1.0.0-SNAPSHOT</version>

@@ -1,5 +1,6 @@
 """The methods of WorkerCases, on the example's worker. Argument: the file that lets the method "gated" end."""
 
+import json
 import os
 import pathlib
 import sys
@@ -23,6 +24,11 @@ def flaky(run: Json, stop: threading.Event) -> str:
     return ""
 
 
+def task(run: Json, stop: threading.Event) -> str:
+    run["result"] = {"seen": f"{run['task']['key']} {json.loads(run['task']['payload'])[1]}"}
+    return ""
+
+
 def gated(run: Json, stop: threading.Event) -> str:
     while not pathlib.Path(sys.argv[1]).exists() and not stop.wait(0.05):
         pass
@@ -34,6 +40,7 @@ Worker(
         "echo": ({"params": {"text": {"type": "string", "default": "none"}}}, echo),
         "follower": ({"parent_job": os.environ["DKRON_APP"] + "-echo"}, follower),
         "flaky": ({"retries": 1, "retry_delay": "0s", "schedule": os.environ.get("SCHEDULE", "@manually")}, flaky),
+        "task": ({"tasks": {}}, task),
         "gated": ({}, gated),
         "slow": ({"timeout": "1s"}, gated),
     }

@@ -5,6 +5,7 @@ import io.dkron.worker.JobInterceptor;
 import io.dkron.worker.JobMethod;
 import io.dkron.worker.JobRegistry;
 import io.dkron.worker.JobRun;
+import io.dkron.worker.PayloadConverter;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.Dependent;
 import jakarta.enterprise.context.control.RequestContextController;
@@ -32,7 +33,7 @@ import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
-/** Makes the registry from the beans' {@code @DkronJob} methods. Each run calls the bean's proxy in a request context. */
+/** Makes the registry from the beans' job and task methods. Each run calls the bean's proxy in a request context. */
 @Dependent
 class JobScanner {
     private static final System.Logger LOG = System.getLogger(JobScanner.class.getName());
@@ -56,24 +57,25 @@ class JobScanner {
     /** Static, because a dependent instance that is made for a producer is destroyed after the call. */
     @Produces
     @Singleton
-    static JobRegistry registry(JobScanner scanner) {
-        return scanner.scan(ConfigProvider.getConfig());
+    static JobRegistry registry(JobScanner scanner, TaskBeans tasks) {
+        return scanner.scan(ConfigProvider.getConfig(), tasks.converter());
     }
 
-    private JobRegistry scan(Config config) {
+    private JobRegistry scan(Config config, PayloadConverter converter) {
         Map<Class<?>, List<Bean<?>>> byClass = new HashMap<>();
         for (Bean<?> bean : container.getBeans(Object.class, Any.Literal.INSTANCE)) {
             byClass.computeIfAbsent(bean.getBeanClass(), type -> new ArrayList<>())
                     .add(bean);
         }
-        JobRegistry jobs = new JobRegistry();
+        JobRegistry jobs = new JobRegistry(converter);
         jobs.addInterceptor(this::inRequest); // outermost, so that interceptors share the method's request
         interceptors
                 .handlesStream()
                 .sorted(Comparator.comparingInt(handle -> priority(handle.getBean())))
                 .forEachOrdered(handle -> jobs.addInterceptor(handle.get()));
         byClass.forEach((type, beans) -> {
-            for (JobMethod method : methodsOf(type)) {
+            for (JobMethod found : methodsOf(type)) {
+                JobMethod method = found.withConverter(converter);
                 Target target = target(beans, method);
                 jobs.add(method.declaration(text -> resolve(text, config)), run -> call(target, method, run));
             }

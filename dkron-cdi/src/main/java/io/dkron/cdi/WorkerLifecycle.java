@@ -45,7 +45,7 @@ class WorkerLifecycle {
         boolean needed = !jobs.declarations().isEmpty()
                 || Environment.setting("dkron.app").isPresent()
                 || !custom.isUnsatisfied();
-        if (needed && Environment.isEnabled() && worker.isEmpty()) {
+        if (needed && Environment.runsWorker() && worker.isEmpty()) {
             DkronWorker.Builder builder = custom.isUnsatisfied()
                     ? configured(executors)
                     : custom.get().localIfSet(Environment::setting);

@@ -12,7 +12,7 @@ public final class ApiRequest {
     final String method;
     final String target;
     final Map<String, String> headers;
-    final Optional<JsonMap> body;
+    final Optional<String> body;
     final Optional<Duration> timeout;
     final boolean repeatable;
 
@@ -20,7 +20,7 @@ public final class ApiRequest {
             String method,
             String target,
             Map<String, String> headers,
-            Optional<JsonMap> body,
+            Optional<String> body,
             Optional<Duration> timeout,
             boolean repeatable) {
         this.method = method;
@@ -69,6 +69,10 @@ public final class ApiRequest {
     }
 
     public ApiRequest withBody(JsonMap json) {
+        return withBodyText(json.toString());
+    }
+
+    ApiRequest withBodyText(String json) {
         return new ApiRequest(method, target, headers, Optional.of(json), timeout, repeatable);
     }
 

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -27,6 +29,7 @@ import javax.net.ssl.SSLContext;
 public final class DkronClient {
     private static final String JOB = "/v1/jobs/{job}";
     private static final String EXECUTION = JOB + "/executions/{id}";
+    private static final String TASK = JOB + "/tasks/{key}";
 
     private final Supplier<FailoverTransport> transport;
 
@@ -167,6 +170,47 @@ public final class DkronClient {
         }
     }
 
+    /**
+     * Adds a task to a job that takes tasks. Beyond a limit, the error's type is {@code task-limit}.
+     *
+     * @return the task of that key, which may be an earlier one
+     */
+    public Task addTask(String job, TaskRequest task) {
+        return addTask(job, task, UUID.randomUUID().toString());
+    }
+
+    /** @param idempotencyKey lets the caller repeat the call without replacing a task twice */
+    public Task addTask(String job, TaskRequest task, String idempotencyKey) {
+        ApiRequest request = ApiRequest.of("PUT", TASK, job, task.key())
+                .withBodyText(task.body())
+                .withHeader("Idempotency-Key", idempotencyKey);
+        return taskIn(send(task.isReplace() ? request.withQuery("replace", "true") : request));
+    }
+
+    /** Empty if the job or the key is unknown. */
+    public Optional<Task> task(String job, String key) {
+        return find(ApiRequest.of("GET", TASK, job, key), Set.of("job-not-found", "not-found"))
+                .map(DkronClient::taskIn);
+    }
+
+    /**
+     * Cancels a task, even one that has yet to arrive, or discards a failed one. A running one is asked to end, but may still
+     * succeed. If it has succeeded, the error's type is {@code task-conflict}.
+     */
+    public Task cancelTask(String job, String key) {
+        return cancelTask(job, key, UUID.randomUUID().toString());
+    }
+
+    /** @param idempotencyKey lets the caller repeat the call without cancelling a task that has replaced this one */
+    public Task cancelTask(String job, String key, String idempotencyKey) {
+        return taskIn(send(ApiRequest.of("DELETE", TASK, job, key).withHeader("Idempotency-Key", idempotencyKey)));
+    }
+
+    /** Schedules a failed task again, or releases a held one. For any other, the error's type is {@code task-conflict}. */
+    public Task retryTask(String job, String key) {
+        return taskIn(send(ApiRequest.of("POST", TASK + "/retry", job, key)));
+    }
+
     /** @param filter parameters of {@code GET /v1/events}: {@code job} and {@code types} */
     public EventStream events(Map<String, String> filter) {
         return new EventStream(transport.get(), filtered(ApiRequest.of("GET", "/v1/events"), filter));
@@ -178,10 +222,14 @@ public final class DkronClient {
     }
 
     private Optional<ApiResponse> find(ApiRequest request) {
+        return find(request, Set.of("job-not-found", "execution-not-found"));
+    }
+
+    private Optional<ApiResponse> find(ApiRequest request, Set<String> absentTypes) {
         try {
             return Optional.of(send(request));
         } catch (DkronException e) {
-            if (e.type().equals("job-not-found") || e.type().equals("execution-not-found")) {
+            if (absentTypes.contains(e.type())) {
                 return Optional.empty();
             }
             throw e;
@@ -206,6 +254,10 @@ public final class DkronClient {
 
     private static Job jobIn(ApiResponse response) {
         return new Job(response.object(), response.header("ETag"));
+    }
+
+    private static Task taskIn(ApiResponse response) {
+        return Task.of(response.object());
     }
 
     private static byte[] bytesIn(JsonMap output) {

@@ -150,9 +150,7 @@ final class FailoverTransport {
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(server + request.target))
                 .method(
                         request.method,
-                        request.body
-                                .map(json -> BodyPublishers.ofString(json.toString()))
-                                .orElseGet(BodyPublishers::noBody))
+                        request.body.map(BodyPublishers::ofString).orElseGet(BodyPublishers::noBody))
                 .header("Accept", "application/json")
                 .header("User-Agent", "dkron-client")
                 .header("Dkron-Api-Compat", "v4"); // whatever the server's default is

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,34 @@ class DkronClientTest {
         assertThat(first.seen).as("the client stays with the server that works").hasSize(2);
         assertThat(second.headers("Idempotency-Key").get(2)).isNotEqualTo(key);
         assertThat(second.headers("Authorization")).containsOnly("Bearer t0ken");
+    }
+
+    @Test
+    void aTaskIsReplacedUnderOneKeyAndItsPayloadIsSentUnchanged() {
+        first.thenProblem(503, "too-late");
+        second.then(200, "{\"key\":\"a+b@c\",\"state\":\"scheduled\",\"due_at\":\"2030-01-01T00:00:00Z\"}");
+        TaskRequest request = TaskRequest.of("a+b@c")
+                .withDelay(Duration.ofHours(1))
+                .withPayloadJson("[19.90,0.12345678901234567890123]")
+                .withReplace();
+
+        assertThat(client.addTask("remind", request).dueAt()).contains(Instant.parse("2030-01-01T00:00:00Z"));
+
+        assertThat(second.seen.get(0).line()).isEqualTo("PUT /v1/jobs/remind/tasks/a%2Bb%40c?replace=true");
+        assertThat(second.seen.get(0).body())
+                .isEqualTo("{\"payload\":[19.90,0.12345678901234567890123],\"in\":\"3600s\",\"key\":\"a+b@c\"}");
+        assertThat(second.headers("Idempotency-Key")).isEqualTo(first.headers("Idempotency-Key"));
+    }
+
+    @Test
+    void anInvalidTaskIsRefusedWithoutAServer() {
+        TaskRequest task = TaskRequest.of("a");
+
+        assertThatIllegalArgumentException().isThrownBy(() -> TaskRequest.of("a/b"));
+        assertThatIllegalArgumentException().isThrownBy(() -> task.withPayloadJson("1,\"in\":\"1h\""));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> task.withPayloadJson('"' + "ü".repeat(32 * 1024) + '"'))
+                .withMessageContaining("64 KiB");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.dkron.spring;
 
 import io.dkron.client.DkronClient;
+import io.dkron.worker.DkronTasks;
 import io.dkron.worker.DkronWorker;
 import io.dkron.worker.JobRegistry;
 import io.dkron.worker.ObservationInterceptor;
@@ -19,15 +20,15 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 
-/** Runs the beans' {@code @DkronJob} methods in a worker. A {@link DkronWorker.Builder} bean replaces the settings. */
+/** Runs the beans' {@code @DkronJob} and {@code @DkronTask} methods in a worker. A {@link DkronWorker.Builder} bean replaces the settings. */
 @AutoConfiguration
 public class DkronAutoConfiguration {
     DkronAutoConfiguration() {}
 
     @Bean
     @ConditionalOnMissingBean
-    JobRegistry dkronJobRegistry() {
-        return new JobRegistry();
+    JobRegistry dkronJobRegistry(ConfigurableListableBeanFactory beans) {
+        return new JobRegistry(TaskBeans.converter(beans));
     }
 
     @Bean
@@ -53,6 +54,13 @@ public class DkronAutoConfiguration {
         return custom == null
                 ? DkronWorker.clientFromSettings(settings::get)
                 : custom.localIfSet(settings::get).client();
+    }
+
+    @Bean
+    @Lazy
+    @ConditionalOnMissingBean
+    DkronTasks dkronStarterTasks(ConfigurableListableBeanFactory beans, Environment environment, JobRegistry jobs) {
+        return TaskBeans.tasks(beans, new SpringSettings(environment), jobs);
     }
 
     @Bean

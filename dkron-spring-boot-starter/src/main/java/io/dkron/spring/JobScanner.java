@@ -4,6 +4,7 @@ import io.dkron.worker.JobDeclaration;
 import io.dkron.worker.JobInterceptor;
 import io.dkron.worker.JobMethod;
 import io.dkron.worker.JobRegistry;
+import io.dkron.worker.PayloadConverter;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -25,7 +26,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
 
-/** Adds the beans' {@code @DkronJob} methods and interceptors to the registry. Each run asks for the bean's proxy. */
+/** Adds the beans' job and task methods and interceptors to the registry. Each run asks for the bean's proxy. */
 final class JobScanner implements SmartInitializingSingleton {
     private static final System.Logger LOG = System.getLogger(JobScanner.class.getName());
 
@@ -42,6 +43,7 @@ final class JobScanner implements SmartInitializingSingleton {
     public void afterSingletonsInstantiated() {
         beans.getBeanProvider(JobInterceptor.class).orderedStream().forEach(jobs::addInterceptor);
         EmbeddedValueResolver resolver = new EmbeddedValueResolver(beans);
+        PayloadConverter converter = TaskBeans.converter(beans);
         Set<String> toCreate = LazyBeanFinder.namesIn(beans);
         for (String bean : beans.getBeanNamesForType(Object.class)) {
             if (ScopedProxyUtils.isScopedTarget(bean)) {
@@ -49,7 +51,8 @@ final class JobScanner implements SmartInitializingSingleton {
             }
             String scoped = ScopedProxyUtils.getTargetBeanName(bean);
             String target = beans.containsBean(scoped) ? scoped : bean;
-            for (JobMethod method : methodsOf(classOf(target, toCreate.contains(target)))) {
+            for (JobMethod found : methodsOf(classOf(target, toCreate.contains(target)))) {
+                JobMethod method = found.withConverter(converter);
                 check(bean, method);
                 checked.addAll(List.of(bean, target));
                 JobDeclaration job =

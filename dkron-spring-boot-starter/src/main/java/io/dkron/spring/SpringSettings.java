@@ -28,6 +28,14 @@ final class SpringSettings {
         return binder.bind("dkron.enabled", Boolean.class).orElse(true);
     }
 
+    boolean runsWorker() {
+        return isEnabled() && !binder.bind("dkron.schedule-only", Boolean.class).orElse(false);
+    }
+
+    boolean hasOutbox() {
+        return binder.bind("dkron.outbox", Boolean.class).orElse(false);
+    }
+
     boolean adoptsScheduled() {
         return binder.bind("dkron.adopt-scheduled", Boolean.class).orElse(false);
     }

@@ -1,5 +1,6 @@
 package io.dkron.spring;
 
+import io.dkron.worker.DkronTasks;
 import io.dkron.worker.DkronWorker;
 import io.dkron.worker.JobRegistry;
 import java.lang.System.Logger.Level;
@@ -45,9 +46,13 @@ final class WorkerLifecycle implements SmartLifecycle, SmartApplicationListener 
         // An application whose last job was removed still registers, so that this job is retired.
         boolean needed =
                 !jobs.declarations().isEmpty() || settings.get("dkron.app").isPresent() || custom != null;
-        if (needed && settings.isEnabled()) {
+        if (needed && settings.runsWorker()) {
             builder = Optional.of(
                     custom == null ? DkronWorker.fromSettings(settings::get) : custom.localIfSet(settings::get));
+        }
+        if (settings.isEnabled() && settings.hasOutbox()) {
+            context.getBean(
+                    DkronTasks.class); // it sends what an earlier process left, even if nothing has needed it yet
         }
         if (ready) { // a stopped context is started again
             startWorker();

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 
@@ -23,6 +24,7 @@ final class FakeServer implements AutoCloseable {
     static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
 
     final Set<String> cancelled = ConcurrentHashMap.newKeySet();
+    final List<String> taskChanges = new CopyOnWriteArrayList<>();
     volatile boolean registered;
     volatile IntSupplier status = () -> 200;
 
@@ -78,8 +80,12 @@ final class FakeServer implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         String text = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         JsonMap body = JsonMap.parse(text.isEmpty() ? "{}" : text);
-        registered = registered || exchange.getRequestMethod().equals("PUT");
         String route = exchange.getRequestURI().getPath().replaceFirst(".*/", "");
+        if (exchange.getRequestURI().getPath().contains("/tasks/")) {
+            taskChanges.add(exchange.getRequestMethod() + " " + route);
+        } else if (exchange.getRequestMethod().equals("PUT")) {
+            registered = true;
+        }
         polls.addAndGet(route.equals("poll") ? 1 : 0);
         Map<String, ?> response = switch (route) {
             case "poll" -> Map.of("offers", List.copyOf(offers.values()), "cancel", List.copyOf(cancelled));

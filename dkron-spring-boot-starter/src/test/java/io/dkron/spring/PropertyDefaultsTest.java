@@ -60,6 +60,8 @@ class PropertyDefaultsTest {
         return List.of(
                 DkronWorker.fromSettings(settings::get),
                 settings.isEnabled(),
+                settings.runsWorker(),
+                settings.hasOutbox(),
                 settings.adoptsScheduled(),
                 settings.readyTimeout(),
                 settings.keptLocal());

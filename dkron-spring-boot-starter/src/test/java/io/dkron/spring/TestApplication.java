@@ -36,6 +36,7 @@ final class TestApplication {
             "dkron.ready-timeout", "1h",
             "spring.main.banner-mode", "off",
             "spring.main.log-startup-info", "false"));
+    final Map<String, Object> singletons = new HashMap<>();
     volatile ConfigurableApplicationContext context;
 
     private final Handler recorder = new Handler() {
@@ -81,6 +82,7 @@ final class TestApplication {
         context = created;
         context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", settings));
         context.getBeanFactory().registerSingleton("testApplication", this);
+        singletons.forEach(context.getBeanFactory()::registerSingleton);
         STARTER_LOG.addHandler(recorder);
     }
 

@@ -86,6 +86,9 @@ final class ActiveRun implements JobRun {
             outcome = failure instanceof OutOfMemoryError ? Verdict.OUT_OF_MEMORY : outcome;
             failure.printStackTrace(output());
             outcome = Verdict.failed(failure.toString());
+            if (taskKey().isPresent()) { // a task keeps only the end of the output, which would be stack frames
+                output().println(shortened(failure.toString(), MAX_ERROR));
+            }
             Level level = isCancelled() ? Level.DEBUG : Level.WARNING;
             LOG.log(level, "run failed job=" + job() + " attempt=" + attempt(), failure);
         } finally {
@@ -229,6 +232,16 @@ final class ActiveRun implements JobRun {
         return grant.string("traceparent")
                 .map(parent -> Map.of("traceparent", parent))
                 .orElse(Map.of());
+    }
+
+    @Override
+    public Optional<String> taskKey() {
+        return grant.object("task").string("key");
+    }
+
+    @Override
+    public String payloadJson() {
+        return grant.object("task").string("payload").orElse("null");
     }
 
     @Override

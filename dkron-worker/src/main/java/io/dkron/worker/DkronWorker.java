@@ -21,7 +21,10 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -82,6 +85,9 @@ public final class DkronWorker implements AutoCloseable {
                         declarations.stream()
                                 .map(job -> job.toJson(settings.app))
                                 .toList());
+        if (declarations.stream().anyMatch(JobDeclaration::takesTasks)) {
+            registration = registration.with("tasks", true);
+        }
         AtomicInteger count = new AtomicInteger();
 
         id = host + "-" + UUID.randomUUID().toString().substring(0, 8);
@@ -89,17 +95,27 @@ public final class DkronWorker implements AutoCloseable {
         api = settings.local
                 ? new LocalScheduler(settings.app, declarations, Clock.systemDefaultZone())
                 : new HttpWorkerApi(settings.client.retryFor(Duration.ZERO).build(), settings.app, id);
+        if (api instanceof LocalScheduler local) {
+            jobs.link().runLocally(local);
+        }
         table = new RunTable(settings.slots, jobs.limits());
-        poller = new OfferPoller(api, table, registration, handlers.keySet());
+        poller = new OfferPoller(api, table, registration, handlers.keySet(), jobs.link()::markDeclared);
         ownExecutor = Executors.newCachedThreadPool(
                 work -> new RunThread(work, "dkron-worker-run-" + count.incrementAndGet()));
         timeouts = new ScheduledThreadPoolExecutor(1, work -> daemon("timeouts", work));
         timeouts.setRemoveOnCancelPolicy(true);
         Executor executor = settings.executor.orElse(ownExecutor);
         RetryLoop polls = new RetryLoop("contact with Dkron", poller, poller::broken);
-        RetryLoop claims = new RetryLoop(
-                "a claim", new RunClaimer(settings.app, api, table, handlers, executor, timeouts), poller::broken);
-        RetryLoop reports = new RetryLoop("a report", new RunReporter(api, table, capture.isPresent()), poller::broken);
+        RunClaimer claimer = new RunClaimer(settings.app, api, table, handlers, executor, timeouts);
+        RetryLoop claims = new RetryLoop("a claim", claimer, poller::broken);
+        // Its thread ends when idle, so it needs no shutdown.
+        Executor refills = settings.executor.isEmpty()
+                ? Runnable::run
+                : new ThreadPoolExecutor(
+                        0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> daemon("refill", work));
+        RunReporter reporter =
+                new RunReporter(api, table, grant -> claimer.startRefill(grant, refills), capture.isPresent());
+        RetryLoop reports = new RetryLoop("a report", reporter, poller::broken);
         loops = List.of(polls, claims, reports);
         pollThread = daemon("poll", polls);
         pollThread.setDaemon(false);
@@ -331,10 +347,18 @@ public final class DkronWorker implements AutoCloseable {
                     : client.retryFor(CLIENT_RETRIES).build();
         }
 
+        /** Empty in local mode. */
+        Optional<HttpTaskApi> taskApi() {
+            return local
+                    ? Optional.empty()
+                    : Optional.of(new HttpTaskApi(client.retryFor(Duration.ZERO).build(), app));
+        }
+
         /**
          * Declares the jobs and starts a worker. If no server responds, it starts all the same and keeps trying.
          *
          * @throws DkronException if a server refuses the token or the declarations
+         * @throws IllegalStateException if a job takes tasks, and the server is too old for them
          */
         public DkronWorker start(JobRegistry jobs) {
             DkronWorker worker = new DkronWorker(this, Objects.requireNonNull(jobs, "jobs"));

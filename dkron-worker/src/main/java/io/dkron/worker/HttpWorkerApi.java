@@ -50,6 +50,12 @@ final class HttpWorkerApi implements WorkerApi {
     }
 
     @Override
+    public JsonMap report(List<Map<String, Object>> reports, String token, int refill) {
+        return post(
+                "/reports", JsonMap.of(Map.of("reports", reports, "token", token, "refill", refill)), RESPONSE_TIMEOUT);
+    }
+
+    @Override
     public void leave() {
         client.send(request("DELETE", "").withTimeout(LEAVE_TIMEOUT));
     }

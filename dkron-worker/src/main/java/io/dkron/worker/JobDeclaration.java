@@ -84,6 +84,16 @@ public final class JobDeclaration {
         return with("timeout", timeout);
     }
 
+    /** The job takes tasks, of which so many run at once in the whole cluster. */
+    public JobDeclaration withTasks(int parallel) {
+        return with("tasks", fields.object("tasks").with("parallel", parallel));
+    }
+
+    /** Like {@link #withTasks(int)}, with a limit of starts such as {@code 100/s}, {@code 30/m} or {@code 500/h}. */
+    public JobDeclaration withTasks(int parallel, String rate) {
+        return with("tasks", fields.object("tasks").with("parallel", parallel).with("rate", rate));
+    }
+
     /** Sets any field that can be declared, by its name in the API, to a value of {@link JsonMap#of}; {@code null} omits it. */
     public JobDeclaration with(String field, Object value) {
         Map<String, Object> changed = new TreeMap<>(fields.asMap());
@@ -127,6 +137,11 @@ public final class JobDeclaration {
 
     public List<String> parents() {
         return parents;
+    }
+
+    /** Whether the field {@code tasks} is declared. */
+    public boolean takesTasks() {
+        return fields.asMap().containsKey("tasks");
     }
 
     /** The slots that {@link #withPool} declared. */

@@ -1,34 +1,73 @@
 package io.dkron.worker;
 
 import io.dkron.client.JsonMap;
+import io.dkron.worker.internal.LazyConverter;
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** A method with {@link DkronJob}, for integrations with frameworks. Immutable. */
+/** A method with {@link DkronJob} or {@link DkronTask}, for integrations with frameworks. Immutable. */
 public final class JobMethod {
     private final Method method;
+    private final Optional<PayloadReader> payload;
 
-    private JobMethod(Method method) {
-        Class<?>[] parameters = method.getParameterTypes();
+    private JobMethod(Method method, PayloadConverter converter) {
+        List<Type> parameters = List.of(method.getGenericParameterTypes());
+        boolean hasPayload = !parameters.isEmpty() && !parameters.get(0).equals(JobRun.class);
         this.method = method;
-        if (Modifier.isPrivate(method.getModifiers()) || Modifier.isStatic(method.getModifiers())) {
-            throw new IllegalArgumentException(this + " must be neither private nor static");
-        }
-        if (parameters.length > 1 || (parameters.length == 1 && parameters[0] != JobRun.class)) {
-            throw new IllegalArgumentException(this + " must take nothing, or a JobRun");
-        }
-        if (method.getReturnType() != void.class) {
-            throw new IllegalArgumentException(this + " must return void: the run ends when the method returns");
-        }
+        this.payload = isTask() && hasPayload
+                ? Optional.of(new PayloadReader(parameters.get(0), converter))
+                : Optional.empty();
+        check(parameters.subList(payload.isPresent() ? 1 : 0, parameters.size()));
         method.setAccessible(true);
+    }
+
+    private void check(List<Type> afterPayload) {
+        String problem = "";
+        if (isTask() && method.isAnnotationPresent(DkronJob.class)) {
+            problem = "must not have @DkronJob too";
+        } else if (Modifier.isPrivate(method.getModifiers()) || Modifier.isStatic(method.getModifiers())) {
+            problem = "must be neither private nor static";
+        } else if (!afterPayload.isEmpty() && !afterPayload.equals(List.of(JobRun.class))) {
+            problem = isTask()
+                    ? "must take a payload, a JobRun, both in that order, or nothing"
+                    : "must take nothing, or a JobRun";
+        } else if (method.getReturnType() != void.class) {
+            problem = "must return void: the run ends when the method returns";
+        } else if (payload.filter(reader -> hasVariable(reader.type())).isPresent()) {
+            problem = "must declare its payload without type variables, since the JSON names no class";
+        }
+        if (!problem.isEmpty()) {
+            throw new IllegalArgumentException(this + " " + problem);
+        }
+    }
+
+    private static boolean hasVariable(Type type) {
+        if (type instanceof ParameterizedType generic) {
+            return Arrays.stream(generic.getActualTypeArguments()).anyMatch(JobMethod::hasVariable);
+        } else if (type instanceof WildcardType wildcard) {
+            return hasVariable(wildcard.getUpperBounds()[0]);
+        } else if (type instanceof GenericArrayType array) {
+            return hasVariable(array.getGenericComponentType());
+        }
+        return type instanceof TypeVariable;
+    }
+
+    private boolean isTask() {
+        return method.isAnnotationPresent(DkronTask.class);
     }
 
     /**
@@ -39,7 +78,9 @@ public final class JobMethod {
     public static List<JobMethod> in(Class<?> type) {
         Map<String, Method> bySignature = new LinkedHashMap<>();
         collect(type, bySignature);
-        return bySignature.values().stream().map(JobMethod::new).toList();
+        return bySignature.values().stream()
+                .map(method -> new JobMethod(method, new LazyConverter(PayloadConverter::detect)))
+                .toList();
     }
 
     private static void collect(Class<?> type, Map<String, Method> bySignature) {
@@ -47,7 +88,9 @@ public final class JobMethod {
             return;
         }
         for (Method method : type.getDeclaredMethods()) {
-            if (!method.isBridge() && method.isAnnotationPresent(DkronJob.class)) {
+            boolean annotated =
+                    method.isAnnotationPresent(DkronJob.class) || method.isAnnotationPresent(DkronTask.class);
+            if (annotated && !method.isBridge()) {
                 bySignature.putIfAbsent(method.getName() + Arrays.toString(method.getParameterTypes()), method);
             }
         }
@@ -62,6 +105,19 @@ public final class JobMethod {
     }
 
     /**
+     * This method with another converter for its payload than the {@linkplain PayloadConverter#detect detected} one.
+     *
+     * @throws IllegalStateException if it takes a payload, and the application has no JSON library
+     */
+    public JobMethod withConverter(PayloadConverter converter) {
+        try {
+            return payload.isEmpty() ? this : new JobMethod(method, LazyConverter.resolve(converter));
+        } catch (IllegalStateException e) {
+            throw new IllegalStateException(this + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
      * What the annotation declares.
      *
      * @param resolver replaces the placeholders in a text of the annotation
@@ -69,41 +125,64 @@ public final class JobMethod {
      */
     public JobDeclaration declaration(UnaryOperator<String> resolver) {
         try {
-            return declaration(method.getAnnotation(DkronJob.class), resolver);
+            return isTask()
+                    ? declaration(method.getAnnotation(DkronTask.class), resolver)
+                    : declaration(method.getAnnotation(DkronJob.class), resolver);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(this + ": " + e.getMessage(), e);
         }
     }
 
     private JobDeclaration declaration(DkronJob job, UnaryOperator<String> resolver) {
-        String name = job.name().isEmpty() ? kebabCase(method.getName()) : resolver.apply(job.name());
-        Map<String, Object> fields = new HashMap<>();
-        if (!job.fields().isBlank()) {
-            fields.putAll(JsonMap.parse(resolver.apply(job.fields())).asMap());
-        }
-        Map.of(
-                        "schedule", job.schedule(),
-                        "timezone", job.timezone(),
-                        "timeout", job.timeout(),
-                        "description", job.description())
-                .forEach((field, text) -> {
-                    String value = resolver.apply(text);
-                    if (!value.isEmpty()) {
-                        fields.put(field, value);
-                    }
-                });
-        if (job.retries() != 0) {
-            fields.put("retries", job.retries());
-        }
-        JobDeclaration declaration = JobDeclaration.named(name)
+        Map<String, String> texts = Map.of(
+                "schedule", job.schedule(),
+                "timezone", job.timezone(),
+                "timeout", job.timeout(),
+                "description", job.description());
+        JobDeclaration declaration = declaration(
+                        new Elements(job.name(), job.fields(), texts, job.retries(), List.of(job.pools())), resolver)
                 .withParents(Arrays.stream(job.after()).map(resolver).toArray(String[]::new));
+        return job.overlap() == Overlap.ALLOW ? declaration : declaration.withOverlap(job.overlap());
+    }
+
+    private JobDeclaration declaration(DkronTask task, UnaryOperator<String> resolver) {
+        Map<String, String> texts = Map.of("timeout", task.timeout(), "description", task.description());
+        JobDeclaration declaration = declaration(
+                new Elements(task.name(), task.fields(), texts, task.retries(), List.of(task.pools())), resolver);
+        JsonMap policy = declaration.fields().object("tasks");
+        if (task.parallel() != 0) {
+            policy = policy.with("parallel", task.parallel());
+        }
+        String rate = resolver.apply(task.rate());
+        return declaration.with("tasks", rate.isEmpty() ? policy : policy.with("rate", rate));
+    }
+
+    /** What both annotations have. */
+    private record Elements(String name, String fields, Map<String, String> texts, int retries, List<String> pools) {}
+
+    private JobDeclaration declaration(Elements elements, UnaryOperator<String> resolver) {
+        String name = elements.name().isEmpty() ? kebabCase(method.getName()) : resolver.apply(elements.name());
+        Map<String, Object> fields = new HashMap<>();
+        if (!elements.fields().isBlank()) {
+            fields.putAll(JsonMap.parse(resolver.apply(elements.fields())).asMap());
+        }
+        elements.texts().forEach((field, text) -> {
+            String value = resolver.apply(text);
+            if (!value.isEmpty()) {
+                fields.put(field, value);
+            }
+        });
+        if (elements.retries() != 0) {
+            fields.put("retries", elements.retries());
+        }
+        JobDeclaration declaration = JobDeclaration.named(name);
         for (Map.Entry<String, Object> field : fields.entrySet()) {
             declaration = declaration.with(field.getKey(), field.getValue());
         }
-        for (String pool : job.pools()) {
+        for (String pool : elements.pools()) {
             declaration = declaration.withPool(resolver.apply(pool), 1);
         }
-        return job.overlap() == Overlap.ALLOW ? declaration : declaration.withOverlap(job.overlap());
+        return declaration;
     }
 
     private static String kebabCase(String name) {
@@ -121,8 +200,11 @@ public final class JobMethod {
             callable = target.getClass().getMethod(method.getName(), method.getParameterTypes());
             callable.trySetAccessible();
         }
+        Object[] arguments = new Object[method.getParameterCount()];
+        Arrays.fill(arguments, run);
+        payload.ifPresent(reader -> arguments[0] = reader.read(run));
         try {
-            callable.invoke(target, method.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
+            callable.invoke(target, arguments);
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;
@@ -133,6 +215,7 @@ public final class JobMethod {
 
     @Override
     public String toString() {
-        return "@DkronJob " + method.getDeclaringClass().getName() + "." + method.getName();
+        return (isTask() ? "@DkronTask " : "@DkronJob ")
+                + method.getDeclaringClass().getName() + "." + method.getName();
     }
 }

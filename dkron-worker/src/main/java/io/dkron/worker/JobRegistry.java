@@ -1,5 +1,7 @@
 package io.dkron.worker;
 
+import io.dkron.worker.internal.LazyConverter;
+import io.dkron.worker.internal.WorkerLink;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,8 +25,27 @@ public final class JobRegistry {
 
     private final List<JobInterceptor> interceptors = new ArrayList<>();
     private final Map<String, Limit> limits = new HashMap<>();
+    private final WorkerLink link = new WorkerLink();
+    private final PayloadConverter converter;
 
-    public JobRegistry() {}
+    /** Payloads of tasks are converted by the {@linkplain PayloadConverter#detect JSON library on the class path}. */
+    public JobRegistry() {
+        this(new LazyConverter(PayloadConverter::detect));
+    }
+
+    /** @param converter for the payloads of tasks */
+    public JobRegistry(PayloadConverter converter) {
+        this.converter = Objects.requireNonNull(converter, "converter");
+    }
+
+    PayloadConverter converter() {
+        return converter;
+    }
+
+    /** For the test kit; not for applications. */
+    public WorkerLink link() {
+        return link;
+    }
 
     /** Adds an interceptor for all jobs, whenever they are added. The first one is the outermost. */
     public synchronized JobRegistry addInterceptor(JobInterceptor interceptor) {
@@ -62,13 +83,34 @@ public final class JobRegistry {
         return this;
     }
 
-    /** Adds the methods of this object that have {@link DkronJob}; there must be one. */
+    /** Adds a job that takes tasks, and declares nothing else. */
+    public <T> JobRegistry addTask(String name, Class<T> payloadType, TaskHandler<T> handler) {
+        return addTask(JobDeclaration.named(name), payloadType, handler);
+    }
+
+    /**
+     * Adds a job that takes tasks. For a generic payload such as {@code List<Item>}, use an array or {@link DkronTask}.
+     *
+     * @throws IllegalStateException if the application has no JSON library
+     */
+    @SuppressWarnings("unchecked") // Class.cast would refuse the boxed value of a primitive type
+    public <T> JobRegistry addTask(JobDeclaration job, Class<T> payloadType, TaskHandler<T> handler) {
+        Objects.requireNonNull(handler, "handler");
+        PayloadReader reader = new PayloadReader(payloadType, LazyConverter.resolve(converter));
+        return add(job.takesTasks() ? job : job.with("tasks", Map.of()), run -> handler.run((T) reader.read(run), run));
+    }
+
+    /** Adds the methods of this object that have {@link DkronJob} or {@link DkronTask}; there must be one. */
     public JobRegistry addAnnotated(Object target) {
         List<JobMethod> methods = JobMethod.in(target.getClass());
         if (methods.isEmpty()) {
-            throw new IllegalArgumentException(target.getClass().getName() + " has no method with @DkronJob");
+            throw new IllegalArgumentException(
+                    target.getClass().getName() + " has no method with @DkronJob or @DkronTask");
         }
-        methods.forEach(method -> add(method.declaration(UnaryOperator.identity()), run -> method.invoke(target, run)));
+        for (JobMethod found : methods) {
+            JobMethod method = found.withConverter(converter);
+            add(method.declaration(UnaryOperator.identity()), run -> method.invoke(target, run));
+        }
         return this;
     }
 

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * One attempt of a job. Thread-safe, and no method waits for the network. Later versions may add methods, so implement it
@@ -34,6 +35,16 @@ public interface JobRun {
     /** The W3C headers, such as {@code traceparent}, that continue the server's trace; empty if it has none. */
     default Map<String, String> traceContext() {
         return Map.of();
+    }
+
+    /** The key of the task that this run is an attempt of; empty for any other run. */
+    default Optional<String> taskKey() {
+        return Optional.empty();
+    }
+
+    /** The task's payload as JSON text: {@code "null"} if it has none, or if this run is no task. */
+    default String payloadJson() {
+        return "null";
     }
 
     /** The values of the job's parameters, with defaults. */

@@ -19,17 +19,19 @@ final class OfferPoller implements RetryLoop.Step {
     private final RunTable table;
     private final JsonMap registration;
     private final Set<String> methods;
+    private final Runnable onRegistration;
 
     private volatile Status status = Status.DISCONNECTED;
     private volatile Throwable problem;
     private volatile Thread polling;
     private boolean registered;
 
-    OfferPoller(WorkerApi api, RunTable table, JsonMap registration, Set<String> methods) {
+    OfferPoller(WorkerApi api, RunTable table, JsonMap registration, Set<String> methods, Runnable onRegistration) {
         this.api = api;
         this.table = table;
         this.registration = registration;
         this.methods = methods;
+        this.onRegistration = onRegistration;
     }
 
     /** The first registration. Throws only if a server refuses it; after other failures the thread repeats it. */
@@ -37,11 +39,20 @@ final class OfferPoller implements RetryLoop.Step {
         try {
             register();
         } catch (DkronException e) {
-            if (REFUSALS.contains(e.status())) {
+            if (lacksTasks(e)) {
+                throw new IllegalStateException(
+                        "the server does not support tasks; upgrade Dkron first: " + e.getMessage(), e);
+            } else if (REFUSALS.contains(e.status())) {
                 throw e;
             }
             problem = e;
         }
+    }
+
+    private static boolean lacksTasks(DkronException refusal) {
+        return refusal.problem().objects("errors").stream()
+                .anyMatch(error -> error.string("field").orElse("").endsWith("].tasks")
+                        && error.string("message").orElse("").equals("is no field of a job"));
     }
 
     @Override
@@ -77,6 +88,7 @@ final class OfferPoller implements RetryLoop.Step {
         registered = true;
         response.strings("problems").forEach(text -> LOG.log(Level.WARNING, "declaration not applied: " + text));
         connected();
+        onRegistration.run();
     }
 
     private void poll() throws InterruptedException {

@@ -48,6 +48,22 @@ final class RunClaimer implements RetryLoop.Step {
         table.settleClaim();
     }
 
+    /**
+     * Starts a run that was granted to a report.
+     *
+     * @param handOver keeps the executor from blocking the caller, as it does if it is full and lets callers run its tasks
+     */
+    void startRefill(JsonMap grant, Executor handOver) {
+        ActiveRun run = new ActiveRun(app, grant);
+        if (table.acceptRefill(run)) {
+            try {
+                handOver.execute(() -> start(run));
+            } catch (RuntimeException | Error e) {
+                notStarted(run, e);
+            }
+        }
+    }
+
     private void start(ActiveRun run) {
         try {
             if (run.timeoutMs() > 0) {
@@ -56,14 +72,19 @@ final class RunClaimer implements RetryLoop.Step {
             }
             JobHandler handler = handlers.get(run.method());
             executor.execute(() -> run.execute(handler));
-        } catch (RuntimeException | Error e) { // the executor refuses, or gets no thread
-            Verdict verdict = outOfMemory;
-            try {
-                verdict = Verdict.failed("the worker could not start the method: " + e);
-                LOG.log(Level.WARNING, "run not started job=" + run.job(), e);
-            } finally {
-                run.stop(verdict);
-            }
+        } catch (RuntimeException | Error e) {
+            notStarted(run, e);
+        }
+    }
+
+    /** An executor refuses the run, or gets no thread. */
+    private void notStarted(ActiveRun run, Throwable cause) {
+        Verdict verdict = outOfMemory;
+        try {
+            verdict = Verdict.failed("the worker could not start the method: " + cause);
+            LOG.log(Level.WARNING, "run not started job=" + run.job(), cause);
+        } finally {
+            run.stop(verdict);
         }
     }
 }

@@ -1,26 +1,32 @@
 package io.dkron.worker;
 
 import io.dkron.client.DkronException;
+import io.dkron.client.JsonMap;
 import io.dkron.worker.internal.WorkerApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/** Reports ends at once and until they are stored, output and progress every second. */
+/** Reports ends at once and until they are stored, and claims runs for their slots. Reports output and progress every second. */
 final class RunReporter implements RetryLoop.Step {
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_OUTPUT = OutputTail.MAX_BYTES;
 
     private final WorkerApi api;
     private final RunTable table;
+    private final Consumer<JsonMap> starter;
     private final boolean capturesLogs;
+    private String token = "";
     private long liveDue = System.nanoTime();
 
     /** The size at which a batch is full, and the most output of one run. Halved while a server or proxy refuses it. */
     private int budget = MAX_OUTPUT;
 
-    RunReporter(WorkerApi api, RunTable table, boolean capturesLogs) {
+    /** @param starter takes the grants of a refill */
+    RunReporter(WorkerApi api, RunTable table, Consumer<JsonMap> starter, boolean capturesLogs) {
+        this.starter = starter;
         this.api = api;
         this.table = table;
         this.capturesLogs = capturesLogs;
@@ -50,7 +56,12 @@ final class RunReporter implements RetryLoop.Step {
         try {
             List<Map<String, Object>> batch = new ArrayList<>();
             ends.subList(0, fill(batch, ends)).forEach(run -> sent.add(run.key()));
-            table.reported(sent, api.report(batch), System.nanoTime() + INTERVAL_NANOS);
+            // After a failure these ends are due again, so the token is repeated until its grants have arrived.
+            JsonMap response = api.report(batch, token, table.reserve(token.isEmpty() ? 0 : sent.size()));
+            response.objects("granted").forEach(starter);
+            token = response.string("next_token").orElse("");
+            table.settleRefill();
+            table.reported(sent, response.strings("done"), System.nanoTime() + INTERVAL_NANOS);
             budget = MAX_OUTPUT;
         } catch (RuntimeException e) {
             table.reported(sent, List.of(), System.nanoTime());

@@ -35,6 +35,7 @@ final class RunTable {
     private final Map<String, Unreported> ended = new LinkedHashMap<>();
     private final Set<String> cancelling = new HashSet<>();
     private String token = "";
+    private int reserved; // slots for the runs that an unanswered report may have claimed
     private boolean draining;
     private boolean expired;
 
@@ -105,36 +106,79 @@ final class RunTable {
     synchronized Claim nextClaim() throws InterruptedException {
         if (claiming.isEmpty()) {
             admitDeferred();
-            while (offered.isEmpty()) {
+            while (offered.isEmpty() || unreserved() <= 0) {
                 wait();
                 admitDeferred();
             }
             token = UUID.randomUUID().toString();
-            offered.stream().limit(MAX_BATCH).forEach(claiming::add);
+            offered.stream().limit(Math.min(MAX_BATCH, unreserved())).forEach(claiming::add);
         }
         offered.removeAll(claiming);
         return new Claim(token, List.copyOf(claiming));
     }
 
-    /** Takes a grant, and returns whether the caller must start it. */
-    synchronized boolean accept(ActiveRun run) {
+    private int unreserved() {
+        return slots - running.size() - reserved;
+    }
+
+    /**
+     * Keeps up to this many slots for a report to fill, and returns how many. While an earlier one is unsettled, it is its
+     * number. A worker with limits of methods takes only offers, since it cannot refuse a grant.
+     */
+    synchronized int reserve(int wanted) {
+        if (reserved == 0 && !draining && limits.isEmpty()) {
+            reserved = Math.max(0, Math.min(wanted, unreserved() - claiming.size() - offered.size()));
+        }
+        return reserved;
+    }
+
+    /** As {@link #accept}, for a grant to a report. */
+    synchronized boolean acceptRefill(ActiveRun run) {
         String id = run.key();
-        if (!claiming.contains(id)) {
+        if (running.containsKey(id) || ended.containsKey(id)) {
             return false;
         }
+        begin(run);
+        offered.remove(id); // an offer that had lapsed
+        return true;
+    }
+
+    /** Frees the reserved slots. */
+    synchronized void settleRefill() {
+        reserved = 0;
+        forgetCancellations();
+        notifyAll();
+    }
+
+    private void forgetCancellations() {
+        if (reserved == 0 && !cancelling.isEmpty()) {
+            cancelling.removeIf(id -> !holds(id));
+        }
+    }
+
+    /** Takes a grant, and returns whether the caller must start it. */
+    synchronized boolean accept(ActiveRun run) {
+        if (!claiming.contains(run.key())) {
+            return false;
+        }
+        begin(run);
+        return true;
+    }
+
+    private void begin(ActiveRun run) {
+        String id = run.key();
         run.ended().thenRun(() -> ended(run));
         running.put(id, run);
         claiming.remove(id);
         if (cancelling.contains(id) || expired) {
             run.stop(expired ? Verdict.SHUTDOWN : Verdict.CANCELLED);
         }
-        return true;
     }
 
     /** Forgets the runs of the claim that were not granted. */
     synchronized void settleClaim() {
-        cancelling.removeAll(claiming);
         claiming.clear();
+        forgetCancellations();
         notifyAll();
     }
 
@@ -158,7 +202,8 @@ final class RunTable {
     }
 
     synchronized void cancel(String id) {
-        if (holds(id) && !cancelling.contains(id)) {
+        // A cancellation can overtake the response that grants its run.
+        if ((holds(id) || reserved > 0) && !cancelling.contains(id)) {
             Optional.ofNullable(running.get(id)).ifPresent(run -> run.stop(Verdict.CANCELLED));
             cancelling.add(id);
         }

@@ -119,6 +119,38 @@ class DkronWorkerTest {
     }
 
     @Test
+    void p34_reportsClaimTheNextRunsAndStartEachOnceThoughResponsesAreLost() {
+        AtomicInteger lost = new AtomicInteger();
+        dkron.fail(
+                (route, body) -> route.equals("reports") && lost.incrementAndGet() % 2 != 0 ? LOSE_RESPONSE : NO_FAULT);
+        dkron.keepForRefills("quick", "3", "4", "5");
+        worker = builder.start(jobs);
+        dkron.offer("1", "quick");
+        await(() -> dkron.requests("reports").size() >= 2); // the response with the first token
+
+        dkron.offer("2", "quick");
+
+        List.of("3", "4", "5").forEach(this::end);
+        worker.close();
+        assertThat(starts).hasValue(5);
+    }
+
+    @Test
+    void aRefillOnAnExecutorThatLetsCallersRunHoldsUpNoReport() {
+        dkron.keepForRefills("slow", "3");
+        worker = builder.executor(Runnable::run).start(jobs);
+        dkron.offer("1", "quick");
+        end("1");
+        dkron.offer("2", "quick");
+        await(() -> starts.get() == 3);
+
+        dkron.offer("4", "quick");
+
+        assertThat(end("4").string("state")).contains("success");
+        assertThat(dkron.end("3")).isEmpty();
+    }
+
+    @Test
     void p34_aRunWithoutAGrantNeverStarts() {
         dkron.claimElsewhere("1");
         dkron.offer("1", "quick");

@@ -16,9 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 
 /** The server's side of the protocol, with faults. It repeats every offer and cancellation, as a real one may. */
@@ -26,8 +28,17 @@ final class FakeDkron implements AutoCloseable {
     /** A fault: the request is carried out, but its response is lost. */
     static final int LOSE_RESPONSE = -1;
 
+    /** A fault: the response of a server from before tasks. */
+    static final int NO_TASKS = -2;
+
     static final int NO_FAULT = 0;
 
+    /** @param call such as {@code PUT billing-remind/order-17} */
+    record TaskCall(String call, String query, String body, String idempotencyKey) {}
+
+    private final List<TaskCall> taskCalls = new CopyOnWriteArrayList<>();
+    private final List<String> taskChanges = new CopyOnWriteArrayList<>();
+    private volatile Function<String, String> taskProblems = call -> "";
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
     private final Map<String, List<JsonMap>> requests = new HashMap<>();
@@ -36,6 +47,9 @@ final class FakeDkron implements AutoCloseable {
     private final Map<String, JsonMap> ends = new HashMap<>();
     private final List<String> cancelled = new ArrayList<>();
     private BiFunction<String, JsonMap, Integer> faults = (route, body) -> NO_FAULT;
+    private final List<JsonMap> backlog = new ArrayList<>();
+    private final Map<String, List<JsonMap>> refilled = new HashMap<>();
+    private boolean refills;
     private boolean registered;
 
     FakeDkron() {
@@ -45,6 +59,7 @@ final class FakeDkron implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         server.createContext("/v1/apps/billing/workers/", this::handle);
+        server.createContext("/v1/jobs/", this::handleTask);
         server.setExecutor(threads);
         server.start();
     }
@@ -74,6 +89,14 @@ final class FakeDkron implements AutoCloseable {
         runs.put(id, JsonMap.parse(grant).with("id", id).with("method", method));
     }
 
+    /** Runs that are never offered, so that only a report can claim them. */
+    synchronized void keepForRefills(String method, String... ids) {
+        refills = true;
+        for (String id : ids) {
+            backlog.add(JsonMap.parse("{}").with("id", id).with("method", method));
+        }
+    }
+
     synchronized void claimElsewhere(String id) {
         tokens.put(id, "another worker's");
     }
@@ -99,6 +122,43 @@ final class FakeDkron implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** @param problems gives a status and a type for a call, such as {@code 429 task-limit}, or empty text */
+    void refuseTasks(Function<String, String> problems) {
+        taskProblems = problems;
+    }
+
+    synchronized boolean isRegistered() {
+        return registered;
+    }
+
+    List<TaskCall> taskCalls() {
+        return taskCalls;
+    }
+
+    /** The calls that were accepted. */
+    List<String> taskChanges() {
+        return taskChanges;
+    }
+
+    private void handleTask(HttpExchange exchange) throws IOException {
+        String call = exchange.getRequestMethod() + " "
+                + exchange.getRequestURI().getPath().replaceFirst("/v1/jobs/(.*)/tasks", "$1");
+        String[] problem = taskProblems.apply(call).split(" ", 2);
+        taskCalls.add(new TaskCall(
+                call,
+                String.valueOf(exchange.getRequestURI().getQuery()),
+                new String(exchange.getRequestBody().readAllBytes(), UTF_8),
+                exchange.getRequestHeaders().getFirst("Idempotency-Key")));
+        boolean accepted = problem.length == 1;
+        if (accepted) {
+            taskChanges.add(call);
+        }
+        byte[] bytes = (accepted ? "{}" : "{\"type\":\"urn:dkron:problem:" + problem[1] + "\"}").getBytes(UTF_8);
+        exchange.sendResponseHeaders(accepted ? 200 : Integer.parseInt(problem[0]), bytes.length);
+        exchange.getResponseBody().write(bytes);
+        exchange.close();
+    }
+
     private void handle(HttpExchange exchange) throws IOException {
         String text = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
         JsonMap body = JsonMap.parse(text.isEmpty() ? "{}" : text);
@@ -110,7 +170,11 @@ final class FakeDkron implements AutoCloseable {
         synchronized (this) {
             requests.computeIfAbsent(route, key -> new ArrayList<>()).add(body);
             status = faults.apply(route, body);
-            if (status > 0) {
+            if (status == NO_TASKS) {
+                status = 400;
+                response =
+                        Map.of("errors", List.of(Map.of("field", "jobs[0].tasks", "message", "is no field of a job")));
+            } else if (status > 0) {
                 response = Map.of("detail", "a fault of the test");
             } else if (route.equals("poll") && !registered) {
                 status = 404;
@@ -131,12 +195,27 @@ final class FakeDkron implements AutoCloseable {
         return switch (route) {
             case "poll" -> Map.of("offers", List.copyOf(runs.values()), "cancel", List.copyOf(cancelled));
             case "claims" -> Map.of("granted", grant(body.string("token").orElseThrow(), body.strings("runs")));
-            case "reports" -> Map.of("done", store(body.objects("reports")));
+            case "reports" -> report(body);
             default -> {
                 registered = route.equals("PUT");
                 yield Map.of();
             }
         };
+    }
+
+    private Map<String, ?> report(JsonMap body) {
+        List<String> done = store(body.objects("reports"));
+        if (!refills || body.string("token").isEmpty()) {
+            return Map.of("done", done);
+        }
+        List<JsonMap> granted = refilled.computeIfAbsent(body.string("token").get(), token -> {
+            List<JsonMap> taken = backlog.subList(
+                    0, (int) Math.min(backlog.size(), body.integer("refill").orElseThrow()));
+            List<JsonMap> copy = List.copyOf(taken);
+            taken.clear();
+            return copy;
+        });
+        return Map.of("done", done, "granted", granted, "next_token", "token-" + refilled.size());
     }
 
     private List<JsonMap> grant(String token, List<String> ids) {

@@ -5,6 +5,8 @@ import org.eclipse.microprofile.config.ConfigProvider;
 
 /** The application's settings and optional libraries. */
 public final class Environment {
+    private static final boolean QUARKUS = hasClass("io.quarkus.arc.Arc");
+
     private Environment() {}
 
     public static Optional<String> setting(String key) {
@@ -13,9 +15,23 @@ public final class Environment {
     }
 
     public static boolean isEnabled() {
-        return ConfigProvider.getConfig()
-                .getOptionalValue("dkron.enabled", Boolean.class)
-                .orElse(true);
+        return flag("dkron.enabled", true);
+    }
+
+    public static boolean runsWorker() {
+        return isEnabled() && !flag("dkron.schedule-only", false);
+    }
+
+    public static boolean hasOutbox() {
+        return isEnabled() && flag("dkron.outbox", false);
+    }
+
+    private static boolean flag(String key, boolean fallback) {
+        return ConfigProvider.getConfig().getOptionalValue(key, Boolean.class).orElse(fallback);
+    }
+
+    public static boolean isQuarkus() {
+        return QUARKUS;
     }
 
     public static boolean hasClass(String name) {

@@ -15,7 +15,7 @@ import jakarta.enterprise.inject.build.compatible.spi.SyntheticBeanCreator;
 import jakarta.enterprise.inject.build.compatible.spi.SyntheticComponents;
 import jakarta.inject.Singleton;
 
-/** Adds the observation of runs if the application has Micrometer, and a client unless it produces its own. */
+/** Adds the beans that need Micrometer or JTA if the application has it, and a client unless it produces its own. */
 public final class OptionalBeans implements BuildCompatibleExtension {
     private volatile boolean hasClient;
 
@@ -23,6 +23,13 @@ public final class OptionalBeans implements BuildCompatibleExtension {
     public void addObservation(ScannedClasses classes) {
         if (Environment.hasClass("io.micrometer.observation.ObservationRegistry")) {
             classes.add(RunObserver.class.getName());
+        }
+    }
+
+    @Discovery
+    public void addTransactions(ScannedClasses classes) {
+        if (Environment.hasClass("jakarta.transaction.TransactionSynchronizationRegistry")) {
+            classes.add(JtaTransactions.class.getName());
         }
     }
 

@@ -54,6 +54,12 @@ final class Application implements AutoCloseable {
         process.destroy();
     }
 
+    /** Sends SIGKILL, and waits for the end. */
+    void kill() {
+        terminated = true;
+        close();
+    }
+
     int awaitEnd() {
         assertThat(process.onExit()).as(this::printed).succeedsWithin(Duration.ofMinutes(3));
         return process.exitValue();

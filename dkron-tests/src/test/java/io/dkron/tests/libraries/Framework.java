@@ -152,6 +152,9 @@ enum Framework {
             pom = pom.replaceFirst("</dependencies>\\s*<build>", dependency + "$0");
         }
         Files.writeString(project.resolve("pom.xml"), pom);
+        if (members.contains("@DkronTask")) {
+            TaskReleases.addDatabase(this, project);
+        }
         String header = isSpring() ? "@org.springframework.stereotype.Component" : CDI_HEADER;
         Files.writeString(project.resolve("src/main/java/com/example/billing/Release.java"), """
                 package com.example.billing;

@@ -7,6 +7,7 @@ import io.dkron.client.DkronClient;
 import io.dkron.client.Execution;
 import io.dkron.client.Job;
 import io.dkron.client.JsonMap;
+import io.dkron.core.testing.Claims;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.LoginServer;
 import java.io.File;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.awaitility.Awaitility;
@@ -130,6 +132,19 @@ class JavaApplicationsIT {
     }
 
     @Test
+    void theManualsTaskRunsWithJacksonAndDefaultSettings() throws Exception {
+        createToken("task");
+        List<String> jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(jar -> jar.matches(".*/(dkron-(worker|client)|com/fasterxml/jackson/core)/.*"))
+                .toList();
+        Files.writeString(folder.resolve("Shop.java"), Manual.javaWith("class Shop"));
+
+        java(jars, "Shop.java");
+
+        assertThat(awaitSuccess("remind", Instant.EPOCH).output()).contains("order 17");
+    }
+
+    @Test
     void theManualsTestRunsWithoutTheServersClasses() throws Exception {
         createToken("tested");
         List<String> jars =
@@ -223,6 +238,39 @@ class JavaApplicationsIT {
         assertThat(admin.job(app + "-local")).isEmpty();
     }
 
+    @WholeRun
+    @ParameterizedTest
+    @EnumSource
+    void aCommittedTaskRunsAndWithTheOutboxSurvivesAKill(Framework framework) throws Exception {
+        createToken("tasks_" + framework.app());
+        framework.build(folder, libraries, Map.of("v1", TaskReleases.members(framework)));
+        try (OutboxDatabase database = new OutboxDatabase()) {
+            settings.putAll(Map.of("INVOICES_SCHEDULE", "-", "DATABASE_URL", database.url(), "ORDER", "direct"));
+            Application direct = start(framework, "v1");
+            assertThat(awaitSuccess("deliver", Instant.EPOCH).output())
+                    .as("the payload, as the application's own mapper writes it")
+                    .isEqualTo(framework == Framework.QUARKUS ? "[{\"Price\":19.90}]" : "[{\"price\":19.90}]");
+            stop(direct);
+
+            String unreachable = "http://127.0.0.1:" + Claims.port();
+            settings.putAll(Map.of("DKRON_OUTBOX", "true", "DKRON_SERVERS", unreachable, "ORDER", "stored"));
+            Application killed = start(framework, "v1");
+            await("the commit")
+                    .until(() -> Files.readString(folder.resolve("placed")).contains("stored"));
+            killed.kill();
+            assertThat(database.rows()).isEqualTo(1);
+
+            settings.putAll(Map.of("DKRON_SERVERS", proxy.url(), "ORDER", ""));
+            Instant restart = Instant.now();
+            Application restarted = start(framework, "v1");
+            awaitSuccess("deliver", restart);
+            stop(restarted);
+            assertThat(database.rows()).isZero();
+        }
+        assertThat(Files.readAllLines(folder.resolve("delivered"))).containsExactly("direct 19.90", "stored 19.90");
+        assertThat(admin.task(app + "-deliver", "direct-rolled-back")).isEmpty();
+    }
+
     private void deployAndRollBack(Framework framework) throws Exception {
         createToken(framework.app());
         framework.build(folder, libraries, Map.of("v1", FIRST, "v2", SECOND));
@@ -241,6 +289,9 @@ class JavaApplicationsIT {
         assertThat(awaitSuccess("probe", Instant.EPOCH).output()).startsWith(framework.probeOutput());
         assertThat(awaitSuccess("mail", Instant.EPOCH).output()).containsOnlyOnce("mailed 3 invoices\n");
         assertThat(admin.job(app + "-reminders-send").isPresent()).as("adopted").isEqualTo(framework.isSpring());
+        if (framework.isSpring()) {
+            assertThat(awaitSuccess("receipt", Instant.EPOCH).output()).contains("thanked C-1001 for 40");
+        }
         assertThatRules("@weekly", 3, "removed");
         first.terminate();
         awaitWorker("v1", worker -> worker.integer("slots").orElseThrow() == 0);

@@ -52,6 +52,10 @@ class JavaWorkerIT extends WorkerCases {
                             JobDeclaration.named("follower").with("parent_job", echo),
                             run -> run.output().print(run.parentResult("echo").get("text")))
                     .add(flaky, Methods::flaky)
+                    .addTask(
+                            "task",
+                            String[].class,
+                            (words, run) -> run.result("seen", run.taskKey().orElseThrow() + " " + words[1]))
                     .add(JobDeclaration.named("gated"), run -> awaitGate(gate))
                     .add(JobDeclaration.named("slow").withTimeout(Duration.ofSeconds(1)), run -> awaitGate(gate));
             DkronWorker.fromEnvironment().start(jobs).closeOnExit();

@@ -86,6 +86,18 @@ abstract class WorkerCases {
     }
 
     @Test
+    void aTaskBringsItsKeyAndPayload() {
+        String task = job("task") + "/tasks/a@b+c=d:1";
+
+        admin.expect(201, "PUT", task, "{'payload':['first','ü']}");
+
+        await("the task's success")
+                .atMost(LONG)
+                .until(() -> admin.get(task).path("state").asText().equals("success"));
+        assertThat(admin.get(task).at("/result/seen").asText()).isEqualTo("a@b+c=d:1 ü");
+    }
+
+    @Test
     void theWorkerEnforcesTheTimeout() {
         run("slow", "");
 

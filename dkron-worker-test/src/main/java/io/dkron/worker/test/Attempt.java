@@ -21,6 +21,11 @@ public final class Attempt {
         return name;
     }
 
+    /** The key of its task; empty for any other run. */
+    public Optional<String> taskKey() {
+        return run.taskKey();
+    }
+
     /** From 1. */
     public int number() {
         return run.attempt();
@@ -54,7 +59,7 @@ public final class Attempt {
 
     @Override
     public String toString() {
-        return name + " at " + scheduledAt() + ", attempt " + number() + ": "
-                + failure.map(Throwable::toString).orElse("success");
+        return name + taskKey().map(key -> " " + key).orElse("") + " at " + scheduledAt() + ", attempt " + number()
+                + ": " + failure.map(Throwable::toString).orElse("success");
     }
 }

@@ -1,5 +1,6 @@
 package io.dkron.worker.test;
 
+import io.dkron.client.TaskRequest;
 import io.dkron.worker.JobRun;
 import io.dkron.worker.internal.PlannedRun;
 import java.io.PrintWriter;
@@ -10,6 +11,7 @@ import java.time.LocalDate;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Keeps what a method reports, within the limits of a real worker. Thread-safe. */
 final class RecordingRun implements JobRun {
@@ -49,6 +51,16 @@ final class RecordingRun implements JobRun {
     @Override
     public LocalDate scheduledDate() {
         return input.scheduledDate();
+    }
+
+    @Override
+    public Optional<String> taskKey() {
+        return input.task().map(TaskRequest::key);
+    }
+
+    @Override
+    public String payloadJson() {
+        return input.task().map(TaskRequest::payloadJson).orElse("null");
     }
 
     @Override

@@ -1,15 +1,19 @@
 package io.dkron.worker.test;
 
+import io.dkron.worker.DkronTasks;
 import io.dkron.worker.JobDeclaration;
 import io.dkron.worker.JobRegistry;
+import io.dkron.worker.internal.LocalTasks;
 import io.dkron.worker.internal.PlannedRun;
 import io.dkron.worker.internal.RunPlanner;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Runs jobs on the test's thread, at the instants at which a server would. Not thread-safe.
@@ -17,12 +21,16 @@ import java.util.Optional;
  * <p>It applies schedule, time zone, start and end, {@code disabled}, retries, default and inherited parameters, and {@linkplain
  * JobDeclaration#parents parents}. Methods and the pauses between attempts take no time on the clock. Other fields, such as
  * calendars, timeouts and {@code needs}, have no effect.
+ *
+ * <p>It also runs the tasks of {@link #tasks}, and of the {@link DkronTasks} that Spring and CDI inject with {@code
+ * dkron.enabled=false}. They run when the clock is advanced, if only by zero.
  */
 public final class TestWorker {
 
     private final JobRegistry registry;
     private final TestClock clock;
     private final RunPlanner planner;
+    private final LocalTasks tasks;
 
     /**
      * @param clock its zone stands for the server's
@@ -33,6 +41,13 @@ public final class TestWorker {
         this.registry = registry;
         this.clock = clock;
         this.planner = new RunPlanner(app, registry.declarations(), clock, 1);
+        this.tasks = new LocalTasks(planner, clock, false);
+        registry.link().runLocally(tasks);
+    }
+
+    /** Schedules, cancels and finds tasks, with the registry's converter. Delays count on the test's clock. */
+    public DkronTasks tasks() {
+        return DkronTasks.offlineBuilder(registry).build();
     }
 
     /** Like {@link #advanceTo}. */
@@ -50,14 +65,28 @@ public final class TestWorker {
             throw new IllegalArgumentException("the clock shows " + clock.instant() + " and cannot go back to " + end);
         }
         List<Attempt> attempts = new ArrayList<>();
-        while (planner.nextDue().filter(due -> !due.isAfter(end)).isPresent()) {
-            clock.set(planner.nextDue().orElseThrow());
-            PlannedRun run = planner.takeDue();
-            execute(run, attempts);
-            planner.ended(run);
+        while (nextDue().filter(due -> !due.isAfter(end)).isPresent()) {
+            // A task that waited for its partition may be overdue.
+            nextDue().filter(clock.instant()::isBefore).ifPresent(clock::set);
+            tasks.startDue().ifPresentOrElse(start -> attempts.add(attemptTask(start)), () -> {
+                PlannedRun run = planner.takeDue();
+                execute(run, attempts);
+                planner.ended(run);
+            });
         }
         clock.set(end);
         return attempts;
+    }
+
+    private Optional<Instant> nextDue() {
+        return Stream.concat(planner.nextDue().stream(), tasks.nextDue().stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    private Attempt attemptTask(LocalTasks.Start start) {
+        Attempt attempt = attempt(start.run().declaration().name(), new RecordingRun(start.run(), start.attempt()));
+        tasks.ended(start.run(), attempt.failure().map(Throwable::toString), attempt.result());
+        return attempt;
     }
 
     /** Like {@link #run(String, Map)}, with the defaults of the parameters. */

@@ -1,6 +1,7 @@
 package io.dkron.worker.internal;
 
 import io.dkron.client.JsonMap;
+import io.dkron.client.Task;
 import io.dkron.core.time.GoDuration;
 import io.dkron.worker.DkronWorker;
 import io.dkron.worker.JobDeclaration;
@@ -9,6 +10,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * Takes the server's part in the protocol for {@code dkron.mode=local}, so that slots, timeouts, interceptors and the shutdown
  * are those of a real worker. It stores nothing.
  */
-public final class LocalScheduler implements WorkerApi {
+public final class LocalScheduler implements WorkerApi, TaskApi {
     private static final System.Logger LOG = System.getLogger(DkronWorker.class.getName());
     private static final Duration MAX_WAIT = Duration.ofSeconds(1); // the clock jumps when a laptop wakes up
     private static final int QUEUE_LIMIT = 100;
@@ -38,6 +40,7 @@ public final class LocalScheduler implements WorkerApi {
             "retries",
             "retry_delay",
             "params",
+            "tasks",
             "displayname",
             "description",
             "links",
@@ -47,9 +50,10 @@ public final class LocalScheduler implements WorkerApi {
     private final List<JobDeclaration> jobs;
     private final Clock clock;
     private final RunPlanner planner;
+    private final LocalTasks tasks;
     private final List<PendingRun> pending = new ArrayList<>();
 
-    /** A run from its admission to the end of its last attempt. */
+    /** A run from its admission to the end of its last attempt; for a task, one attempt. */
     private static final class PendingRun {
         final PlannedRun plan;
         int attempt = 1;
@@ -67,6 +71,10 @@ public final class LocalScheduler implements WorkerApi {
 
         boolean isClaimed() {
             return !token.isEmpty();
+        }
+
+        boolean isTask() {
+            return plan.task().isPresent();
         }
 
         String field(String name) {
@@ -90,6 +98,7 @@ public final class LocalScheduler implements WorkerApi {
         this.clock = clock;
         // Methods use the id as an idempotency key, so it must not repeat after a restart.
         this.planner = new RunPlanner(app, jobs, clock, TimeUnit.MILLISECONDS.toNanos(clock.millis()));
+        this.tasks = new LocalTasks(planner, clock, true);
     }
 
     @Override
@@ -106,6 +115,9 @@ public final class LocalScheduler implements WorkerApi {
             if (!job.pools().isEmpty()) {
                 ignored.add("pools");
             }
+            job.fields().object("tasks").asMap().keySet().stream()
+                    .filter(key -> !key.equals("parallel"))
+                    .forEach(key -> ignored.add("tasks." + key));
             if (!ignored.isEmpty()) {
                 problems.add("local mode ignores " + String.join(", ", ignored) + " of job " + job.name());
             }
@@ -119,6 +131,7 @@ public final class LocalScheduler implements WorkerApi {
         while (planner.nextDue().filter(due -> !due.isAfter(clock.instant())).isPresent()) {
             admit(new PendingRun(planner.takeDue()));
         }
+        startDueTasks(slots);
         List<Map<String, String>> offers = offers(slots);
         List<String> cancel = new ArrayList<>(pending.stream()
                 .filter(run -> run.cancelled)
@@ -128,10 +141,47 @@ public final class LocalScheduler implements WorkerApi {
         if (wait && offers.isEmpty() && cancel.isEmpty()) {
             Instant now = clock.instant();
             Instant limit = now.plus(MAX_WAIT);
-            Instant until = planner.nextDue().filter(limit::isAfter).orElse(limit);
+            Optional<Instant> nextTask = hasRoomForTask(slots) ? tasks.nextDue() : Optional.empty();
+            Instant until = Collections.min(List.of(limit, planner.nextDue().orElse(limit), nextTask.orElse(limit)));
             TimeUnit.MILLISECONDS.timedWait(this, Duration.between(now, until).toMillis());
         }
         return JsonMap.of(Map.of("offers", offers, "cancel", cancel));
+    }
+
+    private void startDueTasks(long slots) {
+        while (hasRoomForTask(slots)) {
+            Optional<LocalTasks.Start> start = tasks.startDue();
+            if (start.isEmpty()) {
+                return;
+            }
+            PendingRun run = new PendingRun(start.get().run());
+            run.attempt = start.get().attempt();
+            pending.add(run);
+        }
+    }
+
+    /** Runs that wait for a retry or for their job's previous run take no slot. */
+    private boolean hasRoomForTask(long slots) {
+        return pending.stream().filter(run -> run.isClaimed() || run.isTask()).count() < slots;
+    }
+
+    @Override
+    public synchronized void apply(TaskChange change) {
+        tasks.apply(change);
+        for (PendingRun run : List.copyOf(pending)) {
+            if (run.isTask() && tasks.isCancelled(run.plan)) {
+                run.cancelled = true;
+                if (!run.isClaimed()) {
+                    end(run, JsonMap.of(Map.of("state", "cancelled")));
+                }
+            }
+        }
+        notifyAll();
+    }
+
+    @Override
+    public Optional<Task> find(String name, String key) {
+        return tasks.find(name, key);
     }
 
     private void admit(PendingRun run) {
@@ -188,7 +238,7 @@ public final class LocalScheduler implements WorkerApi {
     private JsonMap grant(PendingRun run) {
         Map<String, Object> upstream = new HashMap<>();
         run.plan.parentResults().forEach((parent, result) -> upstream.put(app + "-" + parent, result));
-        return JsonMap.of(Map.of(
+        JsonMap grant = JsonMap.of(Map.of(
                 "id", run.id(),
                 "method", run.plan.declaration().name(),
                 "job", run.plan.job(),
@@ -199,6 +249,10 @@ public final class LocalScheduler implements WorkerApi {
                 "timeout_ms", run.duration("timeout").toMillis(),
                 "params", run.plan.params(),
                 "upstream", upstream));
+        return run.plan
+                .task()
+                .map(task -> grant.with("task", Map.of("key", task.key(), "payload", task.payloadJson())))
+                .orElse(grant);
     }
 
     @Override
@@ -220,7 +274,9 @@ public final class LocalScheduler implements WorkerApi {
         String state = report.string("state").orElseThrow();
         LOG.log(
                 Level.INFO,
-                "run ended job=" + run.plan.job() + " attempt=" + run.attempt + " state=" + state
+                "run ended job=" + run.plan.job()
+                        + run.plan.task().map(task -> " task=" + task.key()).orElse("") + " attempt=" + run.attempt
+                        + " state=" + state
                         + report.string("reason")
                                 .map(reason -> " reason=" + reason)
                                 .orElse("")
@@ -228,14 +284,20 @@ public final class LocalScheduler implements WorkerApi {
                         + report.string("output")
                                 .map(text -> "\n" + text.indent(4).stripTrailing())
                                 .orElse(""));
+        Map<String, String> result = new HashMap<>();
+        report.object("result").asMap().forEach((key, value) -> result.put(key, value.toString()));
+        if (run.isTask()) {
+            String error = report.string("error").orElse(state);
+            pending.remove(run);
+            tasks.ended(run.plan, state.equals("success") ? Optional.empty() : Optional.of(error), result);
+            return;
+        }
         if (state.equals("failed") && !run.cancelled && run.plan.retriesAfter(run.attempt)) {
             run.offerAt = clock.instant().plus(run.duration("retry_delay"));
             run.attempt++;
             run.token = "";
             return;
         }
-        Map<String, String> result = new HashMap<>();
-        report.object("result").asMap().forEach((key, value) -> result.put(key, value.toString()));
         planner.ended(run.plan);
         pending.remove(run);
         planner.follow(

@@ -15,8 +15,7 @@ final class OptionalLibraries {
         } catch (ClassNotFoundException absent) {
             return false;
         } catch (LinkageError e) {
-            System.getLogger(DkronWorker.class.getName())
-                    .log(Level.WARNING, "logging library ignored class=" + className, e);
+            System.getLogger(DkronWorker.class.getName()).log(Level.WARNING, "library ignored class=" + className, e);
             return false;
         }
     }

@@ -1,5 +1,6 @@
 package io.dkron.worker.internal;
 
+import io.dkron.client.TaskRequest;
 import io.dkron.worker.JobDeclaration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -12,6 +13,7 @@ import java.util.Optional;
  * @param job its full name
  * @param parentResults by the parents' declared names
  * @param root the first run of the pipeline, unless it is this one
+ * @param task present if it is the run of a task
  */
 public record PlannedRun(
         JobDeclaration declaration,
@@ -21,7 +23,8 @@ public record PlannedRun(
         LocalDate scheduledDate,
         Map<String, String> params,
         Map<String, Map<String, String>> parentResults,
-        Optional<PlannedRun> root) {
+        Optional<PlannedRun> root,
+        Optional<TaskRequest> task) {
     /** Whether the failure of this attempt is followed by another. */
     public boolean retriesAfter(int attempt) {
         return attempt <= declaration.fields().integer("retries").orElse(0);

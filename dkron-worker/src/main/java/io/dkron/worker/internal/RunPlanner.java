@@ -1,6 +1,7 @@
 package io.dkron.worker.internal;
 
 import io.dkron.client.JsonMap;
+import io.dkron.client.TaskRequest;
 import io.dkron.worker.JobDeclaration;
 import java.time.Clock;
 import java.time.Instant;
@@ -63,7 +64,7 @@ public final class RunPlanner {
     /** The run for {@link #nextDue}, which the clock must have reached. Further past instants of its job are skipped. */
     public PlannedRun takeDue() {
         String name = Collections.min(due.keySet(), Comparator.comparing(due::get));
-        PlannedRun run = root(jobs.get(name), due.get(name), Map.of());
+        PlannedRun run = root(jobs.get(name), due.get(name), Map.of(), Optional.empty());
         JobTimes schedule = times.get(name);
         due.compute(
                 name,
@@ -81,14 +82,29 @@ public final class RunPlanner {
 
     /** @throws IllegalArgumentException if the job or one of the parameters is not declared */
     public PlannedRun manual(String name, Map<String, String> params) {
+        return root(declared(name), clock.instant(), params, Optional.empty());
+    }
+
+    /** @throws IllegalArgumentException if one of the parameters is not declared */
+    PlannedRun task(JobDeclaration job, Instant at, TaskRequest request) {
+        Map<String, String> params = new HashMap<>();
+        request.fields().object("params").asMap().forEach((name, value) -> {
+            if (value != null) {
+                params.put(name, value.toString());
+            }
+        });
+        return root(job, at, params, Optional.of(request));
+    }
+
+    JobDeclaration declared(String name) {
         JobDeclaration job = jobs.get(name);
         if (job == null) {
             throw new IllegalArgumentException("no job is named " + name + "; the jobs are " + jobs.keySet());
         }
-        return root(job, clock.instant(), params);
+        return job;
     }
 
-    private PlannedRun root(JobDeclaration job, Instant at, Map<String, String> params) {
+    private PlannedRun root(JobDeclaration job, Instant at, Map<String, String> params, Optional<TaskRequest> task) {
         Map<String, String> values = values(job, params);
         return new PlannedRun(
                 job,
@@ -98,7 +114,8 @@ public final class RunPlanner {
                 times.get(job.name()).dateOf(at),
                 values,
                 Map.of(),
-                Optional.empty());
+                Optional.empty(),
+                task);
     }
 
     /**
@@ -135,7 +152,8 @@ public final class RunPlanner {
                 date,
                 values(job, inherited),
                 arrived.remove(job.name()),
-                Optional.of(root));
+                Optional.of(root),
+                Optional.empty());
     }
 
     private static Map<String, String> values(JobDeclaration job, Map<String, String> given) {

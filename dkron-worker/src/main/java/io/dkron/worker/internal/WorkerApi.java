@@ -16,5 +16,14 @@ public interface WorkerApi {
     /** Returns the runs whose end is stored. */
     List<String> report(List<Map<String, Object>> reports);
 
+    /**
+     * A report that also claims waiting runs. Returns the whole response, which has only {@code done} where that is not offered.
+     *
+     * @param token {@code next_token} of the last response, or empty
+     */
+    default JsonMap report(List<Map<String, Object>> reports, String token, int refill) {
+        return JsonMap.of(Map.of("done", report(reports)));
+    }
+
     void leave();
 }

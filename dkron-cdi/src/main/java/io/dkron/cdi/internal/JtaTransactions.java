@@ -1,0 +1,82 @@
+package io.dkron.cdi.internal;
+
+import io.dkron.worker.TaskTransactions;
+import jakarta.enterprise.inject.Instance;
+import jakarta.inject.Inject;
+import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
+import jakarta.transaction.TransactionSynchronizationRegistry;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
+
+/** Runs actions after the commit of a JTA transaction. It has no scope, so that no container discovers it without JTA. */
+final class JtaTransactions implements TaskTransactions {
+    private static final System.Logger LOG = System.getLogger(JtaTransactions.class.getName());
+    private static final String REGISTRY = "java:comp/TransactionSynchronizationRegistry";
+
+    private final Instance<TransactionSynchronizationRegistry> beans;
+    private volatile Optional<TransactionSynchronizationRegistry> found = Optional.empty();
+
+    @Inject
+    JtaTransactions(Instance<TransactionSynchronizationRegistry> beans) {
+        this.beans = beans;
+    }
+
+    @Override
+    public boolean afterCommit(Runnable action) {
+        Optional<TransactionSynchronizationRegistry> registry = registry();
+        int status = registry.map(TransactionSynchronizationRegistry::getTransactionStatus)
+                .orElse(Status.STATUS_NO_TRANSACTION);
+        return switch (status) {
+            case Status.STATUS_NO_TRANSACTION, Status.STATUS_COMMITTED -> false;
+            case Status.STATUS_MARKED_ROLLBACK -> true;
+            case Status.STATUS_ACTIVE ->
+                pendingIn(registry.orElseThrow()).actions().add(action);
+            default ->
+                throw new IllegalStateException("a task cannot be changed in a transaction that is ending or was rolled"
+                        + " back (status " + status + "); begin a new one");
+        };
+    }
+
+    /** One for each transaction, since JTA calls several synchronizations in any order. */
+    private static PendingActions pendingIn(TransactionSynchronizationRegistry registry) {
+        if (registry.getResource(PendingActions.class) instanceof PendingActions pending) {
+            return pending;
+        }
+        PendingActions pending = new PendingActions(new ConcurrentLinkedQueue<>());
+        registry.registerInterposedSynchronization(pending);
+        registry.putResource(PendingActions.class, pending);
+        return pending;
+    }
+
+    /** Quarkus has it as a bean, and Jakarta EE in JNDI. A failed lookup is repeated, since it depends on the thread. */
+    @SuppressWarnings("BanJNDI") // a constant name
+    private Optional<TransactionSynchronizationRegistry> registry() {
+        if (found.isEmpty()) {
+            try {
+                found = Optional.of(beans.isResolvable() ? beans.get() : InitialContext.doLookup(REGISTRY));
+            } catch (NamingException e) {
+                LOG.log(Level.DEBUG, "tasks are sent at once, since this thread has no " + REGISTRY, e);
+            }
+        }
+        return found;
+    }
+
+    private record PendingActions(Queue<Runnable> actions) implements Synchronization {
+        @Override
+        public void beforeCompletion() {}
+
+        @Override
+        public void afterCompletion(int status) {
+            if (status == Status.STATUS_COMMITTED) {
+                actions.forEach(Runnable::run);
+            } else if (status != Status.STATUS_ROLLEDBACK) {
+                LOG.log(Level.ERROR, "task changes not sent, since their transaction's outcome is unknown: " + actions);
+            }
+        }
+    }
+}

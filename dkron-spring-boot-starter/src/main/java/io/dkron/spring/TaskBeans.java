@@ -1,0 +1,66 @@
+package io.dkron.spring;
+
+import io.dkron.worker.DkronTasks;
+import io.dkron.worker.DkronWorker;
+import io.dkron.worker.JobRegistry;
+import io.dkron.worker.PayloadConverter;
+import io.dkron.worker.internal.LazyConverter;
+import java.util.List;
+import java.util.Optional;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.ClassUtils;
+
+/** Makes the converter and the {@link DkronTasks} from the beans and libraries that the application has. */
+final class TaskBeans {
+    private static final List<String> MAPPERS = List.of(
+            "tools.jackson.databind.json.JsonMapper",
+            "com.fasterxml.jackson.databind.ObjectMapper",
+            "jakarta.json.bind.Jsonb");
+
+    private TaskBeans() {}
+
+    /** Lazy, so that the mapper is not created early, or without need. */
+    static PayloadConverter converter(BeanFactory beans) {
+        return new LazyConverter(() -> beans.getBeanProvider(PayloadConverter.class)
+                .getIfAvailable(() -> MAPPERS.stream()
+                        .filter(TaskBeans::hasClass)
+                        .flatMap(name -> bean(beans, name).stream())
+                        .findFirst()
+                        .map(PayloadConverter::of)
+                        .orElseGet(PayloadConverter::detect)));
+    }
+
+    private static Optional<Object> bean(BeanFactory beans, String className) {
+        Class<?> type = ClassUtils.resolveClassName(className, TaskBeans.class.getClassLoader());
+        return Optional.ofNullable(beans.getBeanProvider(type).getIfAvailable());
+    }
+
+    static DkronTasks tasks(BeanFactory beans, SpringSettings settings, JobRegistry jobs) {
+        DkronTasks.Builder tasks = builder(beans, settings, jobs).converter(converter(beans));
+        if (hasClass("org.springframework.transaction.support.TransactionSynchronizationManager")) {
+            tasks.transactions(new SpringTransactions());
+        }
+        if (settings.isEnabled() && settings.hasOutbox()) {
+            if (!hasClass("org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy")) {
+                throw new IllegalStateException("dkron.outbox needs a database; add spring-boot-starter-jdbc");
+            }
+            tasks.outbox(OutboxDataSource.of(beans, settings.get("dkron.outbox-data-source")));
+        }
+        return tasks.build();
+    }
+
+    private static DkronTasks.Builder builder(BeanFactory beans, SpringSettings settings, JobRegistry jobs) {
+        if (!settings.isEnabled()) {
+            return DkronTasks.offlineBuilder(jobs);
+        }
+        DkronWorker.Builder custom =
+                beans.getBeanProvider(DkronWorker.Builder.class).getIfAvailable();
+        DkronWorker.Builder worker =
+                custom == null ? DkronWorker.fromSettings(settings::get) : custom.localIfSet(settings::get);
+        return settings.runsWorker() ? DkronTasks.builder(worker, jobs) : DkronTasks.builder(worker);
+    }
+
+    private static boolean hasClass(String name) {
+        return ClassUtils.isPresent(name, TaskBeans.class.getClassLoader());
+    }
+}

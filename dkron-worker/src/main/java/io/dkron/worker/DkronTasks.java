@@ -1,0 +1,222 @@
+package io.dkron.worker;
+
+import io.dkron.client.DkronException;
+import io.dkron.client.Task;
+import io.dkron.client.TaskRequest;
+import io.dkron.worker.internal.LazyConverter;
+import io.dkron.worker.internal.TaskApi;
+import io.dkron.worker.internal.TaskChange;
+import io.dkron.worker.internal.WorkerLink;
+import java.sql.Connection;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+
+/**
+ * Schedules, cancels and finds the tasks of an application's jobs. Thread-safe; create one and share it. With Spring and CDI,
+ * inject it. A {@code name} is that of a job without the application's, as in {@link DkronTask#name}.
+ *
+ * <p>Outside a transaction, a change is sent at once and repeated for up to 30 s; then it throws {@link DkronException}. Inside
+ * one, it is sent after the commit, and a failure is logged as an error. With an {@linkplain Builder#outbox outbox}, it is stored
+ * in either case, and sent until a server takes it.
+ *
+ * <p>An invalid name, key or payload throws {@link IllegalArgumentException} at once.
+ */
+public final class DkronTasks implements AutoCloseable {
+    private final PayloadConverter converter;
+    private final TaskSender sender;
+    private final Optional<Outbox> outbox;
+    private final boolean local;
+    private final Consumer<TaskChange> changes;
+
+    private DkronTasks(Builder builder) {
+        Optional<HttpTaskApi> servers = builder.settings.flatMap(DkronWorker.Builder::taskApi);
+        Optional<WorkerLink> link = builder.jobs.map(JobRegistry::link);
+        TaskTransactions transactions = builder.transactions;
+        converter = builder.converter;
+        local = servers.isEmpty();
+        outbox = servers.flatMap(
+                api -> builder.dataSource.map(database -> new Outbox(new OutboxTable(api.app()), database, api)));
+        if (servers.isPresent()) {
+            sender = new TaskSender(() -> Optional.of(servers.get()), link);
+        } else if (builder.settings.isPresent() && link.isPresent()) {
+            sender = new TaskSender(link.get()::local, link);
+        } else {
+            sender = new TaskSender(() -> Optional.of(testWorker(link)), Optional.empty());
+        }
+        changes = change -> submit(change, transactions);
+    }
+
+    private DkronTasks(DkronTasks original, Consumer<TaskChange> changes) {
+        this.converter = original.converter;
+        this.sender = original.sender;
+        this.outbox = original.outbox;
+        this.local = original.local;
+        this.changes = changes;
+    }
+
+    private static TaskApi testWorker(Optional<WorkerLink> link) {
+        return link.flatMap(WorkerLink::local)
+                .orElseThrow(() -> new IllegalStateException("tasks have neither a server nor a local worker, as with"
+                        + " dkron.enabled=false; in a test, create a TestWorker first"));
+    }
+
+    /** For a process that only schedules tasks. It uses the application, servers and token of these settings. */
+    public static Builder builder(DkronWorker.Builder settings) {
+        return new Builder(Optional.of(settings), Optional.empty());
+    }
+
+    /**
+     * For a process that also starts a worker with these settings and jobs. Tasks may be scheduled before that; if their job is
+     * new, they wait in memory until the worker has declared it. In local mode, that worker runs them.
+     */
+    public static Builder builder(DkronWorker.Builder settings, JobRegistry jobs) {
+        return new Builder(Optional.of(settings), Optional.of(jobs));
+    }
+
+    /**
+     * For tests: tasks go to the newest {@code TestWorker} of these jobs. While there is none, each call throws {@link
+     * IllegalStateException}.
+     */
+    public static Builder offlineBuilder(JobRegistry jobs) {
+        return new Builder(Optional.empty(), Optional.of(jobs));
+    }
+
+    /** Schedules a task that is due now. See {@link #schedule(String, TaskRequest, Object)}. */
+    public void schedule(String name, String key, Object payload) {
+        schedule(name, TaskRequest.of(key), payload);
+    }
+
+    /** Schedules a task that is due at that time. See {@link #schedule(String, TaskRequest, Object)}. */
+    public void schedule(String name, String key, Object payload, Instant at) {
+        schedule(name, TaskRequest.of(key).withTime(at), payload);
+    }
+
+    /**
+     * Schedules a task. If its key is known, nothing changes, unless the request {@linkplain TaskRequest#withReplace replaces}.
+     *
+     * @param payload is converted at once, so it may be changed afterwards; {@code null} leaves the request as it is
+     */
+    public void schedule(String name, TaskRequest request, Object payload) {
+        TaskRequest task = payload == null ? request : request.withPayloadJson(toJson(request.key(), payload));
+        changes.accept(TaskChange.schedule(checkedName(name), task));
+    }
+
+    /**
+     * Cancels a task, even one that has yet to arrive, or discards a failed one. A running one is interrupted, but may still
+     * succeed. One that has succeeded stays as it is. For 24 hours, only a request that replaces can schedule the key again.
+     */
+    public void cancel(String name, String key) {
+        changes.accept(TaskChange.cancel(checkedName(name), TaskRequest.of(key).key()));
+    }
+
+    /** The task as Dkron knows it, so without changes that wait for a commit or in the outbox. */
+    public Optional<Task> find(String name, String key) {
+        return sender.find(checkedName(name), TaskRequest.of(key).key());
+    }
+
+    /**
+     * A view that writes changes to the outbox on this connection, for transactions that the caller commits by JDBC. Do not
+     * close the view. In local mode and in tests there is no outbox, and changes apply at once.
+     *
+     * @throws IllegalStateException if tasks go to servers without an outbox
+     */
+    public DkronTasks using(Connection connection) {
+        Objects.requireNonNull(connection, "connection");
+        if (outbox.isEmpty() && !local) {
+            throw new IllegalStateException("tasks can join the transaction of a connection only with an outbox");
+        }
+        return outbox.map(table -> new DkronTasks(this, change -> table.add(change, connection)))
+                .orElse(this);
+    }
+
+    /** Waits up to 5 s for changes that are still to be sent, and stops the outbox's thread. Close the worker first. */
+    @Override
+    public void close() {
+        outbox.ifPresent(Outbox::close);
+        sender.close();
+    }
+
+    private void submit(TaskChange change, TaskTransactions transactions) {
+        sender.checkUsable();
+        if (outbox.isPresent()) {
+            outbox.get().add(change, transactions);
+        } else if (!transactions.afterCommit(new SendAfterCommit(sender, change))) {
+            sender.send(change);
+        }
+    }
+
+    private static String checkedName(String name) {
+        return JobDeclaration.named(name).name();
+    }
+
+    private String toJson(String key, Object payload) {
+        PayloadConverter found = LazyConverter.resolve(converter);
+        try {
+            return found.toJson(payload);
+        } catch (Exception e) {
+            throw new IllegalArgumentException(
+                    "the payload of task " + key + " cannot be converted to JSON: " + e.getMessage(), e);
+        }
+    }
+
+    private record SendAfterCommit(TaskSender sender, TaskChange change) implements Runnable {
+        /** An exception would make the caller believe that the transaction had failed. */
+        @Override
+        public void run() {
+            TaskSender.logFailure(change, () -> sender.send(change));
+        }
+
+        @Override
+        public String toString() {
+            return change.toString();
+        }
+    }
+
+    /** Not thread-safe. */
+    public static final class Builder {
+        private final Optional<DkronWorker.Builder> settings;
+        private final Optional<JobRegistry> jobs;
+        private PayloadConverter converter;
+        private TaskTransactions transactions = action -> false;
+        private Optional<DataSource> dataSource = Optional.empty();
+
+        private Builder(Optional<DkronWorker.Builder> settings, Optional<JobRegistry> jobs) {
+            this.settings = settings;
+            this.jobs = jobs;
+            this.converter =
+                    jobs.map(JobRegistry::converter).orElseGet(() -> new LazyConverter(PayloadConverter::detect));
+        }
+
+        /** By default that of the jobs, or else the {@linkplain PayloadConverter#detect detected} one. */
+        public Builder converter(PayloadConverter payloads) {
+            converter = Objects.requireNonNull(payloads, "payloads");
+            return this;
+        }
+
+        /** Lets changes wait for the commit of their thread's transaction. */
+        public Builder transactions(TaskTransactions manager) {
+            transactions = Objects.requireNonNull(manager, "manager");
+            return this;
+        }
+
+        /**
+         * Stores changes in the table {@code dkron_outbox}, from which a thread sends them. Local mode and tests ignore it.
+         *
+         * @param database inside one of the {@link #transactions}, its connections must take part in it
+         */
+        public Builder outbox(DataSource database) {
+            dataSource = Optional.of(database);
+            return this;
+        }
+
+        /** Connects nowhere, but starts the outbox's thread. */
+        public DkronTasks build() {
+            DkronTasks tasks = new DkronTasks(this);
+            tasks.outbox.ifPresent(Outbox::start);
+            return tasks;
+        }
+    }
+}

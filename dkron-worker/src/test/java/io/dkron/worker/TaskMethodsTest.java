@@ -1,0 +1,137 @@
+package io.dkron.worker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dkron.client.JsonMap;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
+
+class TaskMethodsTest {
+    @AutoClose
+    private final FakeDkron dkron = new FakeDkron();
+
+    record Item(String name, BigDecimal price) {}
+
+    static class Shop {
+        final List<Object> received = new CopyOnWriteArrayList<>();
+
+        @DkronTask(parallel = 3, rate = "5/s", retries = 2, fields = "{\"tasks\": {\"limit\": 9}}")
+        void shipItems(List<Item> items, JobRun run) {
+            received.add(run.taskKey().orElseThrow());
+            received.add(items);
+        }
+
+        @DkronTask
+        void count(int number) {
+            received.add(number);
+        }
+    }
+
+    private DkronWorker start(JobRegistry jobs) {
+        return DkronWorker.builder("billing", dkron.url()).start(jobs);
+    }
+
+    private JsonMap run(String key, String method, String payload) {
+        dkron.offer(
+                key,
+                method,
+                JsonMap.of(Map.of("task", Map.of("key", key, "payload", payload)))
+                        .toString());
+        return dkron.awaitEnd(key);
+    }
+
+    static Stream<Object> mappers() {
+        return Stream.of(new ObjectMapper(), new JsonMapper());
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void aPayloadArrivesAsTheDeclaredType(Object mapper) throws Exception {
+        Shop shop = new Shop();
+        List<Item> items = List.of(new Item("tea", new BigDecimal("19.90")));
+        PayloadConverter converter = PayloadConverter.of(mapper);
+        String json = converter.toJson(items);
+
+        try (DkronWorker unused = start(new JobRegistry(converter).addAnnotated(shop))) {
+            run("order-17", "ship-items", json);
+            run("empty", "ship-items", "null");
+        }
+
+        assertThat(json).isEqualTo("[{\"name\":\"tea\",\"price\":19.90}]");
+        assertThat(shop.received).containsExactly("order-17", items, "empty", null);
+    }
+
+    @Test
+    void aRunWithoutAFittingPayloadFailsAndSaysWhy() {
+        Shop shop = new Shop();
+        try (DkronWorker unused = start(new JobRegistry().addAnnotated(shop))) {
+            dkron.offer("by-hand", "count");
+
+            assertThat(run("a", "ship-items", "17").string("error").orElseThrow())
+                    .contains("the payload of task a cannot be converted to java.util.List<");
+            assertThat(run("b", "count", "null").string("error").orElseThrow()).endsWith("int: the task has none");
+            assertThat(dkron.awaitEnd("by-hand").string("error").orElseThrow()).contains("runs only for tasks");
+        }
+        assertThat(shop.received).isEmpty();
+    }
+
+    @Test
+    void onlyAWorkerWithATaskMethodAnnouncesTasks() {
+        start(new JobRegistry().add("plain", "@daily", run -> {})).close();
+        start(new JobRegistry().addAnnotated(new Shop())).close();
+
+        List<JsonMap> registrations = dkron.requests("PUT");
+        JsonMap last = registrations.get(registrations.size() - 1);
+        assertThat(registrations.get(0).toString()).doesNotContain("\"tasks\"");
+        assertThat(last.isTrue("tasks")).isTrue();
+        assertThat(last.objects("jobs"))
+                .containsExactly(JsonMap.parse("{\"name\": \"count\", \"tasks\": {}}"), JsonMap.parse("""
+                        {"name": "ship-items", "retries": 2, "tasks": {"parallel": 3, "rate": "5/s", "limit": 9}}"""));
+    }
+
+    @Test
+    void aServerWithoutTasksFailsTheStart() {
+        dkron.fail((route, body) -> FakeDkron.NO_TASKS);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> start(new JobRegistry().addAnnotated(new Shop())))
+                .withMessageContaining("upgrade Dkron");
+    }
+
+    static Stream<Arguments> invalid() {
+        return Stream.of(
+                Arguments.of("both in that order", new Object() {
+                    @DkronTask
+                    public void swapped(JobRun run, String payload) {}
+                }),
+                Arguments.of("without type variables", new Object() {
+                    @DkronTask
+                    public <T> void generic(List<T> payload) {}
+                }),
+                Arguments.of("must not have @DkronJob too", new Object() {
+                    @DkronJob
+                    @DkronTask
+                    public void both() {}
+                }));
+    }
+
+    @ParameterizedTest
+    @MethodSource("invalid")
+    void aMethodThatCannotBeATaskIsRefused(String problem, Object bean) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new JobRegistry().addAnnotated(bean))
+                .withMessageContainingAll("@DkronTask", problem);
+    }
+}

@@ -1,0 +1,30 @@
+package com.example.billing;
+
+import io.dkron.worker.DkronJob;
+import io.dkron.worker.DkronTask;
+import io.dkron.worker.DkronTasks;
+import io.dkron.worker.JobRun;
+import java.time.Instant;
+import org.springframework.stereotype.Component;
+
+/** Five seconds after each batch of invoices, a task sends a receipt. */
+@Component
+class Receipts {
+    record Receipt(String customer, int amount) {}
+
+    private final DkronTasks tasks;
+
+    Receipts(DkronTasks tasks) {
+        this.tasks = tasks;
+    }
+
+    @DkronJob(after = "invoices")
+    void collect(JobRun run) {
+        tasks.schedule("receipt", "C-1001:" + run.id(), new Receipt("C-1001", 40), Instant.now().plusSeconds(5));
+    }
+
+    @DkronTask(retries = 2)
+    void receipt(Receipt receipt, JobRun run) {
+        run.output().println("thanked " + receipt.customer() + " for " + receipt.amount());
+    }
+}
