@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-    chosen, definitionOf, differences, environmentRows, environmentText, headerRows, headerText, joinTag, mapFrom, masked, merged, numberOf, partTag,
+    chosen, definitionOf, differences, environmentRows, environmentText, headerRows, headerText, joinTag, mapFrom, merged, numberOf, partTag,
     placeOf, readText, rowFaults, sameJob, textOf, utcField, utcTime, warningsIn, withoutSecrets,
 } from '../../main/webapp/assets/js/definition.js';
+import { masked } from '../../main/webapp/assets/js/installed.js';
 import { useSampleJobFields } from './support.js';
 
 useSampleJobFields();

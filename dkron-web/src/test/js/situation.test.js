@@ -20,13 +20,13 @@ test('last night is the last time that the clocks showed the usual time', () => 
     assert.equal(lastTimeOfDay(usual, Date.parse('2026-03-29T23:30+02:00'), BERLIN), Date.parse('2026-03-29T23:00+02:00'));
 });
 
-test('a failed instant is listed until a backfill with the same settings has run it again', () => {
-    const at = '2026-03-01T23:30:00Z'; // on 2 March in Berlin
-    const first = { job: 'a', state: 'finished', from: '2026-03-02', to: '2026-03-02', only: 'all', chain: false, params: {}, failed: [at] };
-    const left = (change) => stillFailed(first, [{ ...first, only: 'failed', ...change }], BERLIN).length;
-    assert.deepEqual([{}, { from: at, to: at }].map(left), [0, 0]);
-    for (const change of [{ job: 'b' }, { state: 'stopped' }, { only: 'missed' }, { params: { rows: '1' } }, { from: '2026-03-01', to: '2026-03-01' }]) {
-        assert.equal(left(change), 1, JSON.stringify(change));
+test('a failed instant is listed once, until it is made up', () => {
+    const [a, b] = ['2026-03-01T23:30:00Z', '2026-03-02T23:30:00Z'];
+    const first = { job: 'a', chain: false, params: {}, failed: [a, b], made_up: [] };
+    assert.deepEqual(stillFailed({ ...first, made_up: [a] }, []), [b]);
+    assert.deepEqual(stillFailed(first, [{ ...first, failed: [b] }]), [a]);
+    for (const change of [{ job: 'b' }, { chain: true }, { params: { rows: '1' } }]) {
+        assert.deepEqual(stillFailed(first, [{ ...first, ...change }]), [a, b], JSON.stringify(change));
     }
 });
 

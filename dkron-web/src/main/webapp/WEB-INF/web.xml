@@ -10,6 +10,11 @@
         <param-name>org.apache.myfaces.FLASH_SCOPE_DISABLED</param-name>
         <param-value>true</param-value>
     </context-param>
+    <!-- No library brings a faces-config.xml, and the search for one reads every jar on the class path. -->
+    <context-param>
+        <param-name>org.apache.myfaces.INITIALIZE_SKIP_JAR_FACES_CONFIG_SCAN</param-name>
+        <param-value>true</param-value>
+    </context-param>
     <servlet>
         <servlet-name>faces</servlet-name>
         <servlet-class>jakarta.faces.webapp.FacesServlet</servlet-class>

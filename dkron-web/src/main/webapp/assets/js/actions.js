@@ -109,11 +109,11 @@ async function endRun(action, name, url, button) {
 }
 
 /** Cancels a job's executions after a confirmation, which offers to cancel its queued runs and backfills too. */
-export async function cancelRuns(name, { running, queued, backfills }, button) {
+export async function cancelRuns(name, { running, queued, backfills, situation }, button) {
     const offer = queued > 0 && backfills > 0 ? sayCount('cancel.both', backfills, sayCount('cancel.queued', queued))
         : sayCount(backfills > 0 ? 'cancel.backfills' : 'cancel.queued', queued + backfills);
     const box = el('input', { type: 'checkbox', prop: { checked: queued + backfills > 0 && !running } });
-    const effect = [el('p', {}, about('cancel.all.effect', name)),
+    const effect = [el('p', {}, about('cancel.all.effect', name)), situation?.tasks ? el('p', {}, say('cancel.all.tasks')) : null,
         queued + backfills > 0 ? el('label', { class: 'choice' }, box, el('span', {}, offer)) : null];
     if (!(await confirmAction({ title: say('cancel.all.title'), effect, go: say('cancel.all.go') }))) {
         return;

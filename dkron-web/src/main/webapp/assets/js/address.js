@@ -4,7 +4,7 @@ import { unprefixed } from './prefix.js';
 
 export const PAGE_SIZE = 50;
 export const STATUSES = ['success', 'failed', 'partially_failed', 'not_reached', 'missed', 'skipped', 'running', 'retrying', 'queued', 'waiting',
-    'suspended', 'quarantined', 'cancelled', 'expired', 'retired', 'untriggered'];
+    'suspended', 'quarantined', 'cancelled', 'expired', 'retired', 'excluded', 'backfilled', 'untriggered'];
 export const SORTS = ['name', 'schedule', 'status', 'next', 'owner'];
 
 const part = encodeURIComponent;
@@ -15,6 +15,20 @@ const part = encodeURIComponent;
  */
 export function jobPage(name, group) {
     return `/ui/jobs/${part(name)}${name === 'new' ? '/' : ''}${group ? `?group=${part(group)}` : ''}`;
+}
+
+/**
+ * The tab of a job's tasks.
+ * @param {string} name
+ * @param {{state?: string, cursor?: string, task?: string}} [place]
+ */
+export function tasksPage(name, place = {}) {
+    return `${jobPage(name)}?${new URLSearchParams([['tab', 'tasks'], ...Object.entries(place).filter(([, value]) => value)])}`;
+}
+
+/** Where to look into an alert. @param {{job: string, kind: string}} alert */
+export function alertPage({ job, kind }) {
+    return kind.startsWith('tasks_') ? tasksPage(job) : jobPage(job);
 }
 
 /** The form of an existing job. */
@@ -30,6 +44,14 @@ export function newPage(copy) {
 /** The page of one execution. */
 export function runPage(name, id) {
     return `/ui/jobs/${part(name)}/runs/${part(id)}`;
+}
+
+/**
+ * The page of a pipeline. Without a run, it shows the newest one of the job's pipeline.
+ * @param {{job?: string|null, run?: string|null, step?: string|null}} place
+ */
+export function pipelinePage(place) {
+    return `/ui/pipelines?${new URLSearchParams(Object.entries(place).flatMap(([name, value]) => (value ? [[name, value]] : [])))}`;
 }
 
 /** The API's address of a job, with further path segments. */
@@ -104,7 +126,7 @@ export function listApi(state, size = PAGE_SIZE) {
     const query = new URLSearchParams();
     query.set('_start', (state.page - 1) * size);
     query.set('_end', state.page * size);
-    query.set('_sort', state.sort);
+    query.set('_sort', { status: 'situation', next: 'next_run' }[state.sort] ?? state.sort);
     query.set('_order', state.down ? 'DESC' : 'ASC');
     for (const key of ['q', 'status', 'disabled', 'owner']) {
         if (state[key]) {

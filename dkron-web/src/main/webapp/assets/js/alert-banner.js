@@ -1,6 +1,6 @@
 // A line above the pages with the newest alert that nobody has acknowledged, and the dialog that acknowledges alerts.
 
-import { jobPage, readPath } from './address.js';
+import { alertPage, readPath } from './address.js';
 import { request } from './api.js';
 import { summarize } from './banners.js';
 import { bdi, el, setChildren } from './dom.js';
@@ -59,7 +59,7 @@ function draw() {
     node.hidden = total === 0;
     node.classList.toggle('is-seen', !first);
     setChildren(node, JSON.stringify([first, total]), () => el('p', { class: 'alert-line' }, !first ? all(sayCount('alerts.seen', total)) : [
-        el('span', {}, el('a', { href: jobPage(first.job) }, bdi(first.job)), ' ', bdi(first.text)),
+        el('span', {}, el('a', { href: alertPage(first) }, bdi(first.job)), ' ', bdi(first.text)),
         total > 1 ? all(sayCount('alerts.more', total - 1)) : null,
         first.may_acknowledge && !isSeen(first) ? el('button', { type: 'button', class: 'button small', on: { click: () => acknowledge(first) } }, say('alerts.acknowledge')) : null,
     ]));

@@ -1,6 +1,6 @@
 // The page of alerts: those that nobody has acknowledged, the other open ones, then the history.
 
-import { jobPage } from './address.js';
+import { alertPage } from './address.js';
 import { acknowledge, isSeen } from './alert-banner.js';
 import { request } from './api.js';
 import { needsLeader } from './cluster.js';
@@ -30,7 +30,7 @@ import { say, sayCount } from './words.js';
 
 /** @type {State[]} */
 const STATES = ['unacknowledged', 'acknowledged', 'closed'];
-const KINDS = ['start_within', 'done_by', 'longest', 'unusual', 'suspend_after', 'quarantine'];
+const KINDS = ['start_within', 'done_by', 'longest', 'unusual', 'suspend_after', 'quarantine', 'tasks_held', 'tasks_late'];
 const COLUMNS = ['state', 'name', 'what', 'opened', 'response', 'actions'];
 const RELOAD_INTERVAL = 1000;
 
@@ -156,7 +156,7 @@ class AlertsPage extends ListPage {
         /** @type {Record<string, unknown>} */
         const cells = {
             state: chip(alert),
-            name: [el('a', { class: 'name', href: jobPage(alert.job) }, bdi(alert.job)), alert.owner ? bdi(alert.owner, { class: 'below' }) : null],
+            name: [el('a', { class: 'name', href: alertPage(alert) }, bdi(alert.job)), alert.owner ? bdi(alert.owner, { class: 'below' }) : null],
             what: [el('span', { class: 'strong' }, KINDS.includes(alert.kind) ? say(`alerts.kind.${alert.kind}`) : alert.kind), bdi(alert.text, { class: 'below' })],
             opened: [timeNode(opened), ' ', closed === null ? el('span', { class: 'below', 'data-since': opened }) : el('span', { class: 'below' }, say('alerts.lasted', wholeSpan(closed - opened)))],
             response: response(alert),

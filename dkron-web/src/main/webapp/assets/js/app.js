@@ -14,7 +14,7 @@ if (page === 'login') {
     startShell();
     import(`./suspension-banner.js`).then((banner) => banner.startSuspensions()); // backticks: not preloaded, so the page comes first
     if (page !== 'alerts' && page !== 'overview') { // these list the alerts themselves
-        (await import('./alert-banner.js')).startAlerts();
+        (await import(`./alert-banner.js`)).startAlerts();
     }
     if (document.querySelector('.page')) {
         await import(`./${page}.js`);

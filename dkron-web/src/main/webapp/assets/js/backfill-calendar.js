@@ -1,15 +1,14 @@
 // The instants of a backfill as a calendar, beside those of the selected day, or else the failed ones.
 
-import { runPage } from './address.js';
+import { pipelinePage, runPage } from './address.js';
 import { monthTable } from './calendar-grid.js';
-import { pipelinePage } from './chain-links.js';
 import { bdi, el } from './dom.js';
 import { keepFocus } from './focus.js';
 import { chip, lookOf, statusIcon, statusWord } from './status.js';
 import { clock, dateWords } from './time.js';
 import { number, say, sayCount } from './words.js';
 
-/** @typedef {{at: string, state: string, execution?: string, chain_run?: string}} Instant */
+/** @typedef {{at: string, state: string, execution?: string, chain_run?: string, resumable?: boolean}} Instant */
 
 const WORST_FIRST = ['failed', 'running', 'waiting', 'not_run', 'made_up', 'success'];
 const MAX_MONTHS = 12; // beyond that, one year at a time

@@ -61,7 +61,7 @@ export function causeNode(job, id, { reason: kind = '' }) {
     const node = el('span', { class: 'cause' });
     readCause(job, id).then(({ reason, line }) => {
         const shown = (/** @type {string} */ text, /** @type {string} */ look) => (text ? bdi(cut(text, MAX_LINE), { class: look, title: plain(cut(text, MAX_LINE)) }) : '');
-        node.append(shown(limitWords({ reason: kind }) || reason || kind, 'cause-reason'), ' ', shown(line, 'cause-line mono'));
+        node.append(shown(limitWords({ reason: kind }) || reason || kind, 'cause-reason'), ' ', shown(line === reason ? '' : line, 'cause-line mono'));
     });
     return node;
 }

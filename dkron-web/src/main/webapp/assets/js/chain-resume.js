@@ -9,7 +9,7 @@ import { bdi, el } from './dom.js';
 import { formDialog } from './form-dialog.js';
 import { roleRefusal } from './job-permissions.js';
 import { note } from './news.js';
-import { isBroken } from './pipeline-model.js';
+import { isBroken, withStepStates } from './pipeline-model.js';
 import { say, sayCount } from './words.js';
 
 /** @typedef {import('./pipeline-model.js').ChainRun} ChainRun */
@@ -28,7 +28,7 @@ export function nullIfDeleted(failure) {
 
 /** Resolves to null if it no longer exists. @param {string} id @param {AbortSignal} [signal] */
 export function findChainRun(id, signal) {
-    return get(chainRunApi(id), { signal }).catch(nullIfDeleted);
+    return get(chainRunApi(id), { signal }).then(withStepStates, nullIfDeleted);
 }
 
 /** Its executions and inputs, or null. @param {string} id @param {string} job @param {AbortSignal} signal */
@@ -62,24 +62,19 @@ export function repeatStep(id, job, button, resumed) {
             note('failed', el('p', {}, about('run.failed', job)), el('p', { class: 'muted' }, say(run ? 'chain.again.running' : 'chain.again.gone')));
             return;
         }
-        formDialog(el('span', {}, about('chain.again.title', job)), [el('p', {}, say('chain.again.effect'))], say('action.runAgain'),
+        formDialog(el('span', {}, about('chain.again.title', job)), [el('p', {}, say('chain.again.effect')),
+            run.repeated ? el('p', { class: 'strong' }, say('chain.repeated')) : null], say('action.runAgain'),
             () => resume(id, job).then(resumed));
     });
 }
 
-/** As on the server, a resume goes back to a common root only if it has no other job to start. @param {ChainRun} run @param {() => void} resumed */
-export function confirmResume({ id, jobs }, resumed) {
-    const broken = jobs.filter(isBroken);
-    formDialog(say('chain.resume.title'), [el('p', {}, say(broken.length > 0 ? 'chain.resume.effect' : 'chain.resume.atRoot')),
-        el('ul', {}, broken.slice(0, MAX_NAMED).map(({ name }) => el('li', {}, bdi(name, { class: 'mono' }))),
-            broken.length > MAX_NAMED ? el('li', { class: 'muted' }, sayCount('names.more', broken.length - MAX_NAMED)) : null),
+/** @param {ChainRun} run @param {() => void} resumed */
+export function confirmResume({ id, jobs, restarts = [] }, resumed) {
+    const atRoot = !jobs.some((step) => restarts.includes(step.name) && isBroken(step));
+    formDialog(say('chain.resume.title'), [el('p', {}, say(atRoot ? 'chain.resume.atRoot' : 'chain.resume.effect')),
+        el('ul', {}, restarts.slice(0, MAX_NAMED).map((name) => el('li', {}, bdi(name, { class: 'mono' }))),
+            restarts.length > MAX_NAMED ? el('li', { class: 'muted' }, sayCount('names.more', restarts.length - MAX_NAMED)) : null),
     ], say('chain.resume'), () => resume(id).then(resumed));
-}
-
-/** Whether a resume would start a job for this caller. @param {ChainRun} run */
-export async function mayResume({ state, jobs }) {
-    const left = state === 'running' || state === 'success' ? [] : jobs.filter((step) => isBroken(step) || step.reason === 'not-in-chain-run');
-    return (await Promise.all(left.map(({ name }) => mayRun(name)))).includes(true);
 }
 
 /** A grant can select jobs by metadata, which a chain run does not show. @param {string} name */

@@ -2,11 +2,13 @@
 
 import { jobPage } from './address.js';
 import { needsOf } from './chain-model.js';
-import { definitionOf, isMap, masked, overlapOf, textOf } from './definition.js';
+import { definitionOf, isMap, overlapOf, textOf } from './definition.js';
 import { bdi, el, longText, timeNode } from './dom.js';
 import { keyLabel, sayOr } from './editor-layout.js';
 import { exportJob } from './export.js';
+import { LONGEST, code, fact, pairs, parentLinks } from './facts.js';
 import { icon } from './icons.js';
+import { masked } from './installed.js';
 import { jobFields, shownFields } from './job-fields.js';
 import { note } from './news.js';
 import { instant } from './time.js';
@@ -14,8 +16,6 @@ import { say, sayCount } from './words.js';
 
 /** @typedef {Record<string, any>} Job */
 /** @typedef {{description?: string, misfire_grace?: string}} Schedule */
-
-const LONGEST = 2000;
 
 /**
  * Formats of the table of fields that are not shown as their type would be.
@@ -39,26 +39,6 @@ async function copyJob(job) {
     } catch (refused) { // not allowed, or not available without TLS
         note('failed', el('p', {}, say('definition.noClipboard')), el('p', { class: 'muted' }, bdi(/** @type {Error} */ (refused).message)));
     }
-}
-
-/**
- * A row of a list of facts.
- * @param {unknown} words
- * @param {unknown[]} value
- */
-export function fact(words, ...value) {
-    return el('div', {}, el('dt', {}, words), el('dd', {}, value));
-}
-
-/** Keys and values; long ones are cut. @param {object|null} [map] */
-export function pairs(map) {
-    return Object.entries(map ?? {}).map(([key, value]) =>
-        el('span', { class: 'pair mono' }, bdi(key), '=', longText(String(value), 300, say('showAll'))));
-}
-
-/** A command or another text of several lines. @param {unknown} text */
-export function code(text) {
-    return el('pre', { tabindex: '0' }, longText(String(text), LONGEST, say('showAll')));
 }
 
 /**
@@ -172,10 +152,4 @@ function parameter([name, { description, values, ...keys }]) {
 /** Isolates the text direction of each line, so that none reorders the next. @param {string} text */
 function bdiLines(text) {
     return text.trimEnd().split('\n').flatMap((line, i) => [i ? '\n' : '', bdi(line)]);
-}
-
-/** Links to the parents of a job, each with its condition unless that is success. @param {{parent_job?: string, needs?: unknown, join?: string}} job */
-export function parentLinks(job) {
-    return needsOf(job).map(({ job: name, on = 'success' }, i) => [i === 0 ? null : job.join === 'any' ? ` ${say('chain.or')} ` : ', ',
-        el('a', { href: jobPage(name) }, bdi(name)), on === 'success' ? null : [' (', bdi(on), ')']]);
 }

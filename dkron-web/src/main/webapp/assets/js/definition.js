@@ -1,5 +1,6 @@
 // Job definitions as in the API: defaults, differences, and the fields that contain lists as text.
 
+import { SECRET_BY_NAME } from './installed.js';
 import { jobField, jobFields } from './job-fields.js';
 
 const ALWAYS = ['name', 'schedule', 'executor'];
@@ -213,9 +214,6 @@ export function headerText(rows) {
     return full.length === 0 ? '' : JSON.stringify(full.map(([key, value]) => `${key}: ${value}`));
 }
 
-/** Names of settings that probably hold a secret. The two exceptions hold only names of secrets. */
-export const SECRET_BY_NAME = /^(?!env_secrets$|registry_secret$).*(?:pass|secret|token|credential|apikey|api_key|authorization)/is;
-
 /**
  * The job without secrets, to be stored in the browser. Removes settings that are declared secret or have a name that
  * suggests it.
@@ -226,14 +224,6 @@ export function withoutSecrets(job, secretKeys) {
     const processors = Object.entries(mapOf(job.processors)).map(([name, config]) => [name, open(name, config)]);
     return definitionOf({ ...job, executor_config: open(job.executor, job.executor_config), processors: Object.fromEntries(processors),
         metadata: Object.fromEntries(Object.entries(mapOf(job.metadata)).filter(([key]) => !SECRET_BY_NAME.test(key))) });
-}
-
-/** The job as it is shown: dots stand for the settings that are secret, as in the editor. */
-export function masked(job, secretKeys) {
-    const shown = (owner, config) => (isMap(config) ? Object.fromEntries(Object.entries(config).map(([key, value]) =>
-        [key, value !== '' && (SECRET_BY_NAME.test(key) || secretKeys(owner, key)) ? '\u2022'.repeat(8) : value])) : config);
-    return { ...job, executor_config: shown(job.executor, job.executor_config),
-        processors: isMap(job.processors) ? Object.fromEntries(Object.entries(job.processors).map(([name, config]) => [name, shown(name, config)])) : job.processors };
 }
 
 /** The place that shows the faults of a field: its own, or that of its nearest parent; null if there is none. */

@@ -3,7 +3,7 @@
 import { icon } from './icons.js';
 import { prefixed } from './prefix.js';
 import { runs } from './text.js';
-import { everyZone, stamp } from './time.js';
+import { everyZone, instantWords, stamp } from './time.js';
 
 /**
  * Creates an element. Attributes: `class`, `on` (event → listener), `prop` (DOM properties), `href` and `action` (get the
@@ -57,6 +57,11 @@ export function foldButton(look, words) {
 /** A time in the viewer's zone; other zones on hover. */
 export function timeNode(at, jobZone, attributes = {}) {
     return el('time', { datetime: new Date(at).toISOString(), title: everyZone(at, jobZone), ...attributes }, stamp(at, Date.now()));
+}
+
+/** The instant that a run works for. @param {number} at @param {string} [jobZone] */
+export function instantNode(at, jobZone) {
+    return el('time', { datetime: new Date(at).toISOString(), title: everyZone(at, jobZone) }, instantWords(at, Date.now(), jobZone));
 }
 
 /** Sets the text only if it changed, to avoid needless repaints and announcements by screen readers. */

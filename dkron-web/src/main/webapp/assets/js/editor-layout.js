@@ -1,6 +1,7 @@
 // Decides from the table of job fields which control a field gets, and how a folded section is summarized.
 
-import { SECRET_BY_NAME, isMap, mapOf } from './definition.js';
+import { isMap, mapOf } from './definition.js';
+import { SECRET_BY_NAME } from './installed.js';
 import { jobField } from './job-fields.js';
 import { say } from './words.js';
 

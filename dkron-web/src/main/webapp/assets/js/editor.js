@@ -13,15 +13,12 @@ import { askConflict, askLeave } from './editor-conflict.js';
 import { Draft } from './editor-draft.js';
 import { Form, unfold } from './editor-form.js';
 import { covers, editGrants, grantFaults, limitsText, prefilled } from './editor-grants.js';
-import { exportJob } from './export.js';
 import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
 import { loadJobFields } from './job-fields.js';
 import { announce, note } from './news.js';
 import { Page } from './page.js';
 import { navigate, prefixed } from './prefix.js';
-import { confirmRun } from './run-confirmation.js';
-import { runForm } from './run-form.js';
 import { plain } from './text.js';
 import { clock, viewerZone } from './time.js';
 import { say, sayCount } from './words.js';
@@ -156,7 +153,7 @@ class Editor extends Page {
         this.textFault = el('p', { class: 'fault', id: 'json-fault', role: 'status' });
         this.json = el('section', { class: 'panel editor-json', hidden: true, 'aria-labelledby': 'g-json' },
             el('div', { class: 'panel-head' }, el('h2', { id: 'g-json' }, el('label', { for: 'job-json' }, say('editor.json'))), el('span', { class: 'grow' }),
-                el('button', { type: 'button', class: 'button small', on: { click: () => this.#readable() && exportJob(this.draft.job) } }, icon('download'), say('action.export'))),
+                el('button', { type: 'button', class: 'button small', on: { click: async () => this.#readable() && (await import(`./export.js`)).exportJob(this.draft.job) } }, icon('download'), say('action.export'))),
             el('p', { class: 'help', id: 'json-help' }, say('editor.json.help')), this.text, this.textFault);
         this.state = el('p', { class: 'editor-state', id: 'editor-state', role: 'status' });
         this.limits = el('p', { class: 'editor-limits muted' });
@@ -322,6 +319,7 @@ class Editor extends Page {
 
     /** A stored job may be running already, so that is asked first. One with parameters asks later, in #run. */
     async #saveAndRun() {
+        const { confirmRun } = await import(`./run-confirmation.js`); // backticks: not preloaded
         if (this.etag === null || this.draft.job.params || this.#forbidden() || (await confirmRun([{ ...this.draft.job, name: this.name }]))) {
             await this.#save(true);
         }
@@ -429,6 +427,7 @@ class Editor extends Page {
         if (job.params) {
             this.#afterSave();
             this.#busy(false);
+            const [{ confirmRun }, { runForm }] = await Promise.all([import(`./run-confirmation.js`), import(`./run-form.js`)]);
             const started = await confirmRun([job], 0, runForm(job.params, {}, start));
             if (!started) {
                 note('done', about('editor.savedOnly', this.name));

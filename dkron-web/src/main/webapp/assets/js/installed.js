@@ -2,6 +2,9 @@
 
 import { ApiError, request } from './api.js';
 
+/** Names of settings that probably hold a secret. The two exceptions hold only names of secrets. */
+export const SECRET_BY_NAME = /^(?!env_secrets$|registry_secret$).*(?:pass|secret|token|credential|apikey|api_key|authorization)/is;
+
 /**
  * The installed executors or processors. Servers of older versions do not tell; then settings are rows of keys and
  * values.
@@ -21,4 +24,13 @@ export async function installed(url, signal) {
 export function secretKeysOf(offers) {
     const secrets = new Map(offers.map(({ name, keys }) => [name, new Set(keys.filter(({ secret }) => secret).map((key) => key.name))]));
     return (owner, key) => secrets.get(owner)?.has(key) ?? false;
+}
+
+/** The job as it is shown: dots stand for the settings that are secret, as in the editor. */
+export function masked(job, secretKeys) {
+    const isObject = (value) => typeof value === 'object' && value !== null;
+    const shown = (owner, config) => (isObject(config) ? Object.fromEntries(Object.entries(config).map(([key, value]) =>
+        [key, value !== '' && (SECRET_BY_NAME.test(key) || secretKeys(owner, key)) ? '\u2022'.repeat(8) : value])) : config);
+    return { ...job, executor_config: shown(job.executor, job.executor_config),
+        processors: isObject(job.processors) ? Object.fromEntries(Object.entries(job.processors).map(([name, config]) => [name, shown(name, config)])) : job.processors };
 }

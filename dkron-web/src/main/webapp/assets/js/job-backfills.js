@@ -4,18 +4,18 @@ import { about, doing } from './actions.js';
 import { jobApi, jobPage } from './address.js';
 import { get, request } from './api.js';
 import { backfillCalendar } from './backfill-calendar.js';
-import { resumeLink } from './chain-links.js';
 import { nullIfDeleted } from './chain-resume.js';
 import { needsLeader } from './cluster.js';
 import { confirmAction } from './dialog.js';
-import { bdi, el, timeNode } from './dom.js';
+import { bdi, el, instantNode, timeNode } from './dom.js';
 import { formDialog } from './form-dialog.js';
 import { roleRefusal } from './job-permissions.js';
 import { note } from './news.js';
 import { parameterFields } from './run-form.js';
+import { resumeLink } from './situation.js';
 import { lookOf, statusIcon, waitWords } from './status.js';
 import { cut } from './text.js';
-import { knownZone, stamp } from './time.js';
+import { knownZone } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 /**
@@ -35,6 +35,7 @@ import { number, say, sayCount } from './words.js';
  * @property {number} total
  * @property {number} succeeded
  * @property {string[]} failed
+ * @property {string[]} [made_up] those of them that a later backfill has run
  */
 /** @typedef {{name: string, timezone?: string, dependent_jobs?: string[], params?: Record<string, import('./run-form.js').Parameter>}} Job */
 /** @typedef {Backfill & {instants: import('./backfill-calendar.js').Instant[], zone: string}} Opened the backfill whose calendar is shown */
@@ -47,14 +48,15 @@ const MAX_PARAMETER = 60;
 const LOOKS = { running: 'running', stopping: 'waiting', stopped: 'cancelled', finished: 'success' };
 
 /**
- * The newest backfills, with the instants of the one that the address names, or else of the first.
+ * The newest backfills, with the instants of the one that the address names, or else of the newest that runs or has failures left.
  * @param {string} name of the job
  * @param {AbortSignal} signal
  * @returns {Promise<{backfills: Backfill[], opened: Opened|null}>}
  */
 export async function read(name, signal) {
     const backfills = await get(`${jobApi(name, 'backfills')}?_end=${SHOWN}`, { signal });
-    const id = new URLSearchParams(location.search).get('backfill') || backfills[0]?.id;
+    const open = backfills.find((/** @type {Backfill} */ each) => each.state === 'running' || each.failed.length > (each.made_up?.length ?? 0));
+    const id = new URLSearchParams(location.search).get('backfill') || (open ?? backfills[0])?.id;
     return { backfills, opened: id ? await readOpened(name, id, signal).catch(nullIfDeleted) : null };
 }
 
@@ -85,7 +87,7 @@ export function view(job, { backfills, opened }, changed) {
 /** @param {Job} job @param {Opened} backfill @param {() => void} changed */
 function calendar(job, backfill, changed) {
     const zoned = { ...job, timezone: backfill.zone };
-    return backfillCalendar(job.name, backfill, ({ at, chain_run: run }) => !roleRefusal('run', job) && el('span', { class: 'names' }, run && resumeLink(run),
+    return backfillCalendar(job.name, backfill, ({ at, chain_run: run, resumable }) => !roleRefusal('run', job) && el('span', { class: 'names' }, run && resumable && resumeLink(run),
         button(job, say('backfills.retry'), async (pressed) => {
             history.replaceState(null, '', `?backfill=${encodeURIComponent(backfill.id)}`); // or the calendar would turn to the retry
             await repeatFailed(zoned, { ...backfill, from: at, to: at }, pressed);
@@ -111,8 +113,9 @@ function button(job, words, click) {
  */
 function row(job, backfill, opened, changed) {
     const { state, total, succeeded, failed } = backfill;
-    const look = state === 'finished' && failed.length > 0 ? 'partially_failed' : LOOKS[state] ?? '';
-    const bound = (/** @type {string} */ text) => (text.includes('T') ? instantNode(job, text) : bdi(text));
+    const madeUp = backfill.made_up?.length ?? 0;
+    const look = state === 'finished' && failed.length > madeUp ? 'partially_failed' : LOOKS[state] ?? '';
+    const bound = (/** @type {string} */ text) => (text.includes('T') ? instantNode(Date.parse(text), job.timezone) : bdi(text));
     const options = [backfill.only && say(`backfills.only.${backfill.only}`), backfill.chain && say('backfills.chain'),
         ...Object.entries(backfill.params).map((pair) => cut(pair.join('='), MAX_PARAMETER))].filter(Boolean).join(', ');
     return el('tr', { class: opened ? 'picked' : null },
@@ -120,17 +123,12 @@ function row(job, backfill, opened, changed) {
             bound(backfill.from), backfill.to === backfill.from ? null : [' \u2013 ', bound(backfill.to)]), el('div', { class: 'muted' }, bdi(options))),
         el('td', {}, el('span', { class: `chip is-${lookOf(look)}` }, statusIcon(look), state in LOOKS ? say(`backfills.${state}`) : bdi(state)),
             el('div', { class: 'muted' }, bdi(backfill.waits_for?.length ? say('backfills.waits', waitWords(backfill.waits_for)) : backfill.reason ?? ''))),
-        el('td', {}, el('progress', { max: Math.max(1, total), value: total === 0 ? 1 : succeeded + failed.length, 'aria-label': say('backfills.column.progress') }), ' ',
+        el('td', {}, el('progress', { max: Math.max(1, total), value: total === 0 ? 1 : succeeded + madeUp, 'aria-label': say('backfills.column.progress') }), ' ',
             say('backfills.counts', number(succeeded), number(total)),
-            failed.length === 0 ? null : el('div', { class: 'muted' }, sayCount('backfills.failed', failed.length))),
+            failed.length === 0 ? null : el('div', { class: 'muted' }, sayCount('backfills.failed', failed.length), madeUp > 0 ? `, ${say('backfills.madeUp', number(madeUp))}` : null)),
         el('td', {}, timeNode(Date.parse(backfill.created_at)), ' ', bdi(backfill.created_by, { class: 'muted' })),
         el('td', {}, state === 'running' ? button(job, say('backfills.stop'), (pressed) => stop(job, backfill, pressed).then(changed)) : null, ' ',
-            failed.length > 0 ? button(job, say('backfills.repeat'), (pressed) => repeatFailed(job, backfill, pressed).then(changed)) : null));
-}
-
-/** In the job's zone, as in the calendar. @param {Job} job @param {string} at */
-function instantNode({ timezone }, at) {
-    return timezone && knownZone(timezone) ? bdi(`${stamp(Date.parse(at), Date.now(), timezone)} ${timezone}`) : timeNode(Date.parse(at));
+            failed.length > madeUp ? button(job, say('backfills.repeat'), (pressed) => repeatFailed(job, backfill, pressed).then(changed)) : null));
 }
 
 /**
@@ -138,7 +136,7 @@ function instantNode({ timezone }, at) {
  * @param {string[]} times
  */
 function instants(job, times) {
-    return [times.slice(0, FAILURES_SHOWN).map((at, i) => [i === 0 ? '' : ', ', instantNode(job, at)]), times.length > FAILURES_SHOWN ? ', \u2026' : null];
+    return [times.slice(0, FAILURES_SHOWN).map((at, i) => [i === 0 ? '' : ', ', instantNode(Date.parse(at), job.timezone)]), times.length > FAILURES_SHOWN ? ', \u2026' : null];
 }
 
 /**

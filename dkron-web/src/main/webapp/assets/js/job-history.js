@@ -1,27 +1,61 @@
 // The rows of a job's history.
 
-import { runPage } from './address.js';
-import { bdi, el, timeNode } from './dom.js';
-import { roleRefusal } from './job-permissions.js';
+import { runPage, tasksPage } from './address.js';
+import { ApiError, get } from './api.js';
+import { bdi, el, instantNode, timeNode } from './dom.js';
 import { endedLate, waitsForWorker } from './patch.js';
-import { resumeLinks } from './situation.js';
+import { resumeLink } from './situation.js';
 import { chip, waitWords } from './status.js';
 import { instant, span } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 /**
  * @typedef {{id: string, state: string, node_name: string, attempt: number, trigger: string, started_at: string, finished_at: string,
- *     worker: string|undefined, details?: Record<string, string>, at?: string, backfill?: string, chain_run?: string}} Execution
- * @typedef {{group: string, status: string, members: Execution[], startedAt: number, finishedAt: number|null, resume?: HTMLElement[]}} Group
+ *     worker: string|undefined, details?: Record<string, string>, at?: string, backfill?: string, chain_run?: string, task?: string}} Execution
+ * @typedef {{group: string, status: string, members: Execution[], startedAt: number, finishedAt: number|null, resume?: HTMLElement|null}} Group
  * @typedef {{trigger: string, queued_at: string, due_at: string, at?: string, backfill?: string, waits_for: string[]}} QueuedRun
  * @typedef {object} View
  * @property {{name: string, timezone: string}} job
+ * @property {string[]} resumable the groups that offer to resume their chain run
  * @property {string|null} pointed the group that the address names
  * @property {string|undefined} picked the execution whose output is shown
  * @property {(execution: Execution) => void} pick
  */
 
 const SAME_INSTANT = 60 * 1000; // a run that starts this near to its instant needs no note of it
+const RESUMABLE_INTERVAL = 5000; // the server reads many chain runs for that
+
+/** The job's failed steps whose chain runs the server offers to resume. No event tells of that. */
+export class ResumableSteps {
+    /** @type {string[]} */
+    groups = [];
+    #next = 0;
+
+    /**
+     * @param {string} job
+     * @param {Execution[]} executions
+     * @returns {Promise<boolean>} whether it has read them
+     */
+    async refresh(job, executions) {
+        if (Date.now() < this.#next || document.hidden || !executions.some(({ state, chain_run: run }) => run && ['failed', 'lost'].includes(state))) {
+            return false;
+        }
+        this.#next = Infinity;
+        try {
+            /** @type {{resumable: boolean, group?: string}[]} */
+            const steps = await get(`/v1/chain-steps?state=failed&job=${encodeURIComponent(job)}`);
+            this.groups = steps.filter((step) => step.resumable).map((step) => String(step.group));
+            return true;
+        } catch (failure) {
+            if (!(failure instanceof ApiError)) {
+                throw failure;
+            }
+            return false; // the last answer stays until the next try
+        } finally {
+            this.#next = Date.now() + RESUMABLE_INTERVAL;
+        }
+    }
+}
 
 /**
  * @param {QueuedRun[]} runs the first ones of the job in the queue
@@ -43,17 +77,13 @@ export function queuedRows(runs, total, { name, timezone }) {
 }
 
 /**
- * A failed step offers to resume its chain run, unless the job has run again in that.
  * @param {Group[]} shown
- * @param {Group[]} all newest first
  * @param {View} view
  */
-export function historyRows(shown, all, view) {
+export function historyRows(shown, view) {
     return shown.flatMap((group) => {
         const id = group.members[0].chain_run;
-        const resumable = ['failed', 'partially_failed'].includes(group.status) && !roleRefusal('run', view.job)
-            && all.find(({ members }) => members[0].chain_run === id) === group;
-        return groupRows({ ...group, resume: resumeLinks(view.job.name, [{ chain_run: id, resumable }]) }, view);
+        return groupRows({ ...group, resume: id && view.resumable.includes(group.group) ? resumeLink(id, view.job.name) : null }, view);
     });
 }
 
@@ -98,7 +128,7 @@ function executionRow(execution, group, view) {
         } },
     }, timeNode(started, view.job.timezone));
     return el('tr', { class: `${picked ? 'picked' : ''} ${pointed ? 'pointed' : ''} ${within ? 'within' : ''}` },
-        el('td', {}, when, within ? null : instantNote(group, view.job.timezone)),
+        el('td', {}, when, execution.task ? taskNote(view.job.name, execution.task) : !within && instantNote(group, view.job.timezone)),
         el('td', {}, chip(execution.state), within ? null : group.resume, waitsForWorker(execution) ? el('div', { class: 'muted' }, say('job.unclaimed')) : null,
             endedLate(execution) ? el('div', { class: 'muted', title: say('run.late') }, say('job.endedLate')) : null),
         el('td', {}, took), el('td', {}, bdi(execution.node_name)),
@@ -114,11 +144,16 @@ function executionRow(execution, group, view) {
 function instantNote({ members: [first], startedAt }, zone) {
     const at = instant(first.at ?? first.scheduled_at);
     return at !== null && (first.backfill || Math.abs(startedAt - at) >= SAME_INSTANT)
-        ? el('span', { class: 'muted below' }, say('job.worksFor'), ' ', timeNode(at, zone)) : null;
+        ? el('span', { class: 'muted below' }, say('job.worksFor'), ' ', instantNode(at, zone)) : null;
+}
+
+/** @param {string} job @param {string} task its key */
+function taskNote(job, task) {
+    return el('span', { class: 'below' }, el('a', { href: tasksPage(job, { task }), title: say('tasks.show', task) }, bdi(task, { class: 'mono' })));
 }
 
 /** @param {string} trigger */
 function triggerWord(trigger) {
-    const known = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook'];
+    const known = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook', 'task'];
     return known.includes(trigger) ? say(`trigger.${trigger}`) : bdi(trigger ?? '');
 }

@@ -1,9 +1,7 @@
 // The panel with a job's schedule and its upcoming runs.
 
-import { jobApi } from './address.js';
-import { get } from './api.js';
-import { parentLinks } from './definition-view.js';
 import { bdi, el, timeNode } from './dom.js';
+import { parentLinks } from './facts.js';
 import { icon } from './icons.js';
 import { dateWords, instant, knownZone, stamp, viewerZone } from './time.js';
 import { say } from './words.js';
@@ -13,20 +11,17 @@ import { say } from './words.js';
  * @typedef {{description?: string, next?: {utc: string, note?: string, moved_from?: string}[]}} Schedule
  */
 
-const UPCOMING = 10;
+export const UPCOMING = 10;
 
 /**
  * The job's schedule with the runs that will really start: its own list ignores suspensions and jitter.
- * @param {string} name
- * @param {AbortSignal} signal
- * @returns {Promise<Schedule>}
+ * @param {Schedule} schedule
+ * @param {{upcoming?: string[], reasons: {state: string}[]}} [situation] missing from an older server
+ * @returns {Schedule}
  */
-export async function readSchedule(name, signal) {
-    /** @type {[Schedule, {upcoming: string[], reasons: {state: string}[]}|null]} */
-    const [schedule, situation] = await Promise.all([get(`${jobApi(name, 'schedule')}?count=${UPCOMING}`, { signal }),
-        get(`${jobApi(name, 'explain')}?upcoming=${UPCOMING}`, { signal }).catch((failure) => (failure.status === 404 ? null : Promise.reject(failure)))]); // 404: an older server
+export function effectiveSchedule(schedule, situation) {
     const notes = situation?.reasons.some(({ state }) => state === 'suspended') ? [] : schedule.next;
-    return situation ? { ...schedule, next: situation.upcoming.map((utc, i) => ({ ...notes?.[i], utc })) } : schedule;
+    return situation?.upcoming ? { ...schedule, next: situation.upcoming.map((utc, i) => ({ ...notes?.[i], utc })) } : schedule;
 }
 
 /**

@@ -1,9 +1,9 @@
 // The head of a job's page: what the job is doing and why, what one can do, and when it runs next.
 
-import { jobPage } from './address.js';
+import { jobPage, tasksPage } from './address.js';
 import { agoNode } from './counting.js';
 import { bdi, el, foldButton, setChildren } from './dom.js';
-import { reasonLinks } from './situation.js';
+import { lastRunTime, reasonLinks } from './situation.js';
 import { lookOf, statusIcon } from './status.js';
 import { endButton, findSuspension } from './suspension-banner.js';
 import { everyZone, instant } from './time.js';
@@ -26,17 +26,18 @@ export class SituationPanel {
     }
 
     /** @param {import('./situation.js').Situation} situation */
-    show({ state, reasons, last_run: last, next_message: next, next_retry: retry, timezone }) {
+    show({ state, reasons, last_run: last, next_message: next, next_retry: retry, timezone, tasks }) {
         const suspensions = reasons.map((reason) => findSuspension(reason.suspension));
         const retryAt = instant(retry);
         this.node.className = `situation is-${lookOf(state)}`;
         this.#details.hidden = reasons.length < 2 && !reasons[0]?.advice;
         setChildren(this.#reasons, JSON.stringify([reasons, suspensions]), () => reasons.map((reason, i) =>
             reasonItem(this.#job, reason, i === 0 ? 'situation-message' : null, endButton(suspensions[i]))));
-        setChildren(this.#times, JSON.stringify([last, next, retry]), () => [
+        setChildren(this.#times, JSON.stringify([last, next, retry, tasks?.message]), () => [
             retryAt === null ? [] : el('span', {}, say('situation.retry'), ' ', el('span', { 'data-until': retryAt, title: everyZone(retryAt, timezone) })),
+            tasks ? el('a', { href: tasksPage(this.#job) }, bdi(tasks.message)) : [],
             next ? bdi(next) : [],
-            last ? el('a', { href: jobPage(this.#job, last.group) }, say('situation.last'), ' ', agoNode(instant(last.at), timezone)) : [],
+            last ? el('a', { href: jobPage(this.#job, last.group) }, say('situation.last'), ' ', agoNode(lastRunTime(last), timezone)) : [],
         ]);
     }
 }

@@ -2,24 +2,20 @@
 
 import { may } from './account.js';
 import { actionButton, cancelRuns, deleteJob, runJob, toggleJob } from './actions.js';
-import { editPage, jobApi, jobPage, newPage, readPath, runPage } from './address.js';
+import { editPage, jobApi, jobPage, newPage, pipelinePage, readPath, runPage } from './address.js';
 import { ApiError, get, request } from './api.js';
 import { Cells } from './cells.js';
-import { pipelinePage } from './chain-links.js';
 import { setRefusal } from './cluster.js';
 import { agoNode, countIn } from './counting.js';
-import { masked } from './definition.js';
-import { code, definitionView, fact, pairs, parentLinks } from './definition-view.js';
 import { bdi, el, foldButton, setChildren, setText, timeNode } from './dom.js';
 import { DurationChart, statusSeries, summary } from './duration-chart.js';
-import { exportJob } from './export.js';
+import { code, fact, pairs, parentLinks } from './facts.js';
 import { icon } from './icons.js';
-import { installed, secretKeysOf } from './installed.js';
+import { installed, masked, secretKeysOf } from './installed.js';
 import { aboutNodes, metadataLinks } from './job-about.js';
-import { loadJobFields } from './job-fields.js';
-import { historyRows, queuedRows } from './job-history.js';
+import { ResumableSteps, historyRows, queuedRows } from './job-history.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
-import { readSchedule, scheduleNodes } from './job-schedule.js';
+import { UPCOMING, effectiveSchedule, scheduleNodes } from './job-schedule.js';
 import { SituationPanel } from './job-situation.js';
 import { bind } from './keys.js';
 import { LogView } from './log-view.js';
@@ -29,7 +25,7 @@ import { applyExecution, applyJob, groups, needsReload, putExecution, unfinished
 import { navigate, prefixed } from './prefix.js';
 import { RANGE_NAMES, goSpan, inRange, readRange } from './scale.js';
 import { situationOf } from './situation.js';
-import { chip, lookOf, setChip, statusIcon, statusWord, waitWords } from './status.js';
+import { chip, lookOf, setChip, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
 import { TimeLine } from './time-line.js';
@@ -40,14 +36,15 @@ const HISTORY = 200;
 const MISSED = 20;
 const QUEUED = 3;
 const REVISIONS = 50;
-const TABS = ['history', 'definition', 'changes', 'chain', 'backfills', 'deliveries'];
-const LOADED_TABS = ['backfills', 'deliveries']; // each has a module job-NAME.js with read() and view()
+const TABS = ['history', 'tasks', 'definition', 'changes', 'chain', 'backfills', 'deliveries'];
+const LOADED_TABS = ['tasks', 'backfills', 'deliveries']; // each has a module job-NAME.js with read(), and view() or update()
 const PENDING_INTERVAL = 3000;
 const SHORTEST_LINE = 60 * 1000; // minimum length of the time line
 
 class Job extends Page {
     #known = new Map();
     #log = null;
+    #resumable = new ResumableSteps();
     #nextPoll = 0;
     #picked = null; // the execution whose output is shown
     #pinned = false; // selected by the user; otherwise the newest is shown
@@ -85,7 +82,7 @@ class Job extends Page {
         history.pushState(null, '', prefixed(this.#address(changed)));
         this.#readAddress();
         this.#draw();
-        if (['changes', ...LOADED_TABS].includes(changed.tab)) {
+        if (['definition', 'changes', ...LOADED_TABS].includes(changed.tab)) {
             this.reload();
         }
     }
@@ -94,13 +91,13 @@ class Job extends Page {
         const [job, executions, schedule, missed, revisions, isSecret, loadedTab, pending] = await Promise.all([
             get(jobApi(this.name), { signal }),
             get(`${jobApi(this.name, 'executions')}?_end=${HISTORY}&output_size_limit=0`, { signal }),
-            readSchedule(this.name, signal),
+            get(`${jobApi(this.name, 'schedule')}?count=${UPCOMING}`, { signal }),
             get(`${jobApi(this.name, 'missed')}?_end=${MISSED}`, { signal }),
             this.tab === 'changes' ? this.#readRevisions(signal) : this.revisions ?? null,
             this.isSecret ?? Promise.all(['/v1/executors', '/v1/processors'].map((url) => installed(url, signal))).then((offers) => secretKeysOf(offers.flat())),
             LOADED_TABS.includes(this.tab) ? this.#readTab(this.tab, signal) : null,
             this.#readPending(signal),
-            loadJobFields(signal),
+            this.tab === 'definition' ? this.#loadDefinitionView(signal) : null,
         ]);
         return { job, executions, schedule, missed, revisions, isSecret, loadedTab, pending };
     }
@@ -110,12 +107,9 @@ class Job extends Page {
         const job = encodeURIComponent(this.name);
         this.#nextPoll = Infinity;
         try {
-            const [situation, { data: queue, response }, backfills] = await Promise.all([get(jobApi(this.name, 'explain'), { signal }),
+            const [situation, { data: queue, response }, backfills] = await Promise.all([get(`${jobApi(this.name, 'explain')}?upcoming=${UPCOMING}`, { signal }),
                 request(`/v1/queue?job=${job}&_end=${QUEUED}`, { signal }), get(`/v1/backfills?job=${job}&state=running`, { signal })]);
-            return {
-                situation, queue, queued: Number(response.headers.get('X-Total-Count')),
-                backfills: backfills.length, backfillWaitsFor: backfills.find((each) => each.waits_for?.length)?.waits_for,
-            };
+            return { situation, queue, queued: Number(response.headers.get('X-Total-Count')), backfills: backfills.length };
         } catch (failure) {
             if (!(failure instanceof ApiError)) {
                 throw failure;
@@ -137,10 +131,20 @@ class Job extends Page {
     }
 
     async #readTab(tab, signal) {
-        const { read, view } = await import(`./job-${tab}.js`);
+        const { read, view, update } = await import(`./job-${tab}.js`);
         const rows = await read(this.name, signal);
         this.reloadSoon(3000); // no event tells of them
-        return { tab, rows, view };
+        return { tab, rows, view, update };
+    }
+
+    async #loadDefinitionView(signal) {
+        const [{ definitionView }] = await Promise.all([import(`./definition-view.js`), loadJobFields(signal)]); // backticks: not preloaded
+        this.definitionView = definitionView;
+    }
+
+    async #export() {
+        const [{ exportJob }] = await Promise.all([import(`./export.js`), loadJobFields()]);
+        exportJob(this.job);
     }
 
     async #readRevisions(signal) {
@@ -166,6 +170,7 @@ class Job extends Page {
                 if (now >= this.#nextPoll) {
                     this.#pollPending();
                 }
+                this.#resumable.refresh(this.name, this.executions).then((changed) => changed && this.#drawHistory());
             });
             document.addEventListener('dk-suspensions', () => this.#drawPending());
             const at = instant(new URLSearchParams(location.search).get('at'));
@@ -234,7 +239,7 @@ class Job extends Page {
         });
         this.cancelButton = actionButton('stop', say('action.cancelRuns'), (button) => cancelRuns(this.name, { ...this.pending, running: this.#isRunning() }, button)
             .then(() => this.#pollPending()));
-        const save = el('button', { type: 'button', class: 'button', on: { click: () => exportJob(this.job) } }, icon('download'), el('span', {}, say('action.export')));
+        const save = el('button', { type: 'button', class: 'button', on: { click: () => this.#export() } }, icon('download'), el('span', {}, say('action.export')));
         this.deleteButton = actionButton('trash', say('action.delete'), async (button) => {
             if (await deleteJob(this.name, button)) {
                 navigate('/ui/jobs');
@@ -257,9 +262,8 @@ class Job extends Page {
             ...Object.fromEntries(LOADED_TABS.map((tab) => [tab, el('section', { class: 'panel', 'aria-labelledby': `h-${tab}` })])),
         };
         this.about = el('div', { class: 'job-about' });
-        this.waiting = el('div', { class: 'job-waiting' });
         this.situationPanel = new SituationPanel(this.name, () => this.#askAbout(null));
-        this.body.append(this.situationPanel.node, this.about, this.waiting, this.tabs, ...Object.values(this.panes));
+        this.body.append(this.situationPanel.node, this.about, this.tabs, ...Object.values(this.panes));
     }
 
     #buildHistory() {
@@ -319,8 +323,8 @@ class Job extends Page {
         this.#drawPending();
         this.#drawTabs();
         this.cells.show(job.recent ?? []);
-        const next = this.#situation().next_message;
-        setChildren(this.planned, JSON.stringify([job.schedule, job.parent_job, job.needs, job.join, job.disabled, this.schedule, next]), () => scheduleNodes(job, this.schedule, next));
+        const [next, schedule] = [this.#situation().next_message, this.#schedule()];
+        setChildren(this.planned, JSON.stringify([job.schedule, job.parent_job, job.needs, job.join, job.disabled, schedule, next]), () => scheduleNodes(job, schedule, next));
         setChildren(this.facts, JSON.stringify({ ...job, recent: 0, next: 0, status: 0 }), () => this.#summary());
         this.#drawMissed();
         this.#drawHistory();
@@ -332,14 +336,15 @@ class Job extends Page {
         return this.pending.situation ?? situationOf(this.job);
     }
 
+    #schedule() {
+        return effectiveSchedule(this.schedule, this.pending.situation);
+    }
+
     #drawPending() {
-        const { backfillWaitsFor } = this.pending;
         const situation = this.#situation();
         setChip(this.chip, situation.state);
         this.off.hidden = !this.job.disabled || situation.state === 'disabled';
         this.situationPanel.show(situation);
-        setChildren(this.waiting, String(backfillWaitsFor), () => (backfillWaitsFor ? el('p', { class: 'banner' },
-            bdi(say('job.backfillWaits', waitWords(backfillWaitsFor))), el('a', { href: `${jobPage(this.name)}?tab=backfills` }, say('job.backfillWaits.show'))) : []));
     }
 
     async #askAbout(at) {
@@ -364,7 +369,8 @@ class Job extends Page {
 
     #drawTabs() {
         const { job } = this;
-        const offered = { chain: Boolean(job.parent_job || job.needs || job.dependent_jobs?.length), backfills: canBackfill(job), deliveries: Boolean(job.hook) };
+        const offered = { chain: Boolean(job.parent_job || job.needs || job.dependent_jobs?.length), backfills: canBackfill(job), deliveries: Boolean(job.hook),
+            tasks: Boolean(job.tasks || this.#situation().tasks) };
         const tabs = TABS.filter((tab) => tab === this.tab || offered[tab] !== false);
         setChildren(this.tabs, `${tabs} ${this.#address({})}`, () => tabs.map((tab) => el('a', {
             href: tab === 'chain' ? pipelinePage({ job: this.name, step: this.name }) : this.#address({ tab }), 'aria-current': tab === this.tab ? 'page' : null,
@@ -377,10 +383,12 @@ class Job extends Page {
             } },
         }, say(`job.tab.${tab}`))));
         Object.entries(this.panes).forEach(([tab, pane]) => { pane.hidden = tab !== this.tab; });
-        if (this.tab === 'definition') {
-            setChildren(this.panes.definition, JSON.stringify([{ ...job, recent: 0, next: 0, status: 0 }, this.schedule.description, this.schedule.misfire_grace]), () => definitionView(job, this.schedule, this.isSecret));
+        if (this.tab === 'definition' && this.definitionView) {
+            setChildren(this.panes.definition, JSON.stringify([{ ...job, recent: 0, next: 0, status: 0 }, this.schedule.description, this.schedule.misfire_grace]), () => this.definitionView(job, this.schedule, this.isSecret));
         } else if (this.tab === 'changes' && this.revisions) {
             setChildren(this.panes.changes, JSON.stringify(this.revisions), () => this.revisionsView(job, this.revisions, () => this.reload()));
+        } else if (this.tab === this.loadedTab?.tab && this.loadedTab.update) {
+            this.loadedTab.update(this.panes[this.tab], job, this.loadedTab.rows, () => this.reload());
         } else if (this.tab === this.loadedTab?.tab) {
             const { rows, view } = this.loadedTab;
             setChildren(this.panes[this.tab], JSON.stringify(rows), () => view(job, rows, () => this.reload()));
@@ -427,14 +435,15 @@ class Job extends Page {
         const empty = this.job.status ? 'job.history.noneKept' : 'job.history.none';
         setText(this.none, say(all.length ? 'job.history.noneInRange' : empty));
         setText(this.shown, range === null || all.length === 0 ? '' : say('job.history.some', number(list.length), number(all.length)));
-        const key = JSON.stringify([this.#picked?.id, this.group, queue, queued, list.map((group) => group.members.map((e) => [e.id, e.state, e.finished_at, e.worker]))]);
+        const key = JSON.stringify([this.#picked?.id, this.group, this.#resumable.groups, queue, queued, list.map((group) => group.members.map((e) => [e.id, e.state, e.finished_at, e.worker]))]);
         setChildren(this.tbody, key, () => {
             const focused = this.tbody.contains(document.activeElement) ? document.activeElement.dataset.id : null;
             if (focused) {
                 queueMicrotask(() => this.tbody.querySelector(`[data-id="${CSS.escape(focused)}"]`)?.focus());
             }
-            const view = { job: this.job, pointed: this.group, picked: this.#picked?.id, pick: (execution) => this.#pick(execution, true) };
-            return [queuedRows(queue, queued, this.job), historyRows(list, all, view)];
+            const job = { name: this.name, timezone: this.#situation().timezone ?? this.job.timezone };
+            const view = { job, resumable: this.#resumable.groups, pointed: this.group, picked: this.#picked?.id, pick: (execution) => this.#pick(execution, true) };
+            return [queuedRows(queue, queued, job), historyRows(list, view)];
         });
     }
 
@@ -449,7 +458,7 @@ class Job extends Page {
                 marks.push({ at, status: missedStatus(record), words: `${missedWords(record)}, ${stamp(at, now)}` });
             }
         }
-        const firings = job.disabled ? [] : (this.schedule.next ?? []).map((firing) => ({ at: instant(firing.utc), words: stamp(instant(firing.utc), now) }));
+        const firings = job.disabled ? [] : (this.#schedule().next ?? []).map((firing) => ({ at: instant(firing.utc), words: stamp(instant(firing.utc), now) }));
         const oldest = marks.length ? Math.min(...marks.map((mark) => mark.at)) : now - SHORTEST_LINE;
         const from = range === null ? Math.min(oldest - (now - oldest) * 0.02, now - SHORTEST_LINE) : range.from;
         this.timeLine.show({ from, to: range?.to ?? null, marks, firings, label: sayCount('timeLine.label', marks.length, number(firings.length)) });
@@ -552,6 +561,11 @@ class Job extends Page {
         ];
         return [el('div', { class: 'panel-head' }, el('h2', { id: 'h-facts' }, say('job.facts'))), el('dl', {}, rows.filter(Boolean))];
     }
+}
+
+/** Only the definition and its export need the table of fields. */
+async function loadJobFields(signal) {
+    await (await import(`./job-fields.js`)).loadJobFields(signal);
 }
 
 /** How many executions succeeded and failed: of the whole job, or of the groups that are shown. */

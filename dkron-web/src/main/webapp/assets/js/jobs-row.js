@@ -10,7 +10,7 @@ import { icon } from './icons.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
 import { announce, note } from './news.js';
 import { navigate } from './prefix.js';
-import { HELD, resumeLinks, situationOf } from './situation.js';
+import { HELD, lastRunTime, resumeLinks, situationOf } from './situation.js';
 import { chip, setChip } from './status.js';
 import { plain } from './text.js';
 import { ago, everyZone, instant, until } from './time.js';
@@ -79,17 +79,18 @@ export class JobRow {
         this.count(Date.now());
     }
 
-    #drawSituation({ state, message, reasons, last_run: last }) {
+    #drawSituation({ state, message, reasons, last_run: last, tasks }) {
         setChip(this.chip, state);
         setChildren(this.message, message, () => bdi(message));
         this.message.hidden = !HELD.includes(state);
         this.message.title = this.chip.title = plain(message);
-        const hold = this.message.hidden ? reasons.find((reason) => ['queued', 'suspended'].includes(reason.state))?.message ?? '' : ''; // as of a job that runs
-        setChildren(this.alsoHeld, hold, () => bdi(hold));
-        this.alsoHeld.hidden = hold === '';
-        const links = roleRefusal('run', this.job) ? [] : resumeLinks(this.name, reasons);
+        const hold = this.message.hidden ? reasons.find((reason) => ['queued', 'suspended', 'excluded', 'waiting'].includes(reason.state))?.message ?? '' : ''; // as of a job that runs
+        const more = [hold, tasks?.message].filter(Boolean).join(' ');
+        setChildren(this.alsoHeld, more, () => bdi(more));
+        this.alsoHeld.hidden = more === '';
+        const links = resumeLinks(this.name, reasons);
         setChildren(this.resume, links[0]?.href ?? '', () => links);
-        this.last.title = last ? everyZone(instant(last.at), this.job.timezone) : '';
+        this.last.title = last ? everyZone(lastRunTime(last), this.job.timezone) : '';
     }
 
     #ownerLink(owner) {
@@ -102,12 +103,16 @@ export class JobRow {
     }
 
     count(now) {
-        const { last_run: last, next_run: next, next_retry: retry, next_message: why } = situationOf(this.job);
+        const { last_run: last, next_run: next, next_retry: retry, next_message: why, tasks } = situationOf(this.job);
         const at = instant(retry ?? next);
-        setText(this.last, last ? ago(instant(last.at), now) : '');
+        const task = instant(tasks?.first_due_at);
+        setText(this.last, last ? ago(lastRunTime(last), now) : '');
         if (this.job.disabled) {
             setText(this.next, say('status.disabled'));
             this.next.title = '';
+        } else if (task !== null && (at === null || task < at)) {
+            setText(this.next, task > now ? say('jobs.next.task', until(task, now)) : say('jobs.next.taskDue'));
+            this.next.title = everyZone(task, this.job.timezone);
         } else if (at === null) {
             setText(this.next, '\u2013');
             this.next.title = plain(why ?? say('jobs.next.none'));

@@ -1,6 +1,6 @@
 // What needs attention: failing, missed, hanging, late and held jobs, each with its cause and the next steps.
 
-import { jobPage, listPage, readList, runPage } from './address.js';
+import { alertPage, jobPage, listPage, readList, runPage } from './address.js';
 import { acknowledge, isSeen } from './alert-banner.js';
 import { causeNode } from './cause.js';
 import { needsLeader } from './cluster.js';
@@ -201,5 +201,7 @@ function backfillParts({ name, id, failed, total, since }) {
 
 /** @param {Problem} job */
 function alertParts({ name, alert }) {
-    return { href: jobPage(name), cause: bdi(alert?.text ?? ''), when: timeOf('overview.failed.since', alert?.opened_at ?? ''), links: [jobLink(name)] };
+    const href = alert ? alertPage(alert) : jobPage(name);
+    const link = href === jobPage(name) ? jobLink(name) : smallLink(href, say('situation.show.tasks'));
+    return { href, cause: bdi(alert?.text ?? ''), when: timeOf('overview.failed.since', alert?.opened_at ?? ''), links: [link] };
 }

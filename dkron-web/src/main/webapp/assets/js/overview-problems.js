@@ -22,13 +22,13 @@ export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE, he
         .filter((alert) => wanted(alert.kind) && !hanging.some((job) => job.alert === alert))
         .map((alert) => ({ name: alert.job, alert }));
     const long = others((kind) => kind === 'longest');
-    const late = others((kind) => !['longest', 'unusual', 'suspend_after', 'quarantine'].includes(kind));
+    const late = others((kind) => !['longest', 'unusual', 'suspend_after', 'quarantine', 'tasks_held'].includes(kind));
     const heldAs = (/** @type {string} */ state) => {
         const listed = held.jobs.flatMap(({ situation, ...job }) => {
             const hold = situation.reasons.find((/** @type {{state: string}} */ reason) => reason.state === state);
             return hold ? { ...job, hold } : [];
         });
-        const alerted = others((kind) => state === 'suspended' && kind === 'suspend_after');
+        const alerted = others((kind) => (state === 'suspended' && kind === 'suspend_after') || (state === 'waiting' && kind === 'tasks_held'));
         const problems = [...alerted.map((job) => ({ ...listed.find(({ name }) => name === job.name), ...job })),
             ...listed.filter((job) => !alerted.some(({ name }) => name === job.name))];
         const cut = listed.length > 0 && held.total > held.jobs.length; // otherwise the rest only waits for its parents, which is normal

@@ -175,7 +175,7 @@ class Overview extends Page {
     #jobs(jobs) {
         this.empty.hidden = jobs.total > 0;
         setText(this.total, sayCount('overview.total', jobs.total));
-        const shown = STATUSES.filter((status) => jobs[status] > 0);
+        const shown = STATUSES.filter((status) => jobs[status] > 0 && status !== 'excluded'); // that is never a job's own state
         setChildren(this.shares, shown.map((s) => s + jobs[s]).join(), () => shown.map((status) => {
             const share = el('span', { class: `share is-${lookOf(status)}` });
             share.style.flexGrow = jobs[status];

@@ -67,7 +67,7 @@ export class PipelineGraph {
     show(all, selected, address) {
         const levels = drawableLevels(all);
         const steps = all.filter(({ name }) => levels.has(name));
-        const structure = JSON.stringify(steps.map(({ name, needs }) => [name, needs]));
+        const structure = JSON.stringify(steps.map(({ name, needs, suspended }) => [name, needs, suspended]));
         const changed = structure !== this.#structure;
         if (changed) {
             this.#cards = new Map(steps.map(({ name }) => [name, el('a', { 'data-job': name, 'data-focus': `card ${name}` })]));
@@ -151,7 +151,8 @@ function fillCard(card, step, selected, href) {
     card.setAttribute('aria-current', String(selected));
     const name = () => el('bdi', {}, plain(step.name).split(/(?<=[_.])/).map((part) => [part, el('wbr')]));
     setChildren(card, JSON.stringify(step), () => [name(), el('span', { class: 'flow-detail' }, statusIcon(step.state),
-        el('span', { class: 'flow-state' }, step.state ? statusWord(step.state) : say('pipelines.noPart')), el('span', { class: 'muted' }, took(step)))]);
+        el('span', { class: 'flow-state' }, step.state ? statusWord(step.state) : say('pipelines.noPart')), el('span', { class: 'muted' }, took(step))),
+    step.suspended ? el('span', { class: 'flow-detail muted' }, statusWord('suspended')) : []]);
 }
 
 /**

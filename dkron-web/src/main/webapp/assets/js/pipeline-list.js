@@ -1,23 +1,24 @@
 // All pipelines, each with its recent chain runs.
 
+import { pipelinePage } from './address.js';
 import { request } from './api.js';
-import { pipelinePage, resumeLink } from './chain-links.js';
-import { mayResume } from './chain-resume.js';
-import { bdi, el, setChildren, timeNode } from './dom.js';
+import { bdi, el, instantNode, setChildren } from './dom.js';
 import { keepFocus } from './focus.js';
+import { readZone } from './job-zones.js';
 import { ListPage, emptyState, queryOf } from './list-page.js';
 import { table } from './panels.js';
-import { notableRun, notableStep, rootsOf } from './pipeline-model.js';
+import { isResumable, notableRun, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
 import { pipelineName, readRuns, runStrip, took } from './pipeline-runs.js';
+import { resumeLink } from './situation.js';
 import { chip, statusWord } from './status.js';
 import { live } from './stream.js';
 import { instant } from './time.js';
-import { say, sayCount } from './words.js';
+import { number, say, sayCount } from './words.js';
 
 /**
  * @typedef {import('./pipeline-model.js').Pipeline} Pipeline
  * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
- * @typedef {{pipeline: Pipeline, runs: ChainRun[], last?: ChainRun, resumable: boolean}} Row
+ * @typedef {{pipeline: Pipeline, runs: ChainRun[], last?: ChainRun, zone: string}} Row
  */
 
 const COLUMNS = ['name', 'last', 'recent', 'actions'];
@@ -67,22 +68,23 @@ export class PipelineListPage extends ListPage {
 
 /** @param {Pipeline} pipeline @param {AbortSignal} signal @returns {Promise<Row>} */
 async function readRow(pipeline, signal) {
-    const runs = await readRuns(pipeline.jobs[0].name, RUNS, signal);
-    const last = notableRun(pipeline, runs);
-    return { pipeline, runs, last, resumable: last !== undefined && await mayResume(last) };
+    const [runs, { zone }] = await Promise.all([readRuns(pipeline.jobs[0].name, RUNS, signal), readZone(pipeline.jobs[0].name, signal)]);
+    return { pipeline, runs, last: notableRun(pipeline, runs), zone };
 }
 
 /** @param {Row} row */
-function row({ pipeline, runs, last, resumable }) {
+function row({ pipeline, runs, last, zone }) {
     const job = pipeline.jobs[0].name;
     const step = last && notableStep(last);
+    const suspended = pipeline.jobs.filter((each) => each.suspended).length;
     const cells = [
         [el('a', { class: 'name', href: pipelinePage({ job }), 'data-focus': `pipeline ${job}` }, pipelineName(rootsOf(pipeline))),
-            el('span', { class: 'below' }, sayCount('jobs.count', pipeline.jobs.length))],
-        last ? [chip(last.state), ' ', timeNode(instant(last.at)), last.finished_at && el('span', { class: 'muted' }, ` \u00b7 ${took(last)}`),
+            el('span', { class: 'below' }, sayCount('jobs.count', stepsOf(pipeline, last ?? null).length),
+                suspended > 0 ? `, ${say('pipelines.suspended', number(suspended))}` : null)],
+        last ? [chip(last.state), ' ', instantNode(Number(instant(last.at)), zone), last.finished_at && el('span', { class: 'muted' }, ` \u00b7 ${took(last)}`),
             step && el('span', { class: 'below' }, bdi(step.name), `: ${statusWord(step.state)}`)] : el('span', { class: 'muted' }, say('pipelines.noRun')),
-        last && runStrip(runs),
-        last && resumable && resumeLink(last.id),
+        last && runStrip(runs, zone),
+        last && isResumable(last) && resumeLink(last.id),
     ];
     return el('tr', { role: 'row' }, cells.map((cell, i) => el('td', { role: 'cell', class: `c-${COLUMNS[i]}` }, cell)));
 }

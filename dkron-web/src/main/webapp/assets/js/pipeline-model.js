@@ -4,17 +4,27 @@ import { instant } from './time.js';
 
 /**
  * @typedef {import('./chain-model.js').Need} Need
- * @typedef {{jobs: {name: string, needs: Need[], join: string, disabled: boolean}[]}} Pipeline
+ * @typedef {{jobs: {name: string, needs: Need[], join: string, disabled: boolean, suspended?: boolean}[]}} Pipeline
  * @typedef {{name: string, state: string, needs: Need[], join?: string, reason?: string, message?: string, group?: string,
- *     started_at?: string, finished_at?: string|null}} Step its state is empty if it takes no part in the chain run
+ *     needed?: boolean, suspended?: boolean, started_at?: string, finished_at?: string|null}} Step its state is empty if it takes no part in the chain run
  * @typedef {{id: string, state: string, root?: string, backfill?: string, at: string, started_at: string, finished_at: string|null,
- *     resumes: number, jobs: Step[]}} ChainRun
+ *     resumes: number, repeated?: boolean, restarts?: string[], jobs: Step[]}} ChainRun
  * @typedef {{ready: number, start: number, end: number, after?: Timing, critical: boolean}} Timing after: the step that made it ready
  */
 
 const RESUMABLE = ['failed', 'cancelled', 'skipped'];
 const MAX_DRAWN = 200;
 const MAX_ARROW_SPAN = 1500;
+
+/** Gives steps that were not needed, such as handlers of failures, a state of their own. @param {ChainRun} run @returns {ChainRun} */
+export function withStepStates(run) {
+    return { ...run, jobs: run.jobs.map((step) => (step.needed === false ? { ...step, state: 'not_needed' } : step)) };
+}
+
+/** Whether the server offers this caller a resume. @param {ChainRun|null} [run] */
+export function isResumable(run) {
+    return Boolean(run?.restarts?.length);
+}
 
 /** @param {Pipeline} pipeline */
 export function rootsOf({ jobs }) {
@@ -53,7 +63,7 @@ export function drawableLevels(steps) {
     return levels;
 }
 
-/** Whether a resume would start it. @param {Step} step */
+/** Whether it should have succeeded, and did not. @param {Step} step */
 export function isBroken({ state, reason }) {
     return RESUMABLE.includes(state) && reason !== 'inactive' && reason !== 'deleted';
 }
@@ -66,7 +76,7 @@ export function isBroken({ state, reason }) {
  */
 export function notableRun(pipeline, runs) {
     const newest = new Set([runs[0], ...rootsOf(pipeline).map((name) => runs.find(({ root, backfill }) => root === name && !backfill))]);
-    return runs.find((run) => newest.has(run) && run.state !== 'success') ?? runs[0];
+    return runs.find((run) => newest.has(run) && run.state !== 'success' && !run.repeated) ?? runs[0];
 }
 
 /** The step that says most about the chain run's state. @param {ChainRun} run */
@@ -95,7 +105,7 @@ export function timingsOf(run, steps, now) {
     const latest = instant(run.finished_at) ?? now;
     for (const { name, needs, state, started_at: startedAt, finished_at: finishedAt } of run.jobs) {
         const start = instant(startedAt) ?? latest;
-        const any = byName.get(name)?.join === 'any' && state !== 'not_reached';
+        const any = byName.get(name)?.join === 'any' && !['not_reached', 'not_needed'].includes(state);
         const parents = needs.filter((need) => !any || mayBeMet(need, byName.get(need.job)?.state))
             .flatMap(({ job }) => ends.get(job) ?? []).filter(({ end }) => end <= start).sort((a, b) => a.end - b.end);
         const after = parents.at(any ? 0 : -1);

@@ -1,17 +1,17 @@
 // One pipeline: a chain run as graph and timeline, the selected step, and the recent chain runs.
 
 import { actionButton } from './actions.js';
-import { jobPage } from './address.js';
+import { jobPage, pipelinePage } from './address.js';
 import { get } from './api.js';
-import { pipelinePage } from './chain-links.js';
-import { confirmResume, findChainRun, mayResume, nullIfDeleted } from './chain-resume.js';
-import { el, setChildren, timeNode } from './dom.js';
+import { confirmResume, findChainRun, nullIfDeleted } from './chain-resume.js';
+import { el, instantNode, setChildren } from './dom.js';
 import { keepFocus } from './focus.js';
+import { readZone } from './job-zones.js';
 import { emptyState } from './list-page.js';
 import { note } from './news.js';
 import { Page } from './page.js';
 import { PipelineGraph, loadDagre } from './pipeline-graph.js';
-import { notableRun, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
+import { isResumable, notableRun, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
 import { pipelineName, readRuns, runGrid, runStrip, took } from './pipeline-runs.js';
 import { StepPanel, readDetails } from './pipeline-step.js';
 import { timeline } from './pipeline-timeline.js';
@@ -24,7 +24,7 @@ import { say, sayCount } from './words.js';
  * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
  * @typedef {import('./pipeline-model.js').Step} Step
  * @typedef {{roots: string[], runs: ChainRun[], run: ChainRun|null, steps: Step[], details: import('./pipeline-step.js').Details,
- *     resumable: boolean, dagre: unknown}} Data
+ *     zone: string, dagre: unknown}} Data
  */
 
 const RUNS = 20;
@@ -78,7 +78,7 @@ export class PipelinePage extends Page {
         const step = [given.step, run && notableStep(run)?.name, run?.jobs[0].name, job].flatMap((name) => steps.find((each) => each.name === name) ?? [])[0];
         return step ? {
             roots: found ? rootsOf(pipeline) : [job], runs, run, steps, dagre,
-            details: await readDetails(run, step, signal), resumable: run !== null && await mayResume(run),
+            details: await readDetails(run, step, signal), zone: (await readZone(run?.root ?? steps[0].name, signal)).zone,
         } : null;
     }
 
@@ -95,7 +95,7 @@ export class PipelinePage extends Page {
             this.body.replaceChildren(emptyState(say('pipelines.gone'), say('pipelines.gone.why')));
             return;
         }
-        const { roots, runs, run, steps, details, resumable } = data;
+        const { roots, runs, run, steps, details, zone } = data;
         const selected = details.step.name;
         const names = steps.map(({ name }) => name);
         this.#names = new Set(names);
@@ -106,13 +106,13 @@ export class PipelinePage extends Page {
         }
         keepFocus();
         setChildren(this.querySelector('h1'), String(roots), () => pipelineName(roots));
-        setChildren(this.#head, JSON.stringify([run, runs.map(({ id, state }) => id + state), resumable]),
-            () => (run ? this.#runHead(run, runs, resumable) : el('p', { class: 'muted' }, say(steps.length > 1 ? 'pipelines.noRun' : 'pipelines.usage'))));
+        setChildren(this.#head, JSON.stringify([run, runs.map(({ id, state }) => id + state)]),
+            () => (run ? this.#runHead(run, runs, zone) : el('p', { class: 'muted' }, say(steps.length > 1 ? 'pipelines.noRun' : 'pipelines.usage'))));
         this.#graph.show(steps, selected, (step) => prefixed(pipelinePage(run ? { run: run.id, step } : { job: step, step })));
         this.#step.show(run, details, () => this.reload());
         setChildren(this.#timeline, JSON.stringify([run, selected, run?.state === 'running' && Date.now()]), () => (run ? timeline(run, steps, selected) : []));
         const scrolled = this.#grid.querySelector('.chain-grid')?.scrollLeft ?? 0;
-        setChildren(this.#grid, JSON.stringify([runs, names, run?.id]), () => (runs.length > 1 ? runGrid(runs, names, run?.id) : []));
+        setChildren(this.#grid, JSON.stringify([runs, names, run?.id]), () => (runs.length > 1 ? runGrid(runs, names, zone, run?.id) : []));
         this.#grid.querySelector('.chain-grid')?.scrollTo(scrolled, 0);
         if ([run, ...runs].some((each) => each?.state === 'running')) {
             this.reloadSoon(); // no event tells of a job that is skipped or leaves the queue
@@ -120,30 +120,31 @@ export class PipelinePage extends Page {
         this.#resumeIfAsked(data);
     }
 
-    /** @param {ChainRun} run @param {ChainRun[]} runs @param {boolean} resumable */
-    #runHead(run, runs, resumable) {
+    /** @param {ChainRun} run @param {ChainRun[]} runs @param {string} zone */
+    #runHead(run, runs, zone) {
         const resume = actionButton('run', say('chain.resume'), () => confirmResume(run, () => this.reload()));
         resume.classList.add('primary');
         resume.dataset.focus = 'resume';
         const notes = [took(run), run.resumes > 0 && sayCount('chain.run.resumes', run.resumes),
             run.backfill && el('a', { href: `${jobPage(run.root)}?backfill=${encodeURIComponent(run.backfill)}` }, say('trigger.backfill'))];
         return [chip(run.state),
-            el('span', {}, say('chain.run'), ' ', say('chain.run.for'), ' ', timeNode(instant(run.at)),
+            el('span', {}, say('chain.run'), ' ', say('chain.run.for'), ' ', instantNode(Number(instant(run.at)), zone),
                 el('span', { class: 'muted' }, notes.filter(Boolean).map((each) => [' \u00b7 ', each]))),
-            resumable ? resume : [], el('div', { class: 'recent-runs muted' }, say('chain.grid'), runStrip(runs, run.id)),
-            run.state === 'incomplete' ? el('p', { class: 'muted' }, say('pipelines.incomplete')) : []];
+            isResumable(run) ? resume : [], el('div', { class: 'recent-runs muted' }, say('chain.grid'), runStrip(runs, zone, run.id)),
+            run.state === 'incomplete' ? el('p', { class: 'muted' }, say('pipelines.incomplete')) : [],
+            run.repeated ? el('p', { class: 'muted' }, say('chain.repeated')) : []];
     }
 
     /** Takes `resume` out of the address, so that a reload does not ask again. @param {Data} data */
-    #resumeIfAsked({ run, resumable }) {
+    #resumeIfAsked({ run }) {
         const address = new URL(location.href);
         if (run && address.searchParams.has('resume')) {
             address.searchParams.delete('resume');
             history.replaceState(null, '', location.pathname + address.search);
-            if (resumable) {
+            if (isResumable(run)) {
                 confirmResume(run, () => this.reload());
             } else {
-                note('failed', say({ running: 'chain.again.running', success: 'chain.resume.done' }[run.state] ?? 'chain.resume.nothing'));
+                note('failed', say({ running: 'chain.again.running', success: 'chain.resume.done' }[run.state] ?? (run.repeated ? 'chain.repeated' : 'chain.resume.nothing')));
             }
         }
     }

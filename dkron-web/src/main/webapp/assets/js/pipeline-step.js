@@ -67,6 +67,7 @@ function summary(run, step, execution) {
     const parents = step.needs.map(({ job, on = 'success' }) => (on === 'success' ? job : `${job} (${on})`));
     return [
         step.message && el('p', { class: 'step-message' }, bdi(step.message)),
+        step.suspended && el('p', {}, say('pipelines.step.suspended')),
         run && !step.state && el('p', {}, say('pipelines.noPart.why')),
         step.started_at && el('p', {}, say('run.started'), ' ', timeNode(instant(step.started_at)),
             execution && [' ', say('on'), ' ', bdi(execution.node_name)], step.finished_at && ` \u00b7 ${took(step)}`),

@@ -1,6 +1,6 @@
 // When the steps of a chain run waited and ran, and which of them decided its total time.
 
-import { pipelinePage } from './chain-links.js';
+import { pipelinePage } from './address.js';
 import { bdi, el } from './dom.js';
 import { panel } from './panels.js';
 import { timingsOf } from './pipeline-model.js';

@@ -1,13 +1,12 @@
 // The page of an execution: result, run group, notifications, output.
 
 import { actionButton, cancelRun, runJob, settleRun } from './actions.js';
-import { jobApi, jobPage, readPath, runPage } from './address.js';
+import { jobApi, jobPage, pipelinePage, readPath, runPage, tasksPage } from './address.js';
 import { ApiError, get } from './api.js';
-import { pipelinePage, resumeLink } from './chain-links.js';
 import { setRefusal } from './cluster.js';
 import { countIn } from './counting.js';
-import { fact } from './definition-view.js';
 import { bdi, el, setChildren, timeNode } from './dom.js';
+import { fact } from './facts.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
 import { bind } from './keys.js';
 import { LogView, lineOf } from './log-view.js';
@@ -16,6 +15,7 @@ import { applyJob, endedLate, groups, putExecution, unfinished, waitsForWorker }
 import { navigate } from './prefix.js';
 import { limitWords, reasonOf } from './reason.js';
 import { nodeTimeline } from './runs-address.js';
+import { resumeLink } from './situation.js';
 import { chip, setChip } from './status.js';
 import { cut, plain } from './text.js';
 import { eachSecond } from './ticker.js';
@@ -40,7 +40,7 @@ class Run extends Page {
 
     prepare() {
         Object.assign(this, readPath(location.pathname));
-        bind('r', 'keys.run', () => this.runButton?.click());
+        bind('r', 'keys.run', () => !this.runButton?.hidden && this.runButton?.click());
         bind('f', 'keys.follow', () => this.#log?.setFollow(!this.#log.follow));
         window.addEventListener('hashchange', () => lineOf(location.hash) > 0 && this.#log?.goTo(lineOf(location.hash)));
     }
@@ -59,12 +59,12 @@ class Run extends Page {
         if (!id || state === 'success' || unfinished(state)) {
             return false;
         }
-        const { findChainRun, mayResume } = await import(`./chain-resume.js`);
+        const { findChainRun } = await import(`./chain-resume.js`);
         const run = await findChainRun(id, signal);
         if (run?.state === 'running') {
             this.reloadSoon(CHAIN_RUN_EACH); // no event tells of its end
         }
-        return run !== null && mayResume({ ...run, jobs: run.jobs.filter((step) => step.name === this.job && String(step.group) === String(group)) });
+        return Boolean(run?.restarts?.includes(this.job)) && run.jobs.some((step) => step.name === this.job && String(step.group) === String(group) && step.state !== 'success');
     }
 
     gone(failure) {
@@ -216,6 +216,7 @@ class Run extends Page {
         this.cancelButton.hidden = !unfinished(execution.state);
         this.settleButton.hidden = execution.state !== 'lost';
         this.#resumeLink.hidden = !this.resumable;
+        this.runButton.hidden = Boolean(execution.task); // a manual run would lack the payload
         setRefusal(this.runButton, runRefusal(this.definition));
         setRefusal(this.cancelButton, roleRefusal('run', this.definition));
         setRefusal(this.settleButton, roleRefusal('run', this.definition));
@@ -339,7 +340,7 @@ function factsOf(execution) {
     const started = instant(execution.started_at);
     const ended = instant(execution.finished_at);
     const due = instant(execution.scheduled_at);
-    const trigger = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook'].includes(execution.trigger) ? say(`trigger.${execution.trigger}`) : bdi(execution.trigger ?? '');
+    const trigger = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook', 'task'].includes(execution.trigger) ? say(`trigger.${execution.trigger}`) : bdi(execution.trigger ?? '');
     return [
         fact(say('run.node'), el('a', { href: nodeTimeline(execution.node_name, started, ended), title: say('runs.onNode.then', plain(execution.node_name)) }, bdi(execution.node_name))),
         execution.worker ? fact(say('run.worker'), bdi(execution.worker)) : null,
@@ -347,6 +348,7 @@ function factsOf(execution) {
         execution.first_node ? fact(say('run.firstNode'), bdi(execution.first_node)) : null,
         execution.wave ? fact(say('run.wave'), number(execution.wave)) : null,
         fact(say('run.trigger'), trigger),
+        execution.task ? fact(say('tasks.task'), el('a', { href: tasksPage(execution.job_name, { task: execution.task }) }, bdi(execution.task, { class: 'mono' }))) : null,
         execution.chain_run ? fact(say('chain.run'), el('a', { href: pipelinePage({ run: execution.chain_run, step: execution.job_name }) }, say('chain.run.show'))) : null,
         execution.started_by ? fact(say('run.startedBy'), bdi(execution.started_by)) : null,
         execution.queued_at ? fact(say('run.queuedAt'), timeNode(instant(execution.queued_at))) : null,

@@ -8,7 +8,7 @@ export const RANGES = { '1h': HOUR, '6h': 6 * HOUR, '24h': 24 * HOUR, '7d': 168 
 /** The states of runs that have no execution. */
 export const UNSTARTED = ['queued', 'not_reached', 'missed', 'suspended', 'skipped'];
 export const STATES = ['failed', 'running', 'waiting', 'success', 'cancelled', ...UNSTARTED];
-export const TRIGGERS = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook'];
+export const TRIGGERS = ['schedule', 'manual', 'dependent', 'retry', 'create', 'backfill', 'hook', 'task'];
 export const VIEWS = ['list', 'jobs', 'nodes'];
 
 const DEFAULTS = { view: 'list', range: '24h', state: '', q: '', job: '', owner: '', node: '', trigger: '', cursor: '', before: '' };
@@ -18,7 +18,7 @@ const DEFAULTS = { view: 'list', range: '24h', state: '', q: '', job: '', owner:
  * @typedef {{from: number|null, to: number|null}} Period null for no limit
  * @typedef {{id: string, job_name: string, node_name: string, state: string, trigger: string, attempt: number, started_at: string,
  *     finished_at: string, started_by?: string, reason?: string, group: string, at?: string, scheduled_at?: string, backfill?: string,
- *     not_before?: string, chain_run?: string, details?: Record<string, string>}} Run
+ *     not_before?: string, chain_run?: string, task?: string, details?: Record<string, string>}} Run
  */
 
 /**

@@ -1,12 +1,13 @@
 // The runs as a table.
 
-import { runPage } from './address.js';
+import { runPage, tasksPage } from './address.js';
 import { causeNode } from './cause.js';
-import { bdi, el, setNodes, timeNode } from './dom.js';
+import { bdi, el, instantNode, setNodes, timeNode } from './dom.js';
 import { table } from './panels.js';
 import { endedLate } from './patch.js';
 import { nodeTimeline } from './runs-address.js';
-import { groupTime } from './runs-rows.js';
+import { ownInstant } from './runs-rows.js';
+import { resumeLink } from './situation.js';
 import { chip } from './status.js';
 import { plain } from './text.js';
 import { instant, rangeWords, span } from './time.js';
@@ -16,7 +17,6 @@ import { number, say } from './words.js';
 /** @typedef {import('./runs-rows.js').Unstarted} Unstarted */
 
 const COLUMNS = ['result', 'job', 'started', 'duration', 'host', 'trigger'];
-const SAME_INSTANT = 60_000;
 
 /** Keeps the rows that did not change, so that an update moves neither focus nor selection. */
 export class RunTable {
@@ -45,11 +45,12 @@ function startedCells(run) {
     return [
         chip(run.state),
         [el('a', { class: 'job-name', href: runPage(run.job_name, run.id) }, bdi(run.job_name)),
+            run.task ? el('a', { class: 'task-key mono', href: tasksPage(run.job_name, { task: run.task }), title: say('tasks.show', run.task) }, bdi(run.task)) : null,
             run.state === 'failed' || run.state === 'lost' ? causeNode(run.job_name, run.id, run) : null,
             retry === null ? null : note(say('runs.retry'), ' ', timeNode(retry)),
             endedLate(run) ? note(say('runs.late')) : null,
-            run.resume ? el('a', { class: 'button small resume', href: run.resume }, say('chain.resume')) : null],
-        [timeNode(start), worksFor(run.at ?? run.scheduled_at, groupTime(run))],
+            run.resumable && run.chain_run ? resumeLink(run.chain_run, run.job_name) : null],
+        [timeNode(start), worksFor(run)],
         end === null ? el('span', run.state === 'running' ? { 'data-since': start } : {}) : span(end - start),
         el('a', { href: nodeTimeline(run.node_name, start, end), title: say('runs.onNode.then', plain(run.node_name)) }, bdi(run.node_name)),
         triggerOf(run),
@@ -62,7 +63,7 @@ function unstartedCells(run) {
     return [
         chip(state),
         [el('a', { class: 'job-name', href: run.href }, bdi(run.job_name)), note(bdi(run.why))],
-        [state === 'queued' || first === last ? timeNode(first) : rangeWords(first, last, Date.now()), worksFor(run.at, first)],
+        [state === 'queued' || first === last ? timeNode(first) : rangeWords(first, last, Date.now()), worksFor(run)],
         state === 'queued' ? el('span', { class: 'muted', 'data-since': first }) : null,
         null,
         run.trigger ? triggerOf(run) : null,
@@ -74,14 +75,10 @@ function note(...content) {
     return el('span', { class: 'muted below' }, content);
 }
 
-/**
- * The instant that a run works for, unless its start tells it.
- * @param {string|undefined} time
- * @param {number} start
- */
-function worksFor(time, start) {
-    const at = instant(time);
-    return at === null || Math.abs(start - at) < SAME_INSTANT ? null : note(say('job.worksFor'), ' ', timeNode(at));
+/** @param {Started|Unstarted} run */
+function worksFor(run) {
+    const at = ownInstant(run);
+    return at === null ? null : note(say('job.worksFor'), ' ', instantNode(at, run.zone));
 }
 
 /** @param {{trigger?: string, attempt?: number, started_by?: string}} run */

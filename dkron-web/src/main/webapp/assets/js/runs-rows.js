@@ -1,6 +1,6 @@
 // The rows of the page of runs, made from executions, the queue, records of missed runs and steps of chain runs. Pure.
 
-import { jobPage } from './address.js';
+import { jobPage, pipelinePage } from './address.js';
 import { missedWords } from './missed.js';
 import { waitWords } from './status.js';
 import { instant } from './time.js';
@@ -8,8 +8,8 @@ import { number, say } from './words.js';
 
 /**
  * @typedef {import('./runs-address.js').Run} Run
- * @typedef {Run & {resume?: string}} Started `resume` is the address that resumes its chain run
- * @typedef {{job_name: string, chain_run: string, at: string, chain_started_at: string, resumable: boolean, group?: string, message?: string}} Step
+ * @typedef {Run & {resumable?: boolean, zone?: string}} Started
+ * @typedef {{job_name: string, chain_run?: string, count?: number, at: string, chain_started_at: string, resumable: boolean, group?: string, message?: string}} Step
  * @typedef {object} Unstarted one run without an execution, or several in a row
  * @property {string} job_name
  * @property {string} state
@@ -19,9 +19,12 @@ import { number, say } from './words.js';
  * @property {number} last Infinity while it is queued
  * @property {string} [id]
  * @property {string} [at] the instant that it works for
+ * @property {string} [zone] of that instant
  * @property {string} [trigger]
  * @property {string} [started_by]
  */
+
+const SAME_INSTANT = 60_000;
 
 /**
  * @param {{id: string, job: string, trigger: string, queued_at: string, waits_for: string[], at?: string, started_by?: string}} run
@@ -53,24 +56,29 @@ export function missedRun(miss, wholeRange) {
  */
 export function unreachedRun(step) {
     const start = Number(instant(step.chain_started_at));
-    return { job_name: step.job_name, state: 'not_reached', why: step.message ?? '', href: stepPage(step), first: start, last: start, at: step.at };
-}
-
-/** @param {Step} step */
-function stepPage({ chain_run: run, job_name: step }) {
-    return `/ui/pipelines?${new URLSearchParams({ run, step })}`;
+    const { job_name: job, chain_run: run, count = 1, message = '', at } = step;
+    return {
+        job_name: job, state: 'not_reached', why: count > 1 ? say('runs.unreached.many', number(count), message) : message,
+        href: run ? pipelinePage({ run, step: job }) : `${jobPage(job)}?at=${encodeURIComponent(at)}`, first: start, last: start, at,
+    };
 }
 
 /**
- * Gives the last attempt of each failed step its link.
+ * Marks the last attempt of each failed step whose chain run can be resumed.
  * @param {Run[]} runs newest first
  * @param {Step[]} failed
  * @returns {Started[]}
  */
-export function resumeLinks(runs, failed) {
-    const links = new Map(failed.filter((step) => step.resumable).map((step) =>
-        [runs.find((run) => run.job_name === step.job_name && run.group === step.group && run.state !== 'success'), `${stepPage(step)}&resume`]));
-    return runs.map((run) => ({ ...run, resume: links.get(run) }));
+export function markResumable(runs, failed) {
+    const marked = new Set(failed.filter((step) => step.resumable).map((step) =>
+        runs.find((run) => run.job_name === step.job_name && run.group === step.group && run.state !== 'success')));
+    return runs.map((run) => ({ ...run, resumable: marked.has(run) }));
+}
+
+/** The instant that a run works for; null if its start tells it. @param {Started|Unstarted} row */
+export function ownInstant(row) {
+    const [at, start] = 'why' in row ? [instant(row.at), row.first] : [instant(row.at ?? row.scheduled_at), groupTime(row)];
+    return at === null || Math.abs(start - at) < SAME_INSTANT ? null : at;
 }
 
 /** The start of an execution's group in milliseconds, by which the server orders them. @param {Run} run */

@@ -1,8 +1,9 @@
 // Reads one page of runs: the executions, and the runs of the same time that did not start.
 
 import { request } from './api.js';
+import { readZone } from './job-zones.js';
 import { UNSTARTED, apiQuery, executionsApi, periodOf } from './runs-address.js';
-import { groupTime, missedRun, queuedRun, resumeLinks, unreachedRun } from './runs-rows.js';
+import { groupTime, markResumable, missedRun, ownInstant, queuedRun, unreachedRun } from './runs-rows.js';
 
 /**
  * @typedef {import('./runs-address.js').Filter} Filter
@@ -23,6 +24,7 @@ const UNSTARTED_ROWS = 200;
 const QUEUED_ROWS = 10; // above the executions, which a long queue would push out of sight
 const PAGE_LIMIT = 1000;
 const MAX_REQUESTS = 4;
+const UNREACHED = { state: 'not_reached', unstarted: 'true' };
 const NONE = { rows: [], more: 0, missed: 0 };
 
 /**
@@ -32,9 +34,22 @@ const NONE = { rows: [], more: 0, missed: 0 };
  * @returns {Promise<Found>}
  */
 export async function findRuns(filter, now, signal) {
-    if (UNSTARTED.includes(filter.state)) {
-        return findUnstarted(filter, now, signal);
+    const found = await (UNSTARTED.includes(filter.state) ? findUnstarted : findAll)(filter, now, signal);
+    for (const row of filter.view === 'list' ? [...found.runs, ...found.unstarted] : []) {
+        if (ownInstant(row) !== null) {
+            row.zone = (await readZone(row.job_name, signal)).zone;
+        }
     }
+    return found;
+}
+
+/**
+ * @param {Filter} filter
+ * @param {number} now
+ * @param {AbortSignal} signal
+ * @returns {Promise<Found>}
+ */
+async function findAll(filter, now, signal) {
     const { runs, next } = await readRuns(filter, now, signal);
     const range = periodOf(filter.range, now);
     const upper = filter.cursor ? Number(filter.before) || Math.max(0, ...runs.map(groupTime)) : Infinity;
@@ -48,13 +63,13 @@ export async function findRuns(filter, now, signal) {
     const [queue, misses, unreached, failed, { missed }] = await Promise.all([
         withQueued && !filter.cursor ? read('/v1/queue', page, { trigger: filter.trigger }, QUEUED_ROWS) : NONE,
         withAll ? read('/v1/missed') : NONE,
-        withAll ? read('/v1/chain-steps', page, { state: 'not_reached' }) : NONE,
+        withAll ? read('/v1/chain-steps', page, UNREACHED) : NONE,
         withFailed ? read('/v1/chain-steps', page, { state: 'failed' }) : NONE,
         filter.state || filter.node || filter.trigger ? NONE : readRows(`/v1/missed?${apiQuery(filter, range, {})}`, 0, 1, signal),
     ]);
     const past = [...misses.rows.map((miss) => missedRun(miss, false)), ...unreached.rows.map(unreachedRun)].filter(({ last }) => last >= lower && last < upper);
     return {
-        runs: resumeLinks(runs, failed.rows), unstarted: [...queue.rows.map(queuedRun), ...past],
+        runs: markResumable(runs, failed.rows), unstarted: [...queue.rows.map(queuedRun), ...past],
         omitted: queue.more + misses.more + unreached.more, missed, next, before: next ? String(lower) : '',
     };
 }
@@ -70,7 +85,7 @@ async function findUnstarted(filter, now, signal) {
     const { state, trigger, cursor } = filter;
     /** @type {[string, Record<string, string>, (row: any) => import('./runs-rows.js').Unstarted]} */
     const [path, query, toRun] = state === 'queued' ? ['/v1/queue', { trigger }, queuedRun]
-        : state === 'not_reached' ? ['/v1/chain-steps', { state }, unreachedRun] : ['/v1/missed', { kind: state }, (miss) => missedRun(miss, true)];
+        : state === 'not_reached' ? ['/v1/chain-steps', UNREACHED, unreachedRun] : ['/v1/missed', { kind: state }, (miss) => missedRun(miss, true)];
     const start = /^\d{1,8}$/.test(cursor) ? Number(cursor) : 0;
     const end = start + UNSTARTED_ROWS;
     const { rows, more, missed } = await readRows(`${path}?${apiQuery(filter, periodOf(filter.range, now), query)}`, start, end, signal);

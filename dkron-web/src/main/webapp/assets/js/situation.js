@@ -1,15 +1,16 @@
 // A job's situation as the server explains it, and the links that its reasons lead to. Pages derive no state themselves.
 
-import { jobPage, runPage } from './address.js';
-import { may } from './account.js';
+import { jobPage, pipelinePage, runPage, tasksPage } from './address.js';
 import { bdi, el } from './dom.js';
+import { instant } from './time.js';
 import { say } from './words.js';
 
 /**
  * @typedef {{state: string, code?: string, message: string, advice?: string, since?: string, jobs?: string[], pool?: string, calendar?: string,
  *     suspension?: string, queue_id?: string, chain_run?: string, resumable?: boolean, group?: string, execution?: string, backfill?: string}} Reason
  * @typedef {{state: string, message: string, reasons: Reason[], next_run: string|null, next_message?: string, next_retry?: string|null,
- *     last_run?: {at: string, status: string, group: string}|null, queued?: number, timezone?: string}} Situation
+ *     last_run?: {at: string, finished_at?: string|null, status: string, group: string}|null, queued?: number, timezone?: string,
+ *     tasks?: {message: string, first_due_at: string|null}}} Situation
  */
 
 /** The states in which something keeps a job from running, so that their word alone does not say enough. */
@@ -36,14 +37,24 @@ export function smallLink(href, ...content) {
     return el('a', { class: 'button small', href }, el('span', {}, content));
 }
 
+/** When the last run ended, or else began. @param {NonNullable<Situation['last_run']>} run */
+export function lastRunTime(run) {
+    return instant(run.finished_at ?? run.at);
+}
+
+/** Opens the dialog that resumes a chain run. @param {string} run @param {string} [step] */
+export function resumeLink(run, step) {
+    return el('a', { class: 'button small resume', href: `${pipelinePage({ run, step })}&resume` }, say('chain.resume'));
+}
+
 /**
- * The link to the dialog that resumes the first chain run that allows it; none for a caller who may only read.
+ * The link for the first chain run that the server offers this caller to resume.
  * @param {string} job
  * @param {{chain_run?: string, resumable?: boolean}[]} reasons
  */
 export function resumeLinks(job, reasons) {
     const id = reasons.find((reason) => reason.resumable)?.chain_run;
-    return id && may('run') ? [smallLink(`${stepPage(id, job)}&resume`, say('situation.resume'))] : [];
+    return id ? [resumeLink(id, job)] : [];
 }
 
 /**
@@ -54,21 +65,14 @@ export function resumeLinks(job, reasons) {
 export function reasonLinks(job, reason) {
     const { chain_run: chainRun, execution, group, pool, calendar, backfill, jobs = [] } = reason;
     const targets = {
-        pipeline: chainRun && stepPage(chainRun, job),
+        pipeline: chainRun && pipelinePage({ run: chainRun, step: job }),
         run: execution ? runPage(job, execution) : group && jobPage(job, group),
         queue: pool ? `/ui/queue?pool=${part(pool)}` : reason.queue_id && `/ui/queue?job=${part(job)}`,
         calendar: calendar && `/ui/calendars?name=${part(calendar)}`,
         backfill: backfill && `${jobPage(job)}?backfill=${part(backfill)}`,
+        tasks: reason.code?.startsWith('tasks-') && tasksPage(job),
     };
     return [...resumeLinks(job, [reason]),
         ...Object.entries(targets).flatMap(([name, href]) => (href ? smallLink(href, say(`situation.show.${name}`)) : [])),
         ...jobs.slice(0, MAX_JOB_LINKS).map((name) => smallLink(jobPage(name), say('situation.show.job'), ' ', bdi(name)))];
-}
-
-/**
- * @param {string} chainRun
- * @param {string} job
- */
-function stepPage(chainRun, job) {
-    return `/ui/pipelines?run=${part(chainRun)}&step=${part(job)}`;
 }

@@ -84,6 +84,17 @@ export function stamp(at, now, zone) {
     return day.format(at) === day.format(now) ? clock(at, zone) : datedStamp(at, now, zone);
 }
 
+/**
+ * The instant that a run works for: in the job's zone, whose day it means. That is named unless it is the viewer's.
+ * @param {number} at
+ * @param {number} now
+ * @param {string} [jobZone]
+ */
+export function instantWords(at, now, jobZone) {
+    const other = jobZone && jobZone !== viewerZone() && knownZone(jobZone);
+    return other ? `${datedStamp(at, now, jobZone)} ${jobZone}` : stamp(at, now);
+}
+
 /** A period in the viewer's zone. Its end has a date if that is another day than its start, even if it is today. */
 export function rangeWords(from, to, now) {
     const oneDay = new Date(from).toDateString() === new Date(to).toDateString();

@@ -155,7 +155,7 @@ class BackfillsTabIT {
 
         api.post(path + "/toggle");
         assertThat(row).containsText("waits for the job to be enabled");
-        assertThat(visitor.at(".job-waiting")).containsText("A backfill waits for the job to be enabled.");
+        assertThat(visitor.at(".situation")).containsText("A backfill waits for the job to be enabled.");
 
         Assertions.assertThat(api.post(path + "/cancel").header("Dkron-Backfill-Count"))
                 .contains("1");
@@ -164,7 +164,7 @@ class BackfillsTabIT {
         visitor.photograph("cancel-backfill");
         visitor.at("dialog button[type=submit]").click();
         assertThat(visitor.at("body")).containsText("1 backfill was stopped.");
-        assertThat(visitor.at(".job-waiting")).isEmpty();
+        assertThat(visitor.at(".situation")).not().containsText("A backfill waits");
         visitor.heardNoComplaint();
     }
 

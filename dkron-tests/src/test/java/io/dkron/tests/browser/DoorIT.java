@@ -39,7 +39,7 @@ class DoorIT {
         assertThat(answer.header("X-Content-Type-Options")).contains("nosniff");
         assertThat(answer.header("Referrer-Policy")).contains("no-referrer");
         assertThat(answer.header("Set-Cookie")).isEmpty();
-        assertThat(answer.bytes()).hasSizeLessThan(12_000);
+        assertThat(answer.bytes()).hasSizeLessThan(10_000);
         assertThat(answer.text())
                 .startsWith("<!DOCTYPE html>")
                 .doesNotContainPattern("(?i)\\son[a-z]+\\s*=\\s*[\"']")
@@ -68,7 +68,7 @@ class DoorIT {
     @Test
     void assetsAreKeptForEverUnderTheirHashOnly() {
         String page = api.get("/ui/").text();
-        Matcher matcher = Pattern.compile("/ui/assets/([0-9a-f]{12})/app\\.css").matcher(page);
+        Matcher matcher = Pattern.compile("/ui/assets/([0-9a-f]{8})/app\\.css").matcher(page);
         assertThat(matcher.find()).isTrue();
         Api.Answer sheet = api.get(matcher.group());
         assertThat(sheet.status()).isEqualTo(200);

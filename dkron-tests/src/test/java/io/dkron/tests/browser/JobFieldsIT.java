@@ -117,6 +117,9 @@ class JobFieldsIT {
                                 choice("concurrency", "Skip the run", "Start anyway"),
                                 choice("executor", "shell", "none: every run fails"))),
                 new Case(
+                        "{'schedule':'@yearly'}",
+                        List.of(keys("tasks", "Tasks at once: 5Open tasks at most: 1000000", "5"))),
+                new Case(
                         "{'parent_job':'each-first','executor':'other'}",
                         List.of(
                                 text("schedule", "@daily", "@dailyevery day at 00:00"),

@@ -86,7 +86,7 @@ class RunsPageIT {
         assertThat(rows).hasCount(2);
         assertThat(visitor.at(".unstarted")).containsText("not reachedlisted-follower");
         assertThat(visitor.at(".unstarted .c-job")).containsText(JOB);
-        assertThat(rows.getByText("for Jan 1, 2020, 07:00:00")).hasCount(2);
+        assertThat(rows.getByText("for Jan 1, 2020, 12:00:00 ")).hasCount(2);
         assertThat(rows.getByText("Resume"))
                 .hasAttribute("href", "/ui/pipelines?run=" + chainRun + "&step=" + JOB + "&resume");
         visitor.findsItAccessible();

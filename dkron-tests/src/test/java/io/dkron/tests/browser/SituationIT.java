@@ -132,7 +132,12 @@ class SituationIT {
                                     "{'from':'2024-02-29','to':'2024-02-29','chain':true}");
                         },
                         WaitReason.SUSPENSION),
-                live("early-work", "untriggered", "It has had no regular run yet; *.", job -> {}),
+                live("early-work", "backfilled", "It has run only for backfills so far.", job -> {}),
+                live(
+                        "after-report",
+                        "waiting",
+                        "Waiting for report, whose run has not started yet.",
+                        job -> save(job, "true", after("report"))),
                 live(
                         "flaky",
                         "retrying",
@@ -301,6 +306,12 @@ class SituationIT {
                     stored("nightly", NIGHTLY),
                     List.of(group(night(-3), ExecutionState.SUCCESS)),
                     List.of(new MissedFirings(MissedFirings.Reason.DOWN, 3, night(-1), night(1))));
+            past.write(
+                    stored("dropped", NIGHTLY),
+                    List.of(),
+                    List.of(
+                            new MissedFirings(MissedFirings.Reason.QUEUE_TIMEOUT, 2, night(-1), night(1)),
+                            new MissedFirings(MissedFirings.Reason.QUEUE_FULL, 1, NIGHT, NIGHT)));
             past.write(stored("after-nightly", after("nightly")), List.of(), List.of());
         }
         server.launch();
@@ -381,9 +392,28 @@ class SituationIT {
         assertThat(advice).endsWith("--only missed --chain");
         assertThat(at("nightly", night(-400))).startsWith("unknown: The job did not exist");
         assertThat(at("after-nightly", NIGHT))
-                .startsWith(
-                        "not_reached: Not reached for " + THEN + ": nightly has no run at that time. Missed 3 runs");
+                .startsWith("not_reached: Not reached for " + THEN
+                        + ": nightly has no run at that time. For nightly: Missed 3 runs");
         assertThat(at("after-nightly", NIGHT.plusSeconds(3_600))).startsWith("not_scheduled");
+    }
+
+    @Test
+    void aRecordOfItsOwnCountsBeforeARangeThatSpansTheInstant() {
+        assertThat(server.api()
+                        .get("/v1/jobs/dropped/explain?at=" + NIGHT)
+                        .json()
+                        .findValuesAsText("code"))
+                .containsExactly("queue-full");
+    }
+
+    @Test
+    void runsListsTheFollowerOfAMissedRun() {
+        try (Visitor visitor = new Visitor(server.url())) {
+            visitor.open("/ui/runs?job=orphan&range=7d&state=not_reached");
+            PlaywrightAssertions.assertThat(visitor.at("tr.unstarted"))
+                    .containsText("missed-down did not run, since no server was up");
+        }
+        assertThat(dkron("runs", "--job", "orphan", "--range", "7d")).contains("not reached (missed-down did not run");
     }
 
     private static Instant night(int days) {

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 @ApplicationScoped
 public class Assets {
     private static final String ROOT = "/assets/";
-    private static final int HASH_DIGITS = 12;
+    private static final int HASH_DIGITS = 8; // a page repeats it for each script
 
     /** Only comments that begin a line: what follows code could be a part of a string. */
     private static final Pattern COMMENT_LINES = Pattern.compile("(?m)^ *(//.*|/\\*\\*(?s:.*?)\\*/)");

@@ -19,7 +19,7 @@ class AssetsTest {
     @Test
     void theHashFollowsNamesAndContents() {
         String hash = Assets.hashOf(new TreeMap<>(Map.of("a.js", script("1"))));
-        assertThat(hash).matches("[0-9a-f]{12}");
+        assertThat(hash).matches("[0-9a-f]{8}");
         assertThat(Assets.hashOf(new TreeMap<>(Map.of("a.js", script("1"))))).isEqualTo(hash);
         assertThat(Assets.hashOf(new TreeMap<>(Map.of("a.js", script("2"))))).isNotEqualTo(hash);
         assertThat(Assets.hashOf(new TreeMap<>(Map.of("b.js", script("1"))))).isNotEqualTo(hash);
