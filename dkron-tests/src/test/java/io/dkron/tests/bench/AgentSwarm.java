@@ -58,10 +58,7 @@ public final class AgentSwarm {
         String path = String.join(
                 ":",
                 System.getProperty("java.class.path"),
-                home.resolve("lib").resolve("*").toString(),
-                home.resolve("usr/servers/dkron/apps/dkron.ear/lib")
-                        .resolve("*")
-                        .toString());
+                home.resolve("lib").resolve("*").toString());
         String join = cluster.servers().stream().map(Node::address).collect(Collectors.joining(","));
         List<String> command = List.of(
                 "java",

@@ -19,11 +19,12 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 /**
- * Servers with Dkron's API, one after the other: {@code CompareBench URL COMMAND [URL COMMAND]}. Each command starts a
+ * Servers with Dkron's API, one after the other: {@code CompareBench URL COMMAND [URL COMMAND]...}. Each command starts a
  * server in a new directory. Each server gets the same round of loads twice: cold, after its start, and warm, after a
- * {@link WarmPhase}. Prints a table, for two servers with the ratio of the first to the second.
+ * {@link WarmPhase}. Prints a table, with the ratio of the first server to each of the others.
  */
 public final class CompareBench {
     private static final int BURST_SECONDS = 2;
@@ -46,8 +47,8 @@ public final class CompareBench {
 
     /** See the class. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        if (args.length != 2 && args.length != 4) {
-            System.err.println("usage: compare URL COMMAND [URL COMMAND]");
+        if (args.length == 0 || args.length % 2 != 0) {
+            System.err.println("usage: compare URL COMMAND [URL COMMAND]...");
             System.exit(2);
         }
         List<CompareBench> servers = new ArrayList<>();
@@ -74,10 +75,15 @@ public final class CompareBench {
         if (servers.size() == 1) {
             return text(first);
         }
-        double second = figure.applyAsDouble(servers.get(1));
-        return Double.isNaN(first)
-                ? "|"
-                : String.format(Locale.ROOT, "%s : %s | %.2f", text(first), text(second), first / second);
+        if (Double.isNaN(first)) {
+            return "|";
+        }
+        List<Double> all = servers.stream().map(figure::applyAsDouble).toList();
+        return all.stream().map(CompareBench::text).collect(Collectors.joining(" : ")) + " | "
+                + all.stream()
+                        .skip(1)
+                        .map(other -> String.format(Locale.ROOT, "%.2f", first / other))
+                        .collect(Collectors.joining("; "));
     }
 
     private static String text(double value) {

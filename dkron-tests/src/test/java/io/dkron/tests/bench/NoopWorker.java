@@ -2,6 +2,7 @@ package io.dkron.tests.bench;
 
 import io.dkron.tests.bench.Contender.Lateness;
 import io.dkron.worker.DkronWorker;
+import io.dkron.worker.JobDeclaration;
 import io.dkron.worker.JobRegistry;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -75,7 +76,9 @@ public final class NoopWorker implements AutoCloseable {
                 .slots(SLOTS)
                 .executor(Executors.newFixedThreadPool(THREADS))
                 .start(new JobRegistry()
-                        .add(METHOD, "@manually", run -> starts.add(new Start(run.scheduledAt(), Instant.now()))));
+                        .add(
+                                JobDeclaration.named(METHOD).withTasks(SLOTS),
+                                run -> starts.add(new Start(run.scheduledAt(), Instant.now()))));
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = input.readLine(); line != null; line = input.readLine()) {
             Instant since = Instant.parse(line);

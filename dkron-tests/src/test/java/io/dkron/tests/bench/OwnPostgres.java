@@ -5,6 +5,7 @@ import io.dkron.core.store.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /** A new PostgreSQL with an empty database {@code dkron}, the same for all that is measured. It forces its writes. */
@@ -22,6 +23,11 @@ final class OwnPostgres implements AutoCloseable {
     /** Flags for a server of Dkron that keeps its records there. */
     String[] flags() {
         return new String[] {"--backend=postgres", "--backend-machine=" + server.machine(), "--backend-username=dkron"};
+    }
+
+    /** The folder of its tables and indexes, without the write-ahead log. */
+    Path tables() {
+        return server.data().resolve("base");
     }
 
     /** Its first process, the parent of all others. */

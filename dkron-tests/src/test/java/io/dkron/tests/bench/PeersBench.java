@@ -17,8 +17,17 @@ import java.util.stream.IntStream;
  * Each runs a burst cold, and again after a {@link WarmPhase}. Prints a table with a line for each, as soon as it is measured.
  */
 public final class PeersBench {
-    private static final List<String> ALL =
-            List.of("quartz", "db-scheduler", "jobrunr", "dkron", "dkron-postgres", "dkron-worker");
+    private static final List<String> ALL = List.of(
+            "quartz",
+            "db-scheduler",
+            "jobrunr",
+            "dkron",
+            "dkron-postgres",
+            "dkron-worker",
+            "dkron-worker-postgres",
+            "tasks",
+            "tasks-postgres",
+            "tasks-worker");
     private static final int TOGETHER = 1_000;
     private static final int TIMES = 3;
     /** Recurring no-ops a second, tried one after the other until a scheduler falls behind. */
@@ -26,7 +35,7 @@ public final class PeersBench {
     /** Steps below this part of what a scheduler can do at once are left out: they only take time. */
     private static final double EASY = 0.125;
 
-    /** A first small burst loads the classes, and tells how large a burst a slow scheduler gets. */
+    /** A first small burst loads the classes, and tells how large a burst Quartz gets, which would take minutes. */
     private static final int FIRST_BURST = 1_000;
 
     private static final int SECONDS_OF_A_BURST = 20;
@@ -68,7 +77,12 @@ public final class PeersBench {
         return switch (name) {
             case "dkron" -> new DkronContender(base.resolve(name), Optional.empty(), false);
             case "dkron-worker" -> new DkronContender(base.resolve(name), Optional.empty(), true);
+            case "dkron-worker-postgres" ->
+                new DkronContender(base.resolve(name), Optional.of(new OwnPostgres()), true);
             case "dkron-postgres" -> new DkronContender(base.resolve(name), Optional.of(new OwnPostgres()), false);
+            case "tasks" -> new TaskContender(base.resolve(name), Optional.empty(), false);
+            case "tasks-worker" -> new TaskContender(base.resolve(name), Optional.empty(), true);
+            case "tasks-postgres" -> new TaskContender(base.resolve(name), Optional.of(new OwnPostgres()), false);
             default -> new PeerContender(name, Path.of(System.getProperty("dkron.peers")));
         };
     }
@@ -90,7 +104,8 @@ public final class PeersBench {
     private void measure(String name, int most) {
         try (Contender contender = open(name)) {
             Burst first = Burst.of(contender, Math.min(most, FIRST_BURST));
-            int executions = Math.min(most, (int) Math.ceil(first.perSecond() * SECONDS_OF_A_BURST / 1_000) * 1_000);
+            int fitting = (int) Math.ceil(first.perSecond() * SECONDS_OF_A_BURST / 1_000) * 1_000;
+            int executions = name.equals("quartz") ? Math.min(most, fitting) : most;
             Burst cold = Burst.of(contender, executions);
             contender.warmUp(WarmPhase.length());
             Burst warm = Burst.of(contender, executions);
