@@ -5,6 +5,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.store.Codec;
 import io.dkron.core.time.Nanos;
+import io.dkron.core.time.Rfc3339;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -230,14 +231,12 @@ public final class TaskJson {
         Writer json = new Writer()
                 .put("key", task.key())
                 .put("state", task.state().text())
-                .put("at", task.work().at().toString())
+                .put("at", Rfc3339.format(task.work().at()))
                 .put("partition", task.work().partition())
                 .put("held", totals.holds(task))
-                .put(
-                        task.state().ended() ? "finished_at" : "due_at",
-                        task.time().toString())
+                .put(task.state().ended() ? "finished_at" : "due_at", Rfc3339.format(task.time()))
                 .put("cancel_requested", task.attempts().cancelRequested())
-                .put("successor_at", task.successor().map(next -> next.at().toString()));
+                .put("successor_at", task.successor().map(next -> Rfc3339.format(next.at())));
         json.fields.put("attempts", task.attempts().count());
         task.attempts().last().ifPresent(last -> json.fields.putAll(json(last)));
         return json.fields;
