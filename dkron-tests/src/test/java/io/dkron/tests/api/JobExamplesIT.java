@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
 class JobExamplesIT {
-    private static final String PAGE = "jobs.md";
     private static final Duration CHECKING = Duration.ofSeconds(20);
     private static final List<String> OF_ALL_BROKERS =
             List.of("timeout", "tlsNoVerifyPeer", "tlsCertificateFile", "tlsCertificateKeyFile", "tlsRootCAsFile");
@@ -47,7 +46,12 @@ class JobExamplesIT {
 
     static List<JobExample> examples() {
         return Stream.of(
-                        PAGE,
+                        "jobs.md",
+                        "schedules.md",
+                        "shell.md",
+                        "http.md",
+                        "grpc.md",
+                        "output.md",
                         "notifications.md",
                         "brokers.md",
                         "parameters.md",
@@ -176,7 +180,7 @@ class JobExamplesIT {
         });
         words.remove(""); // stands for the default
         assertThat(words).isNotEmpty();
-        assertThat(JobExample.text(PAGE))
+        assertThat(JobExample.text("job-fields.md"))
                 .contains(words.stream().map(word -> "`" + word + "`").toList());
     }
 

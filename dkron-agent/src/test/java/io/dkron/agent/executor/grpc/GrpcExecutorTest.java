@@ -371,14 +371,13 @@ class GrpcExecutorTest {
         }
     }
 
-    /** The example of docs/jobs.md, at the test's server. */
+    /** The example of docs/grpc.md, at the test's server. */
     @Test
     void theExampleOfTheDocumentationWorks() throws IOException {
-        String page = Files.readString(Path.of("../docs/jobs.md"));
-        String section = page.substring(page.indexOf("## The grpc executor"));
-        int from = section.indexOf("```json") + 7;
+        String page = Files.readString(Path.of("../docs/grpc.md"));
+        int from = page.indexOf("```json") + 7;
         JobDefinition job = JobJson.read(
-                        section.substring(from, section.indexOf("```", from)).getBytes(UTF_8))
+                        page.substring(from, page.indexOf("```", from)).getBytes(UTF_8))
                 .definition();
         assertThat(job.executor()).isEqualTo("grpc");
         Peer peer = ordinary();

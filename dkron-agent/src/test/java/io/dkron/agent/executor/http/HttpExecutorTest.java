@@ -567,14 +567,13 @@ class HttpExecutorTest {
         }
     }
 
-    /** The example of docs/jobs.md; its host is reached through a proxy that answers for it. */
+    /** The example of docs/http.md; its host is reached through a proxy that answers for it. */
     @Test
     void theExampleOfTheDocumentationWorks() throws Exception {
-        String page = Files.readString(Path.of("../docs/jobs.md"));
-        String section = page.substring(page.indexOf("## The http executor"));
-        int from = section.indexOf("```json") + 7;
+        String page = Files.readString(Path.of("../docs/http.md"));
+        int from = page.indexOf("```json") + 7;
         JobDefinition job = JobJson.read(
-                        section.substring(from, section.indexOf("```", from)).getBytes(UTF_8))
+                        page.substring(from, page.indexOf("```", from)).getBytes(UTF_8))
                 .definition();
         assertThat(job.executor()).isEqualTo("http");
         site.page("/", 201, "{\"state\":\"done\"}");
