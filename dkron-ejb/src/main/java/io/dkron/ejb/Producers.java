@@ -13,25 +13,25 @@ import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ChannelTester;
 import io.dkron.server.secret.SecretService;
-import io.dkron.server.service.BackfillService;
-import io.dkron.server.service.ChainRunService;
-import io.dkron.server.service.ClientWriters;
-import io.dkron.server.service.ClusterService;
-import io.dkron.server.service.Consistency;
-import io.dkron.server.service.Deadlines;
-import io.dkron.server.service.EngineLiveness;
-import io.dkron.server.service.ExecutionService;
-import io.dkron.server.service.HistoryService;
-import io.dkron.server.service.JobService;
-import io.dkron.server.service.LaggingAnswers;
-import io.dkron.server.service.PlacementService;
-import io.dkron.server.service.QueueService;
-import io.dkron.server.service.Readiness;
-import io.dkron.server.service.RecordService;
-import io.dkron.server.service.ReportingService;
-import io.dkron.server.service.StoreService;
-import io.dkron.server.service.TaskService;
-import io.dkron.server.service.WorkerService;
+import io.dkron.server.service.cluster.ClusterService;
+import io.dkron.server.service.cluster.EngineLiveness;
+import io.dkron.server.service.cluster.Readiness;
+import io.dkron.server.service.cluster.StoreService;
+import io.dkron.server.service.execution.ExecutionService;
+import io.dkron.server.service.job.HistoryService;
+import io.dkron.server.service.job.JobService;
+import io.dkron.server.service.job.RecordService;
+import io.dkron.server.service.job.ReportingService;
+import io.dkron.server.service.output.ClientWriters;
+import io.dkron.server.service.pipeline.BackfillService;
+import io.dkron.server.service.pipeline.ChainRunService;
+import io.dkron.server.service.queue.PlacementService;
+import io.dkron.server.service.queue.QueueService;
+import io.dkron.server.service.route.Consistency;
+import io.dkron.server.service.route.Deadlines;
+import io.dkron.server.service.route.LaggingAnswers;
+import io.dkron.server.service.task.TaskService;
+import io.dkron.server.service.worker.WorkerService;
 import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
@@ -42,7 +42,7 @@ import java.util.function.Supplier;
 
 /**
  * Lets the web modules inject what a server offers. Until the server has started, injection throws {@link
- * io.dkron.server.service.NotLoadedException}; the next request tries again.
+ * io.dkron.server.service.model.NotLoadedException}; the next request tries again.
  */
 @ApplicationScoped
 public class Producers {

@@ -12,10 +12,10 @@ import io.dkron.server.backup.RestoreRpcService;
 import io.dkron.server.backup.RestoreService;
 import io.dkron.server.backup.RestoreTarget;
 import io.dkron.server.rpc.PeerChannels;
-import io.dkron.server.service.Consistency;
-import io.dkron.server.service.FeatureGate;
-import io.dkron.server.service.Heap;
-import io.dkron.server.service.HistoryService;
+import io.dkron.server.service.job.HistoryService;
+import io.dkron.server.service.memory.Heap;
+import io.dkron.server.service.route.Consistency;
+import io.dkron.server.service.route.FeatureGate;
 import java.time.InstantSource;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.dkron.server;
 
-import io.dkron.server.service.Consistency;
+import io.dkron.server.service.route.Consistency;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;

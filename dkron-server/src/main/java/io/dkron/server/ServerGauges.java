@@ -3,11 +3,11 @@ package io.dkron.server;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.server.metrics.ServerMetrics;
-import io.dkron.server.service.CatalogJob;
-import io.dkron.server.service.ClusterService;
-import io.dkron.server.service.JobService;
-import io.dkron.server.service.ReadModel;
-import io.dkron.server.service.RecordService;
+import io.dkron.server.service.cluster.ClusterService;
+import io.dkron.server.service.job.JobService;
+import io.dkron.server.service.job.RecordService;
+import io.dkron.server.service.model.CatalogJob;
+import io.dkron.server.service.model.ReadModel;
 import java.util.stream.Stream;
 
 /** Gauges whose values are read whenever somebody asks for the metrics. */

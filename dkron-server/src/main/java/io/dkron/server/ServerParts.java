@@ -11,7 +11,7 @@ import io.dkron.core.store.Layout;
 import io.dkron.server.cluster.ClusterPart;
 import io.dkron.server.leader.EngineLoop;
 import io.dkron.server.leader.OwnAgent;
-import io.dkron.server.service.Heap;
+import io.dkron.server.service.memory.Heap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -36,7 +36,7 @@ import io.dkron.core.store.MemoryStore;
 import io.dkron.server.leader.Engines;
 import io.dkron.server.secret.CannotOpenException;
 import io.dkron.server.secret.SecretService;
-import io.dkron.server.service.JobService;
+import io.dkron.server.service.job.JobService;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.processor.Processor;
 import io.dkron.server.leader.AgentCalls;
 import io.dkron.server.leader.OwnAgent;
-import io.dkron.server.service.NodeOutputs;
+import io.dkron.server.service.output.NodeOutputs;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.net.InetAddress;

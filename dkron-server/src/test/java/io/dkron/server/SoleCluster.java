@@ -9,7 +9,7 @@ import io.dkron.core.store.Store;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.cluster.ClusterPart;
 import io.dkron.server.leader.Election;
-import io.dkron.server.service.ClusterService.ForgetAnswer;
+import io.dkron.server.service.cluster.ClusterService.ForgetAnswer;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.Optional;

@@ -21,7 +21,7 @@ import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.access.Authentication;
-import io.dkron.server.service.ClusterService;
+import io.dkron.server.service.cluster.ClusterService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;

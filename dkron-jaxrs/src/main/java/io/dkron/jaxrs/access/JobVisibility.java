@@ -6,9 +6,9 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Profile;
 import io.dkron.jaxrs.message.Call;
-import io.dkron.server.service.CatalogJob;
-import io.dkron.server.service.JobQuery;
-import io.dkron.server.service.JobService;
+import io.dkron.server.service.job.JobService;
+import io.dkron.server.service.model.CatalogJob;
+import io.dkron.server.service.model.JobQuery;
 import java.util.Objects;
 
 /** Which jobs a caller may see. Immutable, for many threads. */

@@ -3,7 +3,7 @@ package io.dkron.jaxrs.live;
 import io.dkron.server.AfterStop;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.access.Identification;
-import io.dkron.server.service.ClientWriters;
+import io.dkron.server.service.output.ClientWriters;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Resource;

@@ -13,7 +13,7 @@ import io.dkron.server.live.EventId;
 import io.dkron.server.live.EventSubscription;
 import io.dkron.server.live.LiveEvent;
 import io.dkron.server.live.LiveHub;
-import io.dkron.server.service.JobService;
+import io.dkron.server.service.job.JobService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;

@@ -1,7 +1,7 @@
 package io.dkron.jaxrs.live;
 
 import io.dkron.core.json.JsonOut;
-import io.dkron.server.service.PrintedOutput;
+import io.dkron.server.service.output.PrintedOutput;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import io.dkron.jaxrs.message.Rendered;
 import io.dkron.server.access.Identification;
 import io.dkron.server.live.OutputChunk;
 import io.dkron.server.live.OutputSubscription;
-import io.dkron.server.service.ExecutionService;
+import io.dkron.server.service.execution.ExecutionService;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;

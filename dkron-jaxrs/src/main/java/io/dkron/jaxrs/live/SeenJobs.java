@@ -3,8 +3,8 @@ package io.dkron.jaxrs.live;
 import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.server.live.LiveEvent;
-import io.dkron.server.service.JobQuery;
-import io.dkron.server.service.JobService;
+import io.dkron.server.service.job.JobService;
+import io.dkron.server.service.model.JobQuery;
 import java.util.HashSet;
 import java.util.Set;
 

@@ -5,7 +5,7 @@ import io.dkron.core.engine.Request;
 import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.ProblemType;
-import io.dkron.server.service.Deadlines;
+import io.dkron.server.service.route.Deadlines;
 import jakarta.ws.rs.core.Response;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.dkron.jaxrs.message;
 
-import io.dkron.server.service.ReadRoom;
+import io.dkron.server.service.memory.ReadRoom;
 import jakarta.servlet.ServletRequest;
 import java.util.ArrayList;
 import java.util.List;

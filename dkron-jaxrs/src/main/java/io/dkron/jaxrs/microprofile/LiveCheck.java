@@ -1,6 +1,6 @@
 package io.dkron.jaxrs.microprofile;
 
-import io.dkron.server.service.EngineLiveness;
+import io.dkron.server.service.cluster.EngineLiveness;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.dkron.jaxrs.microprofile;
 
-import io.dkron.server.service.Readiness;
+import io.dkron.server.service.cluster.Readiness;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;

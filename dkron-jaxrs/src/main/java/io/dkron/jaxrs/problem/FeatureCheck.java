@@ -1,8 +1,8 @@
 package io.dkron.jaxrs.problem;
 
 import io.dkron.core.feature.Feature;
-import io.dkron.server.service.ClusterService;
-import io.dkron.server.service.FeatureGate;
+import io.dkron.server.service.cluster.ClusterService;
+import io.dkron.server.service.route.FeatureGate;
 import java.util.Collection;
 
 /**

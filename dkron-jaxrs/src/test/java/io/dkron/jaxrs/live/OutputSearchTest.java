@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.execution.OutputTail;
 import io.dkron.jaxrs.live.OutputSearch.Line;
-import io.dkron.server.service.PrintedOutput;
+import io.dkron.server.service.output.PrintedOutput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;

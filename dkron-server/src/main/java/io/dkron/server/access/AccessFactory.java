@@ -8,7 +8,7 @@ import io.dkron.core.text.SavedText;
 import io.dkron.server.oidc.OidcLogin;
 import io.dkron.server.oidc.OidcLoginFactory;
 import io.dkron.server.secret.SecretService;
-import io.dkron.server.service.LeaderRoute;
+import io.dkron.server.service.route.LeaderRoute;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.server.secret.SecretService;
-import io.dkron.server.service.LeaderRoute;
+import io.dkron.server.service.route.LeaderRoute;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

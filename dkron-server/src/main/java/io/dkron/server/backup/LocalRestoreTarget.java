@@ -14,7 +14,7 @@ import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import io.dkron.server.leader.StoreWriter;
 import io.dkron.server.leader.Takeovers;
-import io.dkron.server.service.FeatureGate;
+import io.dkron.server.service.route.FeatureGate;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -4,7 +4,7 @@ import io.dkron.core.backup.BackupException;
 import io.dkron.core.backup.BackupException.Reason;
 import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestoreSummary;
-import io.dkron.server.service.Consistency;
+import io.dkron.server.service.route.Consistency;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -7,7 +7,7 @@ import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import io.dkron.server.live.LiveEvent;
 import io.dkron.server.live.LiveHub;
-import io.dkron.server.service.ClusterService;
+import io.dkron.server.service.cluster.ClusterService;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import io.dkron.agent.rpc.RpcClients;
 import io.dkron.core.store.BatchListener;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.leader.Election;
-import io.dkron.server.service.ClusterService.ForgetAnswer;
+import io.dkron.server.service.cluster.ClusterService.ForgetAnswer;
 import io.grpc.BindableService;
 import java.io.IOException;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.dkron.agent.gossip.Peers;
 import io.dkron.agent.rpc.RpcClients;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.BatchListener;
-import io.dkron.server.service.ClusterService.ForgetAnswer;
+import io.dkron.server.service.cluster.ClusterService.ForgetAnswer;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;

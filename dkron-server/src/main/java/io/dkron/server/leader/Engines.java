@@ -9,7 +9,7 @@ import io.dkron.core.engine.leader.LeaderEngine;
 import io.dkron.core.store.Layout;
 import io.dkron.core.task.TaskVolume;
 import io.dkron.server.notify.Channels;
-import io.dkron.server.service.Heap;
+import io.dkron.server.service.memory.Heap;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 

@@ -13,7 +13,7 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
-import io.dkron.server.service.ReadModel;
+import io.dkron.server.service.model.ReadModel;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.dkron.server.leader;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.server.live.OutputChunk;
-import io.dkron.server.service.NodeOutputs;
+import io.dkron.server.service.output.NodeOutputs;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.io.SequenceInputStream;

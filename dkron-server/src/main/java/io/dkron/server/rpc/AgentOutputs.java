@@ -7,7 +7,7 @@ import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.server.live.OutputChunk;
 import io.dkron.server.live.OutputExtent;
-import io.dkron.server.service.NodeOutputs;
+import io.dkron.server.service.output.NodeOutputs;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -4,7 +4,7 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Request;
 import io.dkron.server.rpc.ForwardClient.Tried;
-import io.dkron.server.service.LeaderRoute;
+import io.dkron.server.service.route.LeaderRoute;
 import io.grpc.Channel;
 import java.time.Duration;
 import java.time.Instant;

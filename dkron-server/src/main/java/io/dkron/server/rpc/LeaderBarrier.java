@@ -1,8 +1,8 @@
 package io.dkron.server.rpc;
 
-import io.dkron.server.service.AppliedIndex;
-import io.dkron.server.service.Coalesced;
-import io.dkron.server.service.Consistency;
+import io.dkron.server.service.model.AppliedIndex;
+import io.dkron.server.service.route.Coalesced;
+import io.dkron.server.service.route.Consistency;
 import io.grpc.Channel;
 import java.time.Duration;
 import java.util.Objects;

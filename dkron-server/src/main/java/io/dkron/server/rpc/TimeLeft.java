@@ -4,7 +4,7 @@ import io.dkron.agent.rpc.proto.ForwardReceipt;
 import io.dkron.agent.rpc.proto.ForwardRequest;
 import io.dkron.core.engine.Receipt;
 import io.dkron.core.engine.Request;
-import io.dkron.server.service.Deadlines;
+import io.dkron.server.service.route.Deadlines;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;

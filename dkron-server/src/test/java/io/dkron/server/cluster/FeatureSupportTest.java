@@ -8,7 +8,7 @@ import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.raft.RaftOperations;
-import io.dkron.server.service.FeatureStatus;
+import io.dkron.server.service.cluster.FeatureStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

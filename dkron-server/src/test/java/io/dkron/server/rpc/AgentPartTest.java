@@ -22,7 +22,7 @@ import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.server.leader.OwnAgent;
 import io.dkron.server.live.OutputChunk;
-import io.dkron.server.service.ClusterService.LeaveAnswer;
+import io.dkron.server.service.cluster.ClusterService.LeaveAnswer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

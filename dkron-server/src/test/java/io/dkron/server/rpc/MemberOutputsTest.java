@@ -22,7 +22,7 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.server.live.OutputExtent;
-import io.dkron.server.service.NodeOutputs;
+import io.dkron.server.service.output.NodeOutputs;
 import io.grpc.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

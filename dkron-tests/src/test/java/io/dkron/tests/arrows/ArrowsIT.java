@@ -297,7 +297,7 @@ class ArrowsIT {
 
     @Test
     void packagesHaveNoCycles() {
-        for (String module : List.of("core", "raft", "server")) {
+        for (String module : List.of("core", "raft", "server", "server.service", "jaxrs.api")) {
             slices().matching("io.dkron." + module + ".(*)..")
                     .should()
                     .beFreeOfCycles()

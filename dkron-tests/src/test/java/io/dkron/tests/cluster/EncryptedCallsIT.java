@@ -18,7 +18,7 @@ import io.dkron.core.testing.Claims;
 import io.dkron.core.testing.Overheard;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.server.Server;
-import io.dkron.server.service.JobService;
+import io.dkron.server.service.job.JobService;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Command;

@@ -2,7 +2,7 @@ package io.dkron.web.filter;
 
 import io.dkron.core.config.PathPrefix;
 import io.dkron.core.config.Settings;
-import io.dkron.server.service.NotLoadedException;
+import io.dkron.server.service.model.NotLoadedException;
 import io.dkron.web.page.Route;
 import io.dkron.web.page.Shell;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -3,7 +3,7 @@ package io.dkron.web.page;
 import io.dkron.core.config.PathPrefix;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.live.LiveHub;
-import io.dkron.server.service.NotLoadedException;
+import io.dkron.server.service.model.NotLoadedException;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;

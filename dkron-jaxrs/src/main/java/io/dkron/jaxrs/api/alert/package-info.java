@@ -1,0 +1,2 @@
+/** Alerts and notification channels. */
+package io.dkron.jaxrs.api.alert;

@@ -1,0 +1,89 @@
+package io.dkron.jaxrs.api.backfill;
+
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillHistory;
+import io.dkron.core.backfill.BackfillJson;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.json.Json;
+import io.dkron.core.queue.QueueSnapshot.Item;
+import io.dkron.core.situation.BackfillExplainer;
+import io.dkron.core.store.StoreException;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Parameters;
+import io.dkron.jaxrs.message.Rendered;
+import io.dkron.server.service.pipeline.BackfillService;
+import io.dkron.server.service.queue.QueueService;
+import io.dkron.server.situation.SituationService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.core.Response;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Shows backfills with what they wait for. That is not stored, but derived from this server's copy of the store. */
+@ApplicationScoped
+public class BackfillRenderer {
+    private static final Logger LOG = System.getLogger(BackfillRenderer.class.getName());
+
+    @Inject
+    private QueueService queue;
+
+    @Inject
+    private BackfillService stored;
+
+    @Inject
+    private SituationService situations;
+
+    Response page(Call call, List<Backfill> all, Parameters.Rows rows) {
+        return Rendered.counted(call.ok(Json.write(shown(rows.of(all)))), call, all.size(), rows)
+                .build();
+    }
+
+    Response single(Call call, Backfill backfill) {
+        return call.ok(Json.write(shown(List.of(backfill)).get(0))).build();
+    }
+
+    private List<Map<String, Object>> shown(List<Backfill> backfills) {
+        Set<String> ids = backfills.stream().map(Backfill::id).collect(Collectors.toSet());
+
+        Predicate<PendingRun> own = run -> ids.contains(backfillOf(run));
+        Map<String, List<Item>> queued = ids.isEmpty()
+                ? Map.of()
+                : queue.items(own).stream()
+                        .collect(Collectors.groupingBy(
+                                item -> backfillOf(item.run().run())));
+        BackfillExplainer explainer = situations.backfillExplainer();
+        Function<String, BackfillHistory> histories = stored.histories();
+        return backfills.stream()
+                .map(backfill -> {
+                    Map<String, Object> json = BackfillJson.shown(backfill);
+                    json.put("waits_for", explainer.waitsFor(backfill, queued.getOrDefault(backfill.id(), List.of())));
+                    madeUp(backfill, histories)
+                            .ifPresent(instants -> json.put("made_up", BackfillJson.texts(instants)));
+                    return json;
+                })
+                .toList();
+    }
+
+    private static String backfillOf(PendingRun run) {
+        return run.input().backfill().orElse("");
+    }
+
+    /** Empty while the store is away, since the overview must still get its list. */
+    private static Optional<List<Instant>> madeUp(Backfill backfill, Function<String, BackfillHistory> histories) {
+        try {
+            return Optional.of(histories.apply(backfill.jobUid()).madeUp(backfill));
+        } catch (StoreException e) {
+            LOG.log(Level.DEBUG, "backfill shown without its instants that were made up", e);
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,194 @@
+package io.dkron.jaxrs.api.backfill;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillJson;
+import io.dkron.core.backfill.BackfillRequest;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.json.Json;
+import io.dkron.core.problem.Validated;
+import io.dkron.core.situation.ChainRunExplainer;
+import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.api.validation.PipelineChecker;
+import io.dkron.jaxrs.message.Bodies;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.message.Parameters;
+import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.OutcomeMapper;
+import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.execution.ExecutionService;
+import io.dkron.server.service.job.JobService;
+import io.dkron.server.service.pipeline.BackfillService;
+import io.dkron.server.service.pipeline.ChainRunService;
+import io.dkron.server.situation.SituationService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** The backfills of a job. */
+@Path("v1/jobs/{job}/backfills")
+@ApplicationScoped
+public class BackfillsResource {
+    private static final long MAX_BODY = 64 << 10;
+    private static final int MAX_CHAIN_RUNS = 1_000;
+
+    @Inject
+    private JobService jobs;
+
+    @Inject
+    private BackfillService backfills;
+
+    @Inject
+    private BackfillRenderer renderer;
+
+    @Inject
+    private PipelineChecker pipelines;
+
+    @Inject
+    private ExecutionService executions;
+
+    @Inject
+    private ChainRunService chains;
+
+    @Inject
+    private SituationService situations;
+
+    @GET
+    @Needs(Role.READ)
+    public Response list(@Context HttpServletRequest http, @PathParam("job") String job) {
+        Call call = Call.of(http);
+        Parameters in = new Parameters(call.query());
+        Parameters.Rows rows = in.rows();
+        in.check();
+        return renderer.page(call, backfills.of(job(job)), rows);
+    }
+
+    @GET
+    @Path("{id}")
+    @Needs(Role.READ)
+    public Response get(@Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
+        return renderer.single(Call.of(http), backfills.find(job(job), id).orElseThrow(() -> notFound(job)));
+    }
+
+    @GET
+    @Path("{id}/instants")
+    @Needs(Role.READ)
+    public Response instants(
+            @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
+        Job found = job(job);
+        BackfillInstantsView view = new BackfillInstantsView(
+                backfills.find(found, id).orElseThrow(() -> notFound(job)),
+                backfills.histories().apply(found.state().uid()),
+                executions.list(found.name()).orElse(List.of()),
+                chains.of(List.of(found), MAX_CHAIN_RUNS));
+        Call call = Call.of(http);
+        ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
+        return call.ok(Rendered.json(json -> view.write(
+                        json, run -> !explainer.restarts(run, chains.steps(run)).isEmpty())))
+                .build();
+    }
+
+    @POST
+    @Needs(Role.RUN)
+    public CompletionStage<Response> start(
+            @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
+        Call call = Call.of(http);
+        Validated<BackfillRequest> wanted =
+                BackfillRequest.parse(Json.object(Json.readSent(Bodies.read(body, MAX_BODY))));
+        if (!wanted.problems().isEmpty()) {
+            throw ApiProblem.fields(ProblemType.INVALID_BACKFILL, wanted.problems());
+        }
+        return Failures.answered(
+                call,
+                backfills
+                        .start(
+                                Headers.request(call),
+                                new JobName(job),
+                                wanted.orThrow(),
+                                call.query().flag("dry_run"))
+                        .thenApply(outcome ->
+                                started(call, new JobName(job), wanted.orThrow().chain(), outcome)));
+    }
+
+    private Response started(Call call, JobName job, boolean chain, Outcome outcome) {
+        if (outcome instanceof Outcome.BackfillPlanned planned) {
+            List<Instant> instants = planned.plan().instants();
+            List<String> warnings = chain ? pipelines.ofBackfill(call, job, () -> instants) : List.of();
+            return warned(call, 200, Map.of("instants", BackfillJson.texts(instants)), warnings)
+                    .build();
+        }
+        if (outcome instanceof Outcome.BackfillStored stored) {
+            Backfill backfill = stored.backfill();
+            List<String> warnings =
+                    chain ? pipelines.ofBackfill(call, job, () -> backfills.instants(backfill)) : List.of();
+            return warned(call, 201, BackfillJson.shown(backfill), warnings)
+                    .header(
+                            "Location",
+                            call.prefix().link(Headers.location(backfill.job()) + "/backfills/" + backfill.id()))
+                    .build();
+        }
+        if (outcome instanceof Outcome.Invalid invalid) {
+            throw ApiProblem.fields(ProblemType.INVALID_BACKFILL, invalid.problems());
+        }
+        return OutcomeMapper.of(call, outcome);
+    }
+
+    private static Response.ResponseBuilder warned(
+            Call call, int status, Map<String, Object> fields, List<String> warnings) {
+        Map<String, Object> body = new LinkedHashMap<>(fields);
+        body.put("warnings", warnings);
+        Response.ResponseBuilder response = call.answer(status, Json.write(body));
+        Headers.warn(response, warnings);
+        return response;
+    }
+
+    @DELETE
+    @Path("{id}")
+    @Needs(Role.RUN)
+    public CompletionStage<Response> stop(
+            @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
+        Call call = Call.of(http);
+        return Failures.answered(
+                call,
+                backfills.stop(Headers.repeatable(call), new JobName(job), id).thenApply(outcome -> {
+                    if (outcome instanceof Outcome.ExecutionNotFound) {
+                        throw notFound(job);
+                    }
+                    return outcome instanceof Outcome.BackfillStored stored
+                            ? call.ok(json(stored.backfill())).build()
+                            : OutcomeMapper.of(call, outcome);
+                }));
+    }
+
+    private Job job(String name) {
+        return jobs.find(new JobName(name))
+                .orElseThrow(() -> ApiProblem.jobNotFound(name))
+                .job();
+    }
+
+    private static byte[] json(Backfill backfill) {
+        return Json.write(BackfillJson.shown(backfill));
+    }
+
+    private static ApiProblem notFound(String job) {
+        return ApiProblem.of(ProblemType.NOT_FOUND, "Job " + job + " has no such backfill.");
+    }
+}

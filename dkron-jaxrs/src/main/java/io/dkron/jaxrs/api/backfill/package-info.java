@@ -1,0 +1,2 @@
+/** Backfills and their instants. */
+package io.dkron.jaxrs.api.backfill;

@@ -1,0 +1,2 @@
+/** The audit log and the revisions of jobs. */
+package io.dkron.jaxrs.api.history;

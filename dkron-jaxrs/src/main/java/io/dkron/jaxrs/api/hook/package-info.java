@@ -1,0 +1,2 @@
+/** Webhooks that start jobs, and their deliveries. */
+package io.dkron.jaxrs.api.hook;

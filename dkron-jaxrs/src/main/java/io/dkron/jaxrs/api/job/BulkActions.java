@@ -1,0 +1,144 @@
+package io.dkron.jaxrs.api.job;
+
+import io.dkron.core.config.Setting;
+import io.dkron.core.config.Settings;
+import io.dkron.core.engine.Condition;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
+import io.dkron.core.job.JobName;
+import io.dkron.core.json.Json;
+import io.dkron.core.json.JsonFields;
+import io.dkron.core.json.JsonOut;
+import io.dkron.core.problem.InvalidInputException;
+import io.dkron.core.problem.MalformedInputException;
+import io.dkron.core.problem.Problems;
+import io.dkron.jaxrs.message.Bodies;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.OutcomeMapper;
+import io.dkron.server.service.execution.ExecutionService;
+import io.dkron.server.service.execution.RunAnswer;
+import io.dkron.server.service.job.JobService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.core.Response;
+import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Performs one action on many jobs. It can succeed for some and fail for others. */
+@ApplicationScoped
+public class BulkActions {
+    private static final int MOST = 1000;
+
+    /** Additional time for each job, beyond the usual deadline of a change. */
+    private static final Duration EACH = Duration.ofMillis(5);
+
+    @Inject
+    private JobService jobs;
+
+    @Inject
+    private ExecutionService executions;
+
+    @Inject
+    private Settings settings;
+
+    /** An action on a job. */
+    private interface Action {
+        CompletionStage<Outcome> on(JobName job, Request request);
+    }
+
+    private record Result(JobName job, Outcome outcome) {}
+
+    CompletionStage<Response> perform(Call call, InputStream body) {
+        byte[] sent = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));
+        Request request = Headers.request(call);
+        Problems problems = new Problems();
+        JsonFields in = new JsonFields(Json.object(Json.readSent(sent)), Set.of("action", "names"), "", problems);
+        String word = in.text("action", "");
+        List<JobName> names = names(in);
+        if (!problems.isEmpty()) {
+            throw new MalformedInputException(problems.list());
+        }
+        Map<String, Action> actions = actions(call);
+        problems.unless(actions.containsKey(word), "action", "must be run, enable, disable or delete");
+        problems.unless(names.size() <= MOST, "names", "must be at most " + MOST);
+        if (!problems.isEmpty()) {
+            throw new InvalidInputException(problems.list());
+        }
+        return all(names, actions.get(word), request).thenApply(results -> answer(call, results));
+    }
+
+    private Map<String, Action> actions(Call call) {
+        return Map.of(
+                "run",
+                        (job, request) -> executions
+                                .run(request, job, call.v1(), Duration.ZERO)
+                                .thenApply(RunAnswer::outcome),
+                "enable", (job, request) -> jobs.toggle(request, job, Condition.NONE, Optional.of(false)),
+                "disable", (job, request) -> jobs.toggle(request, job, Condition.NONE, Optional.of(true)),
+                "delete", (job, request) -> jobs.delete(request, job, Condition.NONE, false));
+    }
+
+    private static List<JobName> names(JsonFields in) {
+        List<JobName> names = new ArrayList<>();
+        for (Object each : in.list("names")) {
+            if (each instanceof String name && !name.isEmpty()) {
+                names.add(new JobName(name));
+            } else {
+                in.wrong("names", "must contain names of jobs, not " + Json.kind(each));
+            }
+        }
+        return names;
+    }
+
+    private static CompletionStage<List<Result>> all(List<JobName> names, Action action, Request request) {
+        List<CompletableFuture<Result>> running = new ArrayList<>();
+        Instant until =
+                request.lateOnArrival() ? request.until() : request.until().plus(EACH.multipliedBy(names.size()));
+        for (JobName name : names) {
+            Request own = request.part(request.id() + "/" + running.size(), until);
+            running.add(action.on(name, own)
+                    .thenApply(outcome -> new Result(name, outcome))
+                    .toCompletableFuture());
+        }
+        return CompletableFuture.allOf(running.toArray(new CompletableFuture<?>[0]))
+                .thenApply(done -> running.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static Response answer(Call call, List<Result> results) {
+        Response.ResponseBuilder answer = call.ok(Rendered.json(json -> {
+            json.startArray();
+            results.forEach(result -> result(json, call, result));
+            json.endArray();
+        }));
+        List<Outcome> done =
+                results.stream().map(Result::outcome).filter(Outcome::done).toList();
+        boolean before = !done.isEmpty() && done.stream().allMatch(Outcome.Repeated.class::isInstance);
+        return before ? answer.header("Idempotent-Replayed", "true").build() : answer.build();
+    }
+
+    private static void result(JsonOut json, Call call, Result result) {
+        json.startObject().text("name", result.job().value());
+        if (result.outcome().done()) {
+            json.number("status", 200);
+        } else {
+            Response problem = OutcomeMapper.of(call, result.outcome());
+            json.number("status", problem.getStatus());
+            if (problem.getEntity() instanceof byte[] body && !call.wantsText()) {
+                Map<String, Object> fields = Json.readObject(body);
+                json.name("type").value(fields.get("type"));
+                json.name("detail").value(fields.get("detail"));
+            }
+        }
+        json.endObject();
+    }
+}

@@ -1,0 +1,134 @@
+package io.dkron.jaxrs.api.job;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.config.Setting;
+import io.dkron.core.config.Settings;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.WorkerTarget;
+import io.dkron.jaxrs.message.Bodies;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.OutcomeMapper;
+import io.dkron.jaxrs.problem.ProblemAnswers;
+import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.execution.RunAnswer;
+import io.dkron.server.service.job.JobService;
+import io.dkron.server.service.queue.QueueService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.core.Response;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Runs jobs on request. */
+@ApplicationScoped
+public class ManualRuns {
+    @Inject
+    private QueueService queue;
+
+    @Inject
+    private JobService jobs;
+
+    @Inject
+    private JobAnswers answers;
+
+    @Inject
+    private Settings settings;
+
+    /**
+     * Starts a run, and waits for its end as long as the client wants.
+     *
+     * @param spelling what follows the job's name in the path of the request
+     */
+    CompletionStage<Response> run(Call call, String job, InputStream body, String spelling) {
+        JobName name = new JobName(job);
+        Headers.Wait wait = Headers.wait(call, settings.duration(Setting.RUN_WAIT));
+        RunBody sent = RunBody.read(
+                Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY)),
+                jobs.find(name).map(found -> found.job().definition()));
+        RunInput input = sent.input();
+        Request request = Headers.request(call);
+        boolean evenDisabled = call.v1();
+        boolean inTurn = call.query().flag("queue");
+        return Failures.answered(
+                call,
+                queue.run(request, now -> new Event.Run(now, request, name, evenDisabled, input, inTurn), wait.atMost())
+                        .thenApply(progress -> withQueueId(progress, ran(call, name, progress, wait, spelling)))
+                        .thenApply(response -> withWarnings(response, sent.warnings())));
+    }
+
+    private static Response withWarnings(Response response, List<String> warnings) {
+        if (warnings.isEmpty()) {
+            return response;
+        }
+        Response.ResponseBuilder warned = Response.fromResponse(response);
+        Headers.warn(warned, warnings);
+        return warned.build();
+    }
+
+    private static Response withQueueId(QueueService.Progress progress, Response response) {
+        progress.queueId().ifPresent(id -> response.getHeaders().putSingle("Dkron-Queue-Id", id));
+        progress.reason().ifPresent(reason -> response.getHeaders().putSingle("Dkron-Drop-Reason", reason.text()));
+        if (progress.first() instanceof Outcome.Repeated) {
+            response.getHeaders().putSingle("Idempotent-Replayed", "true");
+        }
+        return response;
+    }
+
+    private Response ran(Call call, JobName name, QueueService.Progress progress, Headers.Wait wait, String spelling) {
+        RunAnswer answer = progress.run();
+        if (progress.state() == QueueService.Progress.State.DROPPED) {
+            return ProblemAnswers.of(
+                    call,
+                    ProblemType.RUN_DROPPED,
+                    progress.reason()
+                            .map(reason -> "The run was dropped from the queue: " + reason.description() + ".")
+                            .orElse("The run left the queue, and has no execution; see the missed runs of job " + name
+                                    + "."));
+        }
+        boolean queued = progress.state() == QueueService.Progress.State.QUEUED;
+        int status = queued || (wait.respondAsync() && !answer.ended()) ? 202 : 200;
+        Response.ResponseBuilder response;
+        if (answer.outcome() instanceof Outcome.RunStarted started) {
+            Job job = answer.job().orElse(started.job());
+            // The leader checks no permission of a repeated request, and the job may belong to another team by now.
+            boolean hidden = progress.first() instanceof Outcome.Repeated
+                    && !call.caller().may(Role.READ, job.definition());
+            response = (hidden ? Response.status(status) : answers.changed(call, job, status))
+                    .header("Dkron-Execution-Group", started.group());
+        } else if (answer.outcome() instanceof Outcome.RunQueued) {
+            response = answer.job()
+                    .map(job -> answers.changed(call, job, status))
+                    .orElseGet(() -> Response.status(status));
+        } else if (answer.outcome() instanceof Outcome.Repeated repeated) {
+            response = answers.again(
+                    call, new Outcome.Repeated(repeated.before(), answer.job()), status, Optional.empty());
+        } else if (answer.outcome() instanceof Outcome.Invalid invalid) {
+            throw RunBody.invalid(invalid.problems());
+        } else {
+            return refusal(call, name, answer.outcome());
+        }
+        wait.applied().ifPresent(applied -> response.header("Preference-Applied", applied));
+        return response.header("Location", call.prefix().link(Headers.location(name) + spelling))
+                .build();
+    }
+
+    private Response refusal(Call call, JobName name, Outcome outcome) {
+        return jobs.find(name)
+                .filter(found -> outcome instanceof Outcome.NoTarget)
+                .flatMap(found -> WorkerTarget.of(found.job().definition()))
+                .map(target -> ProblemAnswers.of(
+                        call,
+                        ProblemType.NO_TARGET,
+                        "No worker of the application " + target.app() + " has the method " + target.method() + "."))
+                .orElseGet(() -> OutcomeMapper.of(call, outcome));
+    }
+}

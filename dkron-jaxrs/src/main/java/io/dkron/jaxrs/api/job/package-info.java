@@ -1,0 +1,2 @@
+/** Jobs: listing, saving, running and explaining them. */
+package io.dkron.jaxrs.api.job;

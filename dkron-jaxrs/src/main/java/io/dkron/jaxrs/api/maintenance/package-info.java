@@ -1,0 +1,2 @@
+/** Cordons of nodes and suspensions of jobs. */
+package io.dkron.jaxrs.api.maintenance;

@@ -1,0 +1,76 @@
+package io.dkron.jaxrs.api.openapi;
+
+import io.dkron.core.job.ComputedField;
+import io.dkron.core.job.JobField;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobJson;
+import io.dkron.core.job.JobProperty;
+import io.dkron.core.job.ValueSchema;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The schema of a job in the OpenAPI document, generated from {@link JobFields}. It states no defaults, because
+ * generated clients would send them in every merge patch. Stateless.
+ */
+final class JobSchema {
+    /** Generators of clients know these formats. Some would take our {@code duration} for that of ISO 8601. */
+    private static final Set<String> STANDARD_FORMATS = Set.of("date-time", "int32", "int64");
+
+    private JobSchema() {}
+
+    static Map<String, Object> build() {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        JobJson.properties().forEach(field -> properties.put(field.jsonName(), property(field)));
+        Map<String, Object> schema = new LinkedHashMap<>();
+        schema.put("type", "object");
+        schema.put("properties", properties);
+        schema.put("required", List.of(JobFields.NAME.jsonName()));
+        return schema;
+    }
+
+    private static Map<String, Object> property(JobProperty field) {
+        Map<String, Object> property = described(field.schema(), field.help());
+        if (field.isNullable()) {
+            property.put("nullable", true);
+        }
+        if (field instanceof ComputedField) {
+            property.put("readOnly", true);
+        } else if (field instanceof JobField<?> defined) {
+            property.put("example", defined.exampleJson());
+        }
+        return property;
+    }
+
+    private static Map<String, Object> described(ValueSchema value, String help) {
+        Map<String, Object> schema = schema(value);
+        schema.put("description", value.format().equals("duration") ? help + " A Go duration, such as 1h30m." : help);
+        return schema;
+    }
+
+    private static Map<String, Object> schema(ValueSchema value) {
+        Map<String, Object> schema = new LinkedHashMap<>();
+        if (!value.equals(ValueSchema.SCALAR)) {
+            schema.put("type", value.type().text());
+        }
+        if (STANDARD_FORMATS.contains(value.format())) {
+            schema.put("format", value.format());
+        }
+        schema.putAll(value.limits());
+        if (!value.choices().isEmpty()) {
+            schema.put(
+                    "enum",
+                    value.choices().stream().map(ValueSchema.Choice::value).toList());
+        }
+        if (!value.keys().isEmpty()) {
+            Map<String, Object> properties = new LinkedHashMap<>();
+            value.keys().forEach(key -> properties.put(key.name(), described(key.schema(), key.help())));
+            schema.put("properties", properties);
+        }
+        String keyword = value.type() == ValueSchema.Type.ARRAY ? "items" : "additionalProperties";
+        value.items().ifPresent(items -> schema.put(keyword, schema(items)));
+        return schema;
+    }
+}

@@ -1,0 +1,2 @@
+/** The OpenAPI document. */
+package io.dkron.jaxrs.api.openapi;

@@ -1,0 +1,2 @@
+/** Pipelines, their chain runs and steps. */
+package io.dkron.jaxrs.api.pipeline;

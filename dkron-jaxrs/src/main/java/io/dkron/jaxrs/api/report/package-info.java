@@ -1,0 +1,2 @@
+/** The overview, reports and statistics. */
+package io.dkron.jaxrs.api.report;

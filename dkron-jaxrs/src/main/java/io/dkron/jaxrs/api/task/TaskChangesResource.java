@@ -1,0 +1,67 @@
+package io.dkron.jaxrs.api.task;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.job.JobName;
+import io.dkron.core.json.Json;
+import io.dkron.core.problem.Problem;
+import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.TaskRequest;
+import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.message.Bodies;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.OutcomeMapper;
+import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.task.TaskService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Retries or cancels many tasks of a job. Not below {@code tasks}, where every word can be a key. */
+@Path("v1/jobs/{job}/task-changes")
+@ApplicationScoped
+public class TaskChangesResource {
+    private static final long MAX_BODY = 64 << 10;
+
+    @Inject
+    private TaskService tasks;
+
+    @POST
+    @Needs(Role.RUN)
+    public CompletionStage<Response> start(
+            @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
+        Call call = Call.of(http);
+        Map<String, Object> sent = Json.object(Json.readSent(Bodies.read(body, MAX_BODY)));
+        // An unknown field may have been meant to narrow the change.
+        BulkChange change = BulkChange.named(String.valueOf(sent.get("change")))
+                .filter(any -> sent.size() == 1)
+                .orElseThrow(() -> ApiProblem.fields(
+                        ProblemType.INVALID_TASK,
+                        List.of(new Problem(
+                                "change",
+                                "must be the only field, and one of "
+                                        + Stream.of(BulkChange.values())
+                                                .map(BulkChange::text)
+                                                .collect(Collectors.joining(", "))))));
+        return Failures.answered(
+                call,
+                tasks.change(Headers.request(call), new JobName(job), new TaskRequest.Bulk(change))
+                        .thenApply(outcome -> outcome instanceof Outcome.Reply reply
+                                ? call.answer(202, Json.write(reply.body())).build()
+                                : OutcomeMapper.of(call, outcome)));
+    }
+}

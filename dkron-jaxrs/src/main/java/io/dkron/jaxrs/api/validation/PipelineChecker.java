@@ -1,0 +1,85 @@
+package io.dkron.jaxrs.api.validation;
+
+import io.dkron.core.engine.PipelineGraph;
+import io.dkron.core.engine.ScheduleTimetables;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
+import io.dkron.core.problem.Problem;
+import io.dkron.core.store.StoreException;
+import io.dkron.jaxrs.access.JobVisibility;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.server.service.job.JobService;
+import io.dkron.server.service.job.RecordService;
+import io.dkron.server.service.model.CatalogJob;
+import io.dkron.server.service.model.NotLoadedException;
+import io.dkron.server.service.pipeline.BackfillService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Finds the warnings that depend on the other jobs of a pipeline, in this server's copy of the store. */
+@ApplicationScoped
+public class PipelineChecker {
+    private static final System.Logger LOG = System.getLogger(PipelineChecker.class.getName());
+    private static final ScheduleTimetables SCHEDULES = new ScheduleTimetables(ZoneId.systemDefault());
+
+    @Inject
+    private JobService jobs;
+
+    @Inject
+    private RecordService records;
+
+    @Inject
+    private BackfillService backfills;
+
+    /** @param job as it was saved, or would be */
+    public List<Problem> ofSave(Call call, Job job) {
+        try {
+            Set<JobName> chain = withFollowers(job.name());
+            if (chain.size() == 1 && !job.definition().hasParents()) {
+                return List.of();
+            }
+            PipelineGraph graph = graph(name -> name.equals(job.name()) ? Optional.of(job) : find(name));
+            return new PipelineWarnings(graph, JobVisibility.of(call, jobs)::has).of(job, chain);
+        } catch (NotLoadedException e) { // the leader has saved it all the same
+            LOG.log(Level.DEBUG, "pipeline of a job not checked", e);
+            return List.of();
+        }
+    }
+
+    /** For a backfill with {@code chain}. */
+    public List<String> ofBackfill(Call call, JobName root, Supplier<List<Instant>> instants) {
+        BackfillWarnings warnings =
+                new BackfillWarnings(graph(this::find), JobVisibility.of(call, jobs)::has, backfills::observedOpener);
+        try {
+            return warnings.of(root, withFollowers(root), instants.get());
+        } catch (NotLoadedException | StoreException e) { // the leader has started it all the same
+            LOG.log(Level.WARNING, "followers of a backfill not checked", e);
+            return List.of("this server could not check which followers will run; ask again with a dry run");
+        }
+    }
+
+    private PipelineGraph graph(Function<JobName, Optional<Job>> find) {
+        return new PipelineGraph(
+                find, job -> SCHEDULES.of(job.definition(), job.state().anchor(), records.all(StoredKinds.CALENDARS)));
+    }
+
+    private Optional<Job> find(JobName name) {
+        return jobs.find(name).map(CatalogJob::job);
+    }
+
+    private Set<JobName> withFollowers(JobName job) {
+        return Lineage.reachable(
+                List.of(job),
+                name -> jobs.find(name).map(CatalogJob::dependents).orElse(List.of()));
+    }
+}

@@ -1,0 +1,2 @@
+/** Applications, and the protocol of their workers. */
+package io.dkron.jaxrs.api.worker;

@@ -1,8 +1,0 @@
-package io.dkron.server.service;
-
-/** Tells whether the process should be restarted. Safe for many threads. */
-@FunctionalInterface
-public interface EngineLiveness {
-    /** Whether the engine makes progress; true while there is none yet. */
-    boolean alive();
-}

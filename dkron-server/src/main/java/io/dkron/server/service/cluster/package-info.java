@@ -1,0 +1,2 @@
+/** The node, its cluster and its store, as operators see them. */
+package io.dkron.server.service.cluster;

@@ -1,0 +1,2 @@
+/** Reading, starting and cancelling executions. */
+package io.dkron.server.service.execution;

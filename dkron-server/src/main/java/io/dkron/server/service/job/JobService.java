@@ -1,0 +1,130 @@
+package io.dkron.server.service.job;
+
+import io.dkron.core.engine.Condition;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.Footprint;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
+import io.dkron.core.problem.Problem;
+import io.dkron.server.service.memory.BodyRoom;
+import io.dkron.server.service.model.CatalogJob;
+import io.dkron.server.service.model.JobCatalog;
+import io.dkron.server.service.model.JobPage;
+import io.dkron.server.service.model.JobQuery;
+import io.dkron.server.service.model.NotLoadedException;
+import io.dkron.server.service.model.ReadModel;
+import io.dkron.server.service.route.LeaderRoute;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Reads jobs from memory, and lets the leader's engine change them. Answers to changes are completed on a worker
+ * thread, never exceptionally. Safe for many threads.
+ */
+public final class JobService {
+    private final ReadModel model;
+    private final LeaderRoute leader;
+    private final BodyRoom room = BodyRoom.ofHeap();
+
+    public JobService(ReadModel model, LeaderRoute leader) {
+        this.model = Objects.requireNonNull(model, "model");
+        this.leader = Objects.requireNonNull(leader, "leader");
+    }
+
+    // ------------------------------------------------------------------ reading
+
+    /** The job of that name. @throws NotLoadedException before the jobs were read from the store */
+    public Optional<CatalogJob> find(JobName name) {
+        return loaded().find(name);
+    }
+
+    /** Whether a job of this name is stored; false for an empty name. */
+    public boolean exists(String name) {
+        return !name.isEmpty() && loaded().find(new JobName(name)).isPresent();
+    }
+
+    /** The jobs that match the query. @throws NotLoadedException before the jobs were read from the store */
+    public JobPage list(JobQuery query) {
+        return loaded().list(query);
+    }
+
+    /** How many jobs there are; 0 before they were read. */
+    public int size() {
+        return model.jobs().size();
+    }
+
+    /** How many bytes of memory all jobs take together; 0 before they were read. */
+    public long footprint() {
+        return model.jobs().footprint();
+    }
+
+    /** Whether new jobs are refused. */
+    public boolean paused() {
+        return model.paused();
+    }
+
+    // ------------------------------------------------------------------ changing
+
+    /** See {@link Event.Save}. */
+    public CompletionStage<Outcome> save(
+            Request request, JobDefinition job, List<Problem> unlessStored, Condition condition, SaveMode mode) {
+        return room.ask(
+                Footprint.of(job),
+                () -> leader.ask(
+                        request,
+                        now -> new Event.Save(now, request, job, unlessStored, condition, mode.run(), mode.dryRun())));
+    }
+
+    /**
+     * How to save.
+     *
+     * @param run start a run afterwards
+     * @param dryRun only check
+     */
+    public record SaveMode(boolean run, boolean dryRun) {
+        /** Store it, nothing else. */
+        public static final SaveMode STORE = new SaveMode(false, false);
+    }
+
+    /** See {@link Event.Delete}. */
+    public CompletionStage<Outcome> delete(Request request, JobName job, Condition condition, boolean cascade) {
+        return leader.ask(request, now -> new Event.Delete(now, request, job, condition, cascade));
+    }
+
+    /** See {@link Event.Toggle}. */
+    public CompletionStage<Outcome> toggle(
+            Request request, JobName job, Condition condition, Optional<Boolean> disabled) {
+        return leader.ask(request, now -> new Event.Toggle(now, request, job, condition, disabled));
+    }
+
+    /** See {@link Event.Restore}. */
+    public CompletionStage<Outcome> restore(Request request, List<Job> jobs, boolean dryRun) {
+        return room.ask(
+                jobs.stream().mapToLong(job -> Footprint.of(job.definition())).sum(),
+                () -> leader.ask(request, now -> new Event.Restore(now, request, jobs, dryRun)));
+    }
+
+    /** See {@link Event.Pause}. */
+    public CompletionStage<Outcome> pause(Request request, boolean paused) {
+        return leader.ask(request, now -> new Event.Pause(now, request, paused));
+    }
+
+    private JobCatalog loaded() {
+        if (!model.loaded()) {
+            throw model.tooMuch().map(NotLoadedException::new).orElseGet(NotLoadedException::new);
+        }
+        return model.jobs();
+    }
+
+    /** Notes that somebody sees to an open alert. */
+    public CompletionStage<Outcome> acknowledge(
+            Request request, JobName job, Alert.Kind kind, Alert.Acknowledgement seen) {
+        return leader.ask(request, now -> new Event.AcknowledgeAlert(now, request, job, kind, seen));
+    }
+}

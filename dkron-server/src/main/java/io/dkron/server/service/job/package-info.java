@@ -1,0 +1,2 @@
+/** Jobs, their history and reports, and the records that jobs refer to, such as calendars. */
+package io.dkron.server.service.job;

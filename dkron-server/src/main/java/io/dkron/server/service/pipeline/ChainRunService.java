@@ -1,0 +1,48 @@
+package io.dkron.server.service.pipeline;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.engine.ChainRunRepository;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.server.service.route.LeaderRoute;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Reads and resumes chain runs. May wait for the store, and throws {@link io.dkron.core.store.StoreException}. Thread-safe. */
+public record ChainRunService(ChainRunRepository stored, LeaderRoute leader) {
+    private static final Comparator<ChainRun> NEWEST_FIRST =
+            Comparator.comparing(ChainRun::startedAt).reversed().thenComparing(ChainRun::id);
+
+    /** Empty also if the text is no id. */
+    public Optional<ChainRun> find(String id) {
+        return ChainRunIds.isValid(id) ? stored.find(id) : Optional.empty();
+    }
+
+    /** The newest chain runs of each of these roots, and all their open ones; newest first. */
+    public List<ChainRun> of(Collection<Job> roots, int each) {
+        return roots.stream()
+                .flatMap(root -> stored.list(ChainRunIds.prefixOf(root.state().uid()), each))
+                .sorted(NEWEST_FIRST)
+                .toList();
+    }
+
+    /** Without the results, which only the leader needs. */
+    public List<ChainStep> steps(ChainRun run) {
+        return stored.steps(run).map(ChainStep::withoutResults).toList();
+    }
+
+    /** See {@link Event.ResumeChainRun} for the outcomes. */
+    public CompletionStage<Outcome> resume(Request request, ChainRun run, Optional<JobName> from) {
+        ChainRunRecords records = stored.records(run);
+        return leader.ask(request, now -> new Event.ResumeChainRun(now, request, records, from));
+    }
+}

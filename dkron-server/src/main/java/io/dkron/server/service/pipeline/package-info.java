@@ -1,0 +1,2 @@
+/** Chain runs and backfills. */
+package io.dkron.server.service.pipeline;

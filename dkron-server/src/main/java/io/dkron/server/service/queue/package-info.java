@@ -1,0 +1,2 @@
+/** Queued runs, pools and the capacity of nodes. */
+package io.dkron.server.service.queue;

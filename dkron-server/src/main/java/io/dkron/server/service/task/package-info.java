@@ -1,0 +1,2 @@
+/** Tasks and their backlog. */
+package io.dkron.server.service.task;

@@ -1,0 +1,2 @@
+/** Applications and their workers. */
+package io.dkron.server.service.worker;
