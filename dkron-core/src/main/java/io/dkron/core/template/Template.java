@@ -62,11 +62,6 @@ public final class Template {
         return out.toString();
     }
 
-    /** Whether inserted values are escaped for JSON. */
-    public boolean escapesJson() {
-        return json;
-    }
-
     private void render(List<Node> parts, Evaluation evaluation, StringBuilder out) {
         for (Node part : parts) {
             if (part instanceof Node.Text text) {

@@ -142,14 +142,6 @@ public final class StoreGuard implements Store {
         return circuit.get().open().map(Open::reason);
     }
 
-    /** How long the store has not answered; zero if it does. */
-    public Duration troubledFor() {
-        return circuit.get()
-                .open()
-                .map(o -> Duration.ofNanos(nanoTime.getAsLong() - o.since()))
-                .orElse(Duration.ZERO);
-    }
-
     private <T> T read(Supplier<T> call) {
         // A store with a full disk can still read, so a failed commit does not stop reads.
         boolean suspect = circuit.get().open().filter(Open::reads).isPresent();
