@@ -7,6 +7,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.json.ResponseBody;
 import io.dkron.core.problem.Problem;
 import java.time.Duration;
 import java.util.List;
@@ -303,8 +304,17 @@ public sealed interface Outcome {
      */
     record Unavailable(String requestId, String reason) implements Outcome {}
 
-    /** @param body the response to an {@link Event.Work} as JSON values; nobody may change it */
-    record Reply(Map<String, Object> body) implements Outcome {
+    /** The response to an {@link Event.Work} or an {@link Event.ChangeTasks}. */
+    record Reply(ResponseBody content) implements Outcome {
+        public Reply(Map<String, Object> body) {
+            this(new ResponseBody.Converted(body));
+        }
+
+        /** Converts the content with each call. Nobody may change the result. */
+        public Map<String, Object> body() {
+            return content.toJson();
+        }
+
         @Override
         public boolean done() {
             return true;
@@ -312,7 +322,7 @@ public sealed interface Outcome {
 
         @Override
         public String toString() {
-            return "Reply[" + body.size() + " fields]";
+            return "Reply[" + content.getClass().getSimpleName() + "]";
         }
     }
 

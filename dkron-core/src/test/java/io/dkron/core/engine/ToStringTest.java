@@ -11,6 +11,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobParameter;
 import io.dkron.core.job.SecretValues;
 import io.dkron.core.job.Tally;
+import io.dkron.core.json.ResponseBody;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.problem.Problem;
@@ -87,6 +88,7 @@ class ToStringTest {
                     new Problems().orValue(() -> BackfillPlan.of(List.of())),
                     new Problems().orValue(() -> new TreeMap<>(Map.of("a", MARKER)))),
             RecordSet.empty(List.of()),
+            new ResponseBody.Converted(Map.of("a", MARKER)),
             new Batch().put("k", MARKER.getBytes(StandardCharsets.UTF_8)),
             OutputTail.whole(MARKER.getBytes(StandardCharsets.UTF_8)),
             new SecretValues(Map.of("db", MARKER), ""),

@@ -68,12 +68,14 @@ class JobFieldReferenceTest {
                         + " [docker](containers.md), [brokers](brokers.md)";
             case PARAMETERS -> "[parameters](parameters.md)";
             case SCHEDULE ->
-                "[schedules](schedules.md), [time zones](schedules.md#time-zones)," + " [start and end](schedules.md#start-end-and-disabling)";
+                "[schedules](schedules.md), [time zones](schedules.md#time-zones),"
+                        + " [start and end](schedules.md#start-end-and-disabling)";
             case CALENDARS -> "[calendars](calendars.md)";
             case DEPENDENCIES -> "[parents and dependents](jobs.md#parents-and-dependents)";
             case WEBHOOK -> "[webhooks](webhooks.md)";
             case TARGETS -> "[where it runs](jobs.md#where-it-runs)";
-            case CONCURRENCY -> "[concurrency](jobs.md#concurrency), [overlap](queues.md#overlap), [misfires](schedules.md#misfires)";
+            case CONCURRENCY ->
+                "[concurrency](jobs.md#concurrency), [overlap](queues.md#overlap), [misfires](schedules.md#misfires)";
             case QUEUE -> "[queues, pools and priorities](queues.md), [tasks](jobs.md#tasks)";
             case RETRIES -> "[retries and timeout](jobs.md#retries-and-timeout)";
             case ALERTS -> "[alerts](alerts.md)";

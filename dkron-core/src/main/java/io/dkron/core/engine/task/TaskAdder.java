@@ -3,13 +3,13 @@ package io.dkron.core.engine.task;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.task.Task;
+import io.dkron.core.task.TaskReply;
 import io.dkron.core.task.TaskSpec;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskVolume;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,7 +24,7 @@ final class TaskAdder {
     private final TaskRequestHandler.Call call;
     private final List<TaskSpec> specs;
     private final boolean replace;
-    private final List<Map<String, Object>> answers = new ArrayList<>();
+    private final List<TaskReply.Stored> answers = new ArrayList<>();
     private TaskVolume reserved = TaskVolume.NONE;
 
     /** @param specs checked, and each with its key */
@@ -77,7 +77,7 @@ final class TaskAdder {
                     if (answers.size() < specs.size()) {
                         next(inParts, later);
                     } else {
-                        finish(new Outcome.Reply(Map.of("tasks", answers)));
+                        finish(new Outcome.Reply(new TaskReply.Added(answers)));
                     }
                 });
     }
@@ -126,9 +126,9 @@ final class TaskAdder {
             return changed;
         });
         // A server repeats a request whose answer a change of leader has lost.
-        answers.add(handler.shown(
-                tasks,
+        answers.add(new TaskReply.Stored(
                 task,
+                tasks.totals,
                 known.map(old -> old.wasCreatedBy(call.requestId())).orElse(true)));
     }
 }

@@ -15,8 +15,8 @@ import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.task.BulkChange;
 import io.dkron.core.task.Task;
-import io.dkron.core.task.TaskJson;
 import io.dkron.core.task.TaskPayload;
+import io.dkron.core.task.TaskReply;
 import io.dkron.core.task.TaskRequest;
 import io.dkron.core.task.TaskSpec;
 import io.dkron.core.task.TaskState;
@@ -170,14 +170,8 @@ final class TaskRequestHandler {
         writes.endStep();
     }
 
-    Map<String, Object> shown(JobTasks tasks, Task task, boolean created) {
-        Map<String, Object> json = TaskJson.shown(task, tasks.totals);
-        json.put("created", created);
-        return json;
-    }
-
     private Outcome reply(JobTasks tasks, Task task) {
-        return new Outcome.Reply(TaskJson.shown(task, tasks.totals));
+        return new Outcome.Reply(new TaskReply.Shown(task, tasks.totals));
     }
 
     private static Outcome takesNone(JobEntry job) {
@@ -241,7 +235,7 @@ final class TaskRequestHandler {
                 Task tombstone = TaskLedger.cancelled(Task.scheduled(key, none, tasks.totals.epoch()), now)
                         .changedBy(call.requestId());
                 store(tasks, known, tombstone);
-                return new Outcome.Reply(shown(tasks, tombstone, true));
+                return new Outcome.Reply(new TaskReply.Stored(tombstone, tasks.totals, true));
             });
         }
         Task task = known.get();
@@ -311,6 +305,6 @@ final class TaskRequestHandler {
             ledger.put(tasks, tasks.totals.withBulk(Optional.of(new TaskTotals.Bulk(change, now))));
             sweeper.by(tasks, now);
         }
-        return new Outcome.Reply(Map.of("count", count));
+        return new Outcome.Reply(new TaskReply.Counted(count));
     }
 }

@@ -9,20 +9,15 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
-import io.dkron.core.execution.RunVariables;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.execution.WorkerClaim;
-import io.dkron.core.job.JobDefinition;
 import io.dkron.core.problem.Validated;
-import io.dkron.core.time.GoDuration;
-import io.dkron.core.time.Rfc3339;
+import io.dkron.core.worker.Grant;
 import io.dkron.core.worker.WorkerCall;
-import java.time.Duration;
+import io.dkron.core.worker.WorkerReply;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 
@@ -47,10 +42,9 @@ final class ClaimHandler {
         this.admission = admission;
     }
 
-    /** Returns the response. */
-    Map<String, Object> claim(String app, String worker, WorkerCall.Claim call, Instant now) {
+    WorkerReply.Claimed claim(String app, String worker, WorkerCall.Claim call, Instant now) {
         WorkerClaim claim = new WorkerClaim(worker, call.token());
-        List<Map<String, Object>> granted = new ArrayList<>();
+        List<Grant> granted = new ArrayList<>();
         List<String> refused = new ArrayList<>();
         for (String id : call.runs()) {
             applications
@@ -60,10 +54,10 @@ final class ClaimHandler {
                     .ifPresentOrElse(granted::add, () -> refused.add(id));
             writes.endStep();
         }
-        return JsonObjects.of("granted", granted, "refused", refused);
+        return new WorkerReply.Claimed(granted, refused);
     }
 
-    private Optional<Map<String, Object>> grant(Application app, OpenRun run, WorkerClaim claim, Instant now) {
+    private Optional<Grant> grant(Application app, OpenRun run, WorkerClaim claim, Instant now) {
         Execution execution = applications.execution(app.name, run.id).orElseThrow();
         JobEntry entry = jobs.find(run.job).orElseThrow();
         Optional<WorkerClaim> earlier = WorkerClaim.of(execution);
@@ -91,44 +85,12 @@ final class ClaimHandler {
             applications.changed.add(app); // it may have been on offer to another worker
         }
         run.heard = applications.second();
-        Map<String, Object> grant = describe(run, execution, entry);
-        grant.put(
-                "params",
-                params.match(values -> values, problems -> execution.input().params()));
-        return Optional.of(grant);
-    }
-
-    private static Map<String, Object> describe(OpenRun run, Execution execution, JobEntry entry) {
-        JobDefinition job = entry.definition();
-        Map<String, Object> grant = JsonObjects.of("id", run.id, "method", run.method, "job", run.job.value());
-        grant.put("execution", execution.id().toString());
-        grant.put("run_id", RunVariables.runId(execution));
-        grant.put("attempt", execution.attempt());
-        grant.put("trigger", execution.trigger().text());
-        grant.put("scheduled_at", Rfc3339.format(execution.worksFor()));
-        grant.put("scheduled_date", execution.dateIn(entry.timetable().zone()).toString());
-        grant.put(
-                "timezone",
-                execution
-                        .input()
-                        .zone()
-                        .map(zone -> zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId())
-                        .orElse(job.timezone()));
-        grant.put(
-                "timeout_ms",
-                GoDuration.parse(job.timeout())
-                        .filter(limit -> limit.compareTo(Duration.ZERO) > 0)
-                        .map(limit -> Math.max(1, limit.toMillis()))
-                        .orElse(0L));
-        grant.put("upstream", execution.input().upstream());
-        // As text, so that the worker's own JSON library reads it as it was sent.
-        execution
-                .input()
-                .task()
-                .ifPresent(task -> grant.put(
-                        "task",
-                        JsonObjects.of(
-                                "key", task.key(), "payload", task.payload().isEmpty() ? "null" : task.payload())));
-        return grant;
+        return Optional.of(new Grant(
+                run.id,
+                run.method,
+                execution,
+                entry.definition(),
+                entry.timetable().zone(),
+                params.match(values -> values, problems -> execution.input().params())));
     }
 }

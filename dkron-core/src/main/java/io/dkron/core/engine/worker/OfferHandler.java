@@ -6,6 +6,7 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.worker.WorkerCall;
+import io.dkron.core.worker.WorkerReply;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -152,11 +153,11 @@ final class OfferHandler {
 
     private void answer(Application app, Worker worker, List<OpenRun> offers, List<String> cancel) {
         worker.poll.ifPresent(requestId -> {
-            List<Map<String, Object>> offered = offers.stream()
-                    .map(run -> JsonObjects.of("id", run.id, "method", run.method))
+            List<WorkerReply.Offer> offered = offers.stream()
+                    .map(run -> new WorkerReply.Offer(run.id, run.method))
                     .toList();
-            writes.afterCommit(new Effect.Answer(
-                    requestId, new Outcome.Reply(JsonObjects.of("offers", offered, "cancel", cancel))));
+            writes.afterCommit(
+                    new Effect.Answer(requestId, new Outcome.Reply(new WorkerReply.Offered(offered, cancel))));
         });
         worker.poll = Optional.empty();
         app.polling.remove(worker);

@@ -3,10 +3,11 @@ package io.dkron.core.engine.worker;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.worker.Grant;
 import io.dkron.core.worker.WorkerCall;
+import io.dkron.core.worker.WorkerReply;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -30,8 +31,9 @@ final class RefillHandler {
         tokenPrefix = "r" + context.fence().term() + "." + context.electedAt().toEpochMilli() + ".";
     }
 
-    /** Returns the fields for the response, which must wait for a commit. */
-    Map<String, Object> refill(String appName, String workerId, WorkerCall.Refill call, Instant now) {
+    /** Returns the response, which must wait for a commit. */
+    WorkerReply.Refilled refill(
+            String appName, String workerId, WorkerCall.Refill call, List<String> done, Instant now) {
         Optional<Application> app = applications.find(appName);
         // An older leader could not repeat a response that was lost, so no token is valid while one may follow.
         Optional<Worker> worker = app.flatMap(found -> found.worker(workerId)).filter(any -> feature.isOn());
@@ -43,11 +45,11 @@ final class RefillHandler {
             runs = app.map(found -> claimed(found, new WorkerClaim(workerId, call.token())))
                     .orElse(List.of());
         }
-        Object granted = claims.claim(appName, workerId, new WorkerCall.Claim(call.token(), runs), now)
-                .get("granted");
+        List<Grant> granted = claims.claim(appName, workerId, new WorkerCall.Claim(call.token(), runs), now)
+                .granted();
         app.ifPresent(found -> runs.forEach(id -> found.run(id).ifPresent(run -> run.unnamed = true)));
-        return JsonObjects.of(
-                "granted", granted, "next_token", worker.map(this::nextToken).orElse(""));
+        return new WorkerReply.Refilled(
+                done, granted, worker.map(this::nextToken).orElse(""));
     }
 
     private static List<String> waiting(Application app, Worker worker, int wanted) {

@@ -10,12 +10,11 @@ import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.worker.WorkerCall;
 import io.dkron.core.worker.WorkerCall.RunUpdate;
+import io.dkron.core.worker.WorkerReply;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Keeps the output and progress of running methods, and passes their ends on as if an agent had reported them. */
@@ -110,21 +109,12 @@ final class ReportHandler {
         return tail.size() - tail.bytes().length;
     }
 
-    /** A part of a running method's output; an empty object if there is no such run. */
-    Map<String, Object> output(String app, WorkerCall.ReadOutput call) {
+    /** A part of a running method's output; empty if there is no such run. */
+    WorkerReply output(String app, WorkerCall.ReadOutput call) {
         return applications
                 .find(app)
                 .flatMap(found -> found.run(call.run()))
-                .map(run -> slice(run.output, call))
-                .orElse(Map.of());
-    }
-
-    private static Map<String, Object> slice(OutputTail output, WorkerCall.ReadOutput call) {
-        long wanted = call.from() < 0 ? output.size() - call.limit() : call.from();
-        long from = Math.min(output.size(), Math.max(start(output), wanted));
-        int index = (int) (from - start(output));
-        int length = Math.min(call.limit(), output.bytes().length - index);
-        String bytes = Base64.getEncoder().encodeToString(Arrays.copyOfRange(output.bytes(), index, index + length));
-        return JsonObjects.of("first", start(output), "from", from, "size", output.size(), "bytes", bytes);
+                .<WorkerReply>map(run -> new WorkerReply.Output(run.output, call))
+                .orElseGet(WorkerReply.Empty::new);
     }
 }

@@ -23,13 +23,13 @@ import io.dkron.core.limit.LimitUsage;
 import io.dkron.core.limit.SharedLimit;
 import io.dkron.core.worker.Deployment;
 import io.dkron.core.worker.WorkerCall;
+import io.dkron.core.worker.WorkerReply;
 import io.dkron.core.worker.WorkerRequest;
 import io.dkron.core.worker.WorkerRunId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Function;
@@ -104,7 +104,7 @@ public final class WorkerCoordinator implements LeaderTask {
         WorkerRequest request = event.work();
         Caller caller = event.request().caller();
         if (request.call() instanceof WorkerCall.Describe) {
-            reply(event, Map.of("apps", viewer.describe(request.app(), caller)));
+            reply(event, new WorkerReply.Applications(viewer.describe(request.app(), caller)));
         } else if (!caller.mayWork(request.app())) {
             answer(event, new Outcome.Forbidden(Role.WORK, Optional.empty()));
         } else if (request.call() instanceof WorkerCall.Register register) {
@@ -119,7 +119,7 @@ public final class WorkerCoordinator implements LeaderTask {
             reply(event, reports.output(request.app(), read));
         } else {
             applications.find(request.app()).ifPresent(app -> leave(app, request.worker(), now));
-            reply(event, Map.of());
+            reply(event, new WorkerReply.Empty());
         }
     }
 
@@ -150,7 +150,7 @@ public final class WorkerCoordinator implements LeaderTask {
         if (shared.isEmpty()) {
             admission.membersChanged();
         }
-        return new Outcome.Reply(JsonObjects.of("ruling", ruling, "problems", ruling ? app.problems : List.of()));
+        return new Outcome.Reply(new WorkerReply.Registered(ruling, ruling ? app.problems : List.of()));
     }
 
     private Optional<Outcome> noRoom(Caller caller, String name, boolean newWorker, long newBytes) {
@@ -190,17 +190,16 @@ public final class WorkerCoordinator implements LeaderTask {
         if (call.refill().isPresent()) {
             pendingRefills.add(new PendingRefill(event, call.refill().get(), done));
         } else if (done.isEmpty()) {
-            reply(event, Map.of("done", done));
+            reply(event, new WorkerReply.Reported(done));
         } else {
-            replyConfirmed(event, Map.of("done", done));
+            replyConfirmed(event, new WorkerReply.Reported(done));
         }
     }
 
     private void refill(PendingRefill pending, Instant now) {
         WorkerRequest request = pending.event().work();
-        Map<String, Object> body = JsonObjects.of("done", pending.done());
-        body.putAll(refills.refill(request.app(), request.worker(), pending.call(), now));
-        replyConfirmed(pending.event(), body);
+        replyConfirmed(
+                pending.event(), refills.refill(request.app(), request.worker(), pending.call(), pending.done(), now));
         writes.endStep();
     }
 
@@ -219,7 +218,7 @@ public final class WorkerCoordinator implements LeaderTask {
         }
     }
 
-    private void reply(Event.Work event, Map<String, Object> body) {
+    private void reply(Event.Work event, WorkerReply body) {
         answer(event, new Outcome.Reply(body));
     }
 
@@ -228,7 +227,7 @@ public final class WorkerCoordinator implements LeaderTask {
     }
 
     /** For answers that a worker acts on for good: a former leader must not give them from its memory. */
-    private void replyConfirmed(Event.Work event, Map<String, Object> body) {
+    private void replyConfirmed(Event.Work event, WorkerReply body) {
         writes.afterLeadershipConfirmed(new Effect.Answer(event.request().id(), new Outcome.Reply(body)));
     }
 

@@ -95,10 +95,10 @@ public record WorkerOutputs(NodeOutputs nodes, Supplier<WorkerService> workers) 
     }
 
     private static Optional<Slice> slice(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Reply reply) || reply.body().isEmpty()) {
+        Map<String, Object> in = outcome instanceof Outcome.Reply reply ? reply.body() : Map.of();
+        if (in.isEmpty()) {
             return Optional.empty();
         }
-        Map<String, Object> in = reply.body();
         byte[] bytes = Base64.getDecoder().decode(Json.text(in, "bytes"));
         return Optional.of(
                 new Slice(number(in, "first"), number(in, "size"), new OutputChunk(number(in, "from"), bytes)));

@@ -33,13 +33,18 @@ public record WorkerService(LeaderRoute leader, LeaderRoute direct, boolean trac
     }
 
     private static Outcome withTraces(Outcome outcome) {
-        if (!(outcome instanceof Outcome.Reply reply && reply.body().get("granted") instanceof List<?> grants)) {
+        if (!(outcome instanceof Outcome.Reply reply)) {
             return outcome;
         }
         Map<String, Object> body = new LinkedHashMap<>(reply.body());
-        body.put(
-                "granted",
-                grants.stream().map(Json::object).map(WorkerService::withTrace).toList());
+        if (body.get("granted") instanceof List<?> grants) {
+            body.put(
+                    "granted",
+                    grants.stream()
+                            .map(Json::object)
+                            .map(WorkerService::withTrace)
+                            .toList());
+        }
         return new Outcome.Reply(body);
     }
 

@@ -1,9 +1,9 @@
-package io.dkron.core.engine.worker;
+package io.dkron.core.worker;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Builds the objects of responses. They are encoded later, and not on the engine's thread. */
+/** Builds the JSON objects of responses. */
 final class JsonObjects {
     private JsonObjects() {}
 

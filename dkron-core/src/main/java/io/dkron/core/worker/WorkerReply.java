@@ -1,0 +1,114 @@
+package io.dkron.core.worker;
+
+import io.dkron.core.execution.OutputTail;
+import io.dkron.core.json.ResponseBody;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+
+/** The responses to each {@link WorkerCall}. {@code docs/workers.md} describes those that workers get. */
+public sealed interface WorkerReply extends ResponseBody {
+
+    /** A worker has left, or the run whose output was requested is unknown. */
+    record Empty() implements WorkerReply {
+        @Override
+        public Map<String, Object> toJson() {
+            return Map.of();
+        }
+    }
+
+    /** @param ruling whether the worker's declarations define the application's jobs */
+    record Registered(boolean ruling, List<String> problems) implements WorkerReply {
+        public Registered {
+            problems = List.copyOf(problems);
+        }
+
+        @Override
+        public Map<String, Object> toJson() {
+            return JsonObjects.of("ruling", ruling, "problems", problems);
+        }
+    }
+
+    record Offer(String id, String method) {}
+
+    /** @param cancel ids of the runs that the worker must stop */
+    record Offered(List<Offer> offers, List<String> cancel) implements WorkerReply {
+        public Offered {
+            offers = List.copyOf(offers);
+            cancel = List.copyOf(cancel);
+        }
+
+        @Override
+        public Map<String, Object> toJson() {
+            List<Map<String, Object>> offered = offers.stream()
+                    .map(offer -> JsonObjects.of("id", offer.id(), "method", offer.method()))
+                    .toList();
+            return JsonObjects.of("offers", offered, "cancel", cancel);
+        }
+    }
+
+    record Claimed(List<Grant> granted, List<String> refused) implements WorkerReply {
+        public Claimed {
+            granted = List.copyOf(granted);
+            refused = List.copyOf(refused);
+        }
+
+        @Override
+        public Map<String, Object> toJson() {
+            return JsonObjects.of("granted", granted.stream().map(Grant::toJson).toList(), "refused", refused);
+        }
+    }
+
+    /** @param done ids of the runs about which the worker need not report again */
+    record Reported(List<String> done) implements WorkerReply {
+        public Reported {
+            done = List.copyOf(done);
+        }
+
+        @Override
+        public Map<String, Object> toJson() {
+            return Map.of("done", done);
+        }
+    }
+
+    /** @param nextToken for the next refill; empty if the worker must poll and claim */
+    record Refilled(List<String> done, List<Grant> granted, String nextToken) implements WorkerReply {
+        public Refilled {
+            done = List.copyOf(done);
+            granted = List.copyOf(granted);
+        }
+
+        @Override
+        public Map<String, Object> toJson() {
+            return JsonObjects.of(
+                    "done", done, "granted", granted.stream().map(Grant::toJson).toList(), "next_token", nextToken);
+        }
+    }
+
+    /** The requested part of a running method's output. */
+    record Output(OutputTail output, WorkerCall.ReadOutput call) implements WorkerReply {
+        @Override
+        public Map<String, Object> toJson() {
+            long first = output.size() - output.bytes().length;
+            long wanted = call.from() < 0 ? output.size() - call.limit() : call.from();
+            long from = Math.min(output.size(), Math.max(first, wanted));
+            int index = (int) (from - first);
+            int length = Math.min(call.limit(), output.bytes().length - index);
+            String bytes =
+                    Base64.getEncoder().encodeToString(Arrays.copyOfRange(output.bytes(), index, index + length));
+            return JsonObjects.of("first", first, "from", from, "size", output.size(), "bytes", bytes);
+        }
+    }
+
+    record Applications(List<ApplicationStatus> apps) implements WorkerReply {
+        public Applications {
+            apps = List.copyOf(apps);
+        }
+
+        @Override
+        public Map<String, Object> toJson() {
+            return Map.of("apps", apps.stream().map(ApplicationStatus::toJson).toList());
+        }
+    }
+}
