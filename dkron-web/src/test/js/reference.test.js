@@ -1,25 +1,30 @@
 // The API's description, as it is read.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fieldsOf, groupsOf, matches, typeOf } from '../../main/webapp/assets/js/reference-model.js';
 
-const description = JSON.parse(readFileSync(new URL('../../../../dkron-jaxrs/src/main/resources/io/dkron/jaxrs/api/openapi.json', import.meta.url)));
+const job = { $ref: '#/components/parameters/job' };
+const description = {
+    tags: [{ name: 'jobs', description: 'Jobs' }, { name: 'tasks', description: 'Tasks' }],
+    paths: {
+        '/v1/jobs/{job}/tasks': { get: { tags: ['tasks'], parameters: [job, { name: 'limit', in: 'query' }], responses: { default: { $ref: '#/components/responses/Problem' } } } },
+        '/v1/jobs/{job}': { get: { tags: ['jobs'] }, delete: { tags: ['jobs'] } },
+    },
+    components: {
+        parameters: { job: { name: 'job', in: 'path', required: true } },
+        responses: { Problem: { description: 'problem', headers: { 'Retry-After': {} } } },
+    },
+};
 
-test('each operation stands in one group', () => {
-    const told = groupsOf(description).flatMap(({ operations }) => operations.map(({ method, path }) => `${method} ${path}`));
-    const methods = ['get', 'post', 'put', 'patch', 'delete'];
-    const there = Object.entries(description.paths).flatMap(([path, item]) => methods.filter((method) => item[method]).map((method) => `${method.toUpperCase()} ${path}`));
-    assert.deepEqual([...told].sort(), [...there].sort());
-    assert.equal(new Set(groupsOf(description).flatMap(({ operations }) => operations.map(({ id }) => id))).size, there.length);
+test('operations are grouped by their tags, in the order of the tags', () => {
+    assert.deepEqual(groupsOf(description).map(({ title, operations }) => [title, operations.map(({ method, path }) => `${method} ${path}`)]),
+        [['Jobs', ['GET /v1/jobs/{job}', 'DELETE /v1/jobs/{job}']], ['Tasks', ['GET /v1/jobs/{job}/tasks']]]);
 });
 
-test('requests are grouped by what they are about', () => {
-    const groupOf = (method, path) => groupsOf(description).find(({ operations }) => operations.some((each) => each.method === method && each.path === path)).name;
-    assert.equal(groupOf('POST', '/v1/jobs'), 'jobs');
-    assert.equal(groupOf('GET', '/v1/jobs/{job}/executions/{id}/output'), 'executions');
-    assert.equal(groupOf('GET', '/v1/members'), 'cluster');
-    assert.equal(groupOf('GET', '/metrics'), 'node');
+test('shared parameters and responses are shown in place', () => {
+    const { parameters, answers } = groupsOf(description)[1].operations[0];
+    assert.deepEqual(parameters.map(({ name, where }) => [name, where]), [['job', 'path'], ['limit', 'query']]);
+    assert.deepEqual([answers[0].description, answers[0].headers], ['problem', ['Retry-After']]);
 });
 
 test('types are told in words', () => {
@@ -27,6 +32,7 @@ test('types are told in words', () => {
     assert.deepEqual(typeOf({ type: 'array', items: { $ref: '#/components/schemas/Job' } }), { text: 'Job[]', ref: 'Job' });
     assert.equal(typeOf({ type: 'object', properties: {}, additionalProperties: { type: 'string' } }).text, '{ name: string }');
     assert.equal(typeOf({ type: 'string', format: 'date-time' }).text, 'date-time');
+    assert.equal(typeOf({ allOf: [{ $ref: '#/components/schemas/Situation' }] }).ref, 'Situation');
     assert.equal(typeOf(undefined).text, 'any');
 });
 

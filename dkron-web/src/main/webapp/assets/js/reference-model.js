@@ -1,19 +1,15 @@
 // Prepares the API's OpenAPI document for display.
 
 const METHODS = ['get', 'post', 'put', 'patch', 'delete'];
-const GROUPS = [
-    ['executions', /\/executions|\/v1\/busy$|\/cancel$/],
-    ['jobs', /^\/v1\/(jobs|upcoming|restore)/],
-    ['cluster', /^\/v1\/(members|leader|isleader|leave|raft|store|pause|unpause|executors|processors)/],
-    ['node', /./],
-];
-const ORDER = ['jobs', 'executions', 'cluster', 'node'];
 
 /** A schema's type as text, with the name of the schema that it refers to, if any: {text, ref}. */
 export function typeOf(schema = {}) {
     if (schema.$ref) {
         const name = schema.$ref.split('/').at(-1);
         return { text: name, ref: name };
+    }
+    if (schema.allOf?.length === 1) {
+        return typeOf(schema.allOf[0]);
     }
     if (schema.type === 'array') {
         const item = typeOf(schema.items);
@@ -39,30 +35,30 @@ export function fieldsOf(schema = {}, prefix = '') {
 }
 
 /**
- * The operations in groups: [{name, operations}]. An operation is
+ * The operations by their tags: [{name, title, operations}]. An operation is
  * {id, method, path, summary, description, parameters, body, answers}.
  */
 export function groupsOf(description) {
-    const groups = new Map(ORDER.map((name) => [name, []]));
+    const groups = new Map(description.tags.map(({ name, description: title }) => [name, { name, title, operations: [] }]));
+    const resolved = (node) => node.$ref?.split('/').slice(1).reduce((parent, key) => parent[key], description) ?? node;
     for (const [path, item] of Object.entries(description.paths)) {
-        const name = GROUPS.find(([, paths]) => paths.test(path))[0];
         for (const method of METHODS.filter((each) => item[each])) {
-            groups.get(name).push(operation(method, path, item[method]));
+            groups.get(item[method].tags[0]).operations.push(operation(method, path, item[method], resolved));
         }
     }
-    return [...groups].map(([name, operations]) => ({ name, operations })).filter(({ operations }) => operations.length > 0);
+    return [...groups.values()];
 }
 
-function operation(method, path, said) {
+function operation(method, path, said, resolved) {
     return {
         id: said.operationId, method: method.toUpperCase(), path, summary: said.summary ?? '', description: said.description ?? '',
-        parameters: (said.parameters ?? []).map((parameter) => ({
+        parameters: (said.parameters ?? []).map(resolved).map((parameter) => ({
             name: parameter.name, where: parameter.in, required: parameter.required === true, type: typeOf(parameter.schema),
             values: parameter.schema?.enum ?? [], description: parameter.description ?? '',
         })),
         body: said.requestBody ? { ...content(said.requestBody), required: said.requestBody.required === true } : null,
         answers: Object.entries(said.responses ?? {}).map(([status, answer]) => ({
-            status, ...content(answer), headers: Object.keys(answer.headers ?? {}),
+            status, ...content(resolved(answer)), headers: Object.keys(resolved(answer).headers ?? {}),
         })),
     };
 }

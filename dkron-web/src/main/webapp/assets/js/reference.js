@@ -25,7 +25,7 @@ class Reference extends Page {
         this.filter = el('input', { type: 'search', autocomplete: 'off', spellcheck: 'false', placeholder: say('reference.filter'), 'aria-label': say('reference.filter'), on: { input: () => this.#narrow() } });
         this.count = el('span', { class: 'muted', role: 'status' });
         this.none = el('p', { class: 'none muted', hidden: true }, say('reference.none'));
-        this.panels = groups.map(({ name, operations }) => this.#panel(`h-api-${name}`, say(`reference.group.${name}`), operations.map((each) => this.#operation(each))));
+        this.panels = groups.map(({ name, title, operations }) => this.#panel(`h-api-${name}`, title, operations.map((each) => this.#operation(each))));
         const schemas = Object.entries(description.components?.schemas ?? {});
         this.body.append(
             el('p', { class: 'reference-intro' }, say('reference.intro'), ' ',

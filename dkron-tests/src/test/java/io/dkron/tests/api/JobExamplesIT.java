@@ -167,6 +167,7 @@ class JobExamplesIT {
                 }
             }
         }
+        shown.add("situation"); // only on request, and explained on a page of its own
         assertThat(shown).isEqualTo(described(field -> field.path("readOnly").asBoolean()));
     }
 

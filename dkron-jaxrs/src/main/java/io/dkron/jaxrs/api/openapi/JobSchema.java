@@ -24,11 +24,21 @@ final class JobSchema {
     static Map<String, Object> build() {
         Map<String, Object> properties = new LinkedHashMap<>();
         JobJson.properties().forEach(field -> properties.put(field.jsonName(), property(field)));
+        properties.put("situation", situation());
         Map<String, Object> schema = new LinkedHashMap<>();
         schema.put("type", "object");
         schema.put("properties", properties);
         schema.put("required", List.of(JobFields.NAME.jsonName()));
         return schema;
+    }
+
+    /** OpenAPI 3.0 ignores what stands beside a {@code $ref}, hence the {@code allOf}. */
+    private static Map<String, Object> situation() {
+        Map<String, Object> property = new LinkedHashMap<>();
+        property.put("allOf", List.of(Map.of("$ref", "#/components/schemas/Situation")));
+        property.put("description", "What the job is doing and why. Only if the request has the parameter explain.");
+        property.put("readOnly", true);
+        return property;
     }
 
     private static Map<String, Object> property(JobProperty field) {
@@ -40,6 +50,15 @@ final class JobSchema {
             property.put("readOnly", true);
         } else if (field instanceof JobField<?> defined) {
             property.put("example", defined.exampleJson());
+        }
+        return property;
+    }
+
+    /** As in the top level of a job, an empty list or map is written as {@code null}. */
+    private static Map<String, Object> property(ValueSchema.Key key) {
+        Map<String, Object> property = described(key.schema(), key.help());
+        if (key.schema().items().isPresent()) {
+            property.put("nullable", true);
         }
         return property;
     }
@@ -66,7 +85,7 @@ final class JobSchema {
         }
         if (!value.keys().isEmpty()) {
             Map<String, Object> properties = new LinkedHashMap<>();
-            value.keys().forEach(key -> properties.put(key.name(), described(key.schema(), key.help())));
+            value.keys().forEach(key -> properties.put(key.name(), property(key)));
             schema.put("properties", properties);
         }
         String keyword = value.type() == ValueSchema.Type.ARRAY ? "items" : "additionalProperties";

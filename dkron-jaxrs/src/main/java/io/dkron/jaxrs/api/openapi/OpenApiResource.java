@@ -12,22 +12,19 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * The OpenAPI document. It is a file, since generating it from annotations would slow down each start. A test compares
- * it with the resources. The schema of a job comes from {@link JobSchema}.
- */
+/** Serves the {@link OpenApiDocument}, as YAML or JSON. */
 @Path("/")
 @ApplicationScoped
 public class OpenApiResource {
-    private static final String FILE = "openapi.json";
+    /** Loaded by the first request that needs it. Nobody may change it. */
+    private static final class Loaded {
+        static final Map<String, Object> DOCUMENT = OpenApiDocument.load();
+    }
 
     @GET
     @Needs(Role.READ)
@@ -47,20 +44,10 @@ public class OpenApiResource {
 
     /** Without {@code servers}, tools call the root of the host. */
     private static Map<String, Object> description(Call call) {
-        Map<String, Object> description = new LinkedHashMap<>(document());
+        Map<String, Object> description = new LinkedHashMap<>(Loaded.DOCUMENT);
         if (!call.prefix().equals(PathPrefix.NONE)) {
             description.put("servers", List.of(Map.of("url", call.prefix().path())));
         }
         return description;
-    }
-
-    static Map<String, Object> document() {
-        try (InputStream in = OpenApiResource.class.getResourceAsStream(FILE)) {
-            Map<String, Object> document = Json.readObject(in.readAllBytes());
-            Json.object(Json.object(document.get("components")).get("schemas")).put("Job", JobSchema.build());
-            return document;
-        } catch (IOException e) {
-            throw new UncheckedIOException(FILE, e);
-        }
     }
 }

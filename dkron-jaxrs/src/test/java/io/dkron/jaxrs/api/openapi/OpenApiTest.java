@@ -27,11 +27,9 @@ import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
-import io.dkron.jaxrs.access.AccessResource;
 import io.dkron.jaxrs.access.Everybody;
 import io.dkron.jaxrs.access.Needs;
-import io.dkron.jaxrs.api.job.JobsResource;
-import io.dkron.jaxrs.live.EventsResource;
+import io.dkron.jaxrs.api.Api;
 import io.dkron.jaxrs.message.Rendered;
 import jakarta.ws.rs.HttpMethod;
 import jakarta.ws.rs.Path;
@@ -42,6 +40,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Paths;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,6 +49,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.snakeyaml.engine.v2.api.Load;
@@ -57,7 +57,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** The description says exactly what is served. */
 class OpenApiTest {
-    private static final Map<String, Object> DOCUMENT = OpenApiResource.document();
+    private static final Map<String, Object> DOCUMENT = OpenApiDocument.load();
 
     @Test
     void pathsAndMethodsAreThoseOfTheResources() throws Exception {
@@ -77,7 +77,9 @@ class OpenApiTest {
         Map<String, Object> examples = new TreeMap<>();
         JobFields.all().forEach(field -> examples.put(field.jsonName(), field.exampleJson()));
         Job job = JobJson.read(Json.write(examples));
-        assertThat(fields("Job")).isEqualTo(keys(JobJson.write(job, List.of(), Profile.V4)));
+        assertThat(fields("Job"))
+                .filteredOn(field -> !field.equals("situation"))
+                .isEqualTo(keys(JobJson.write(job, List.of(), Profile.V4)));
         Execution cut = new Execution(
                         new ExecutionId(1, "n"),
                         new JobName("a"),
@@ -144,11 +146,14 @@ class OpenApiTest {
     }
 
     @Test
-    void everyReferenceLeadsSomewhere() {
-        Set<String> schemas = Json.object(
-                        Json.object(DOCUMENT.get("components")).get("schemas"))
-                .keySet();
-        references(DOCUMENT).forEach(ref -> assertThat(schemas).contains(ref.substring(ref.lastIndexOf('/') + 1)));
+    void everyReferenceLeadsSomewhereAndEveryComponentIsUsed() {
+        Set<String> components = new TreeSet<>();
+        Json.object(DOCUMENT.get("components")).forEach((kind, named) -> {
+            if (!kind.equals("securitySchemes")) {
+                Json.object(named).keySet().forEach(name -> components.add("#/components/" + kind + "/" + name));
+            }
+        });
+        assertThat(new TreeSet<>(references(DOCUMENT).toList())).isEqualTo(components);
     }
 
     @Test
@@ -226,24 +231,19 @@ class OpenApiTest {
 
     /** Every class of ours with a path. */
     private static List<Class<?>> resources() throws IOException, URISyntaxException, ClassNotFoundException {
-        List<Class<?>> found = new java.util.ArrayList<>();
-        for (Class<?> sibling : List.of(JobsResource.class, EventsResource.class, AccessResource.class)) {
-            java.nio.file.Path folder = Paths.get(sibling.getResource(sibling.getSimpleName() + ".class")
-                            .toURI())
-                    .getParent();
-            try (Stream<java.nio.file.Path> files = Files.list(folder)) {
-                for (java.nio.file.Path file : (Iterable<java.nio.file.Path>) files::iterator) {
-                    String name = file.getFileName().toString();
-                    if (name.endsWith(".class")) {
-                        Class<?> type = Class.forName(
-                                sibling.getPackageName() + "." + name.substring(0, name.length() - ".class".length()));
-                        if (type.isAnnotationPresent(Path.class)) {
-                            found.add(type);
-                        }
-                    }
+        java.nio.file.Path root = Paths.get(
+                Api.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        List<Class<?>> found = new ArrayList<>();
+        try (Stream<java.nio.file.Path> files = Files.walk(root)) {
+            for (java.nio.file.Path file : files.toList()) {
+                String name = root.relativize(file).toString().replace('/', '.');
+                if (name.endsWith(".class")) {
+                    found.add(
+                            Class.forName(name.substring(0, name.lastIndexOf('.')), false, Api.class.getClassLoader()));
                 }
             }
         }
+        found.removeIf(type -> !type.isAnnotationPresent(Path.class));
         return found;
     }
 }

@@ -1,0 +1,289 @@
+paths:
+  /v1/chain-steps:
+    get:
+      operationId: chainSteps
+      summary: Steps of chain runs that failed or were not reached, newest first
+      x-role: read
+      parameters:
+        - $ref: '#/components/parameters/Pretty'
+        - name: from
+          in: query
+          schema: {type: string, format: date-time}
+          description: the chain run had not ended before this time
+        - name: to
+          in: query
+          schema: {type: string, format: date-time}
+          description: the chain run started before this time
+        - $ref: '#/components/parameters/Job'
+        - $ref: '#/components/parameters/Owner'
+        - $ref: '#/components/parameters/Search'
+        - $ref: '#/components/parameters/Start'
+        - $ref: '#/components/parameters/End'
+        - {name: state, in: query, schema: {type: string, enum: [failed, not_reached]}, description: by default both}
+        - name: unstarted
+          in: query
+          schema: {type: string}
+          description: if present, also the followers of runs that were missed or suspended
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    job_name: {type: string}
+                    state: {type: string, enum: [failed, not_reached]}
+                    chain_run: {type: string, description: absent if none began}
+                    at: {type: string, format: date-time}
+                    chain_started_at: {type: string, format: date-time}
+                    resumable:
+                      type: boolean
+                      description: the chain run has jobs to restart, and the caller may run this job
+                    group: {type: integer, format: int64}
+                    message: {type: string}
+                    count: {type: integer, description: 'without a chain run: how many runs the row stands for'}
+          headers: {X-Total-Count: {schema: {type: string}}, Link: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/jobs/{job}/chain:
+    get:
+      operationId: jobChain
+      summary: Parents and dependents
+      x-role: read
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/Pretty'
+      responses:
+        '200':
+          description: chain
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  job: {type: string}
+                  parents:
+                    type: array
+                    items: {type: string}
+                    description: all ancestors, each after its own parents
+                  dependents:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                        dependents: {type: array, items: {type: object, properties: {}}}
+                    description: a job with several parents stands under each, and has its own dependents only the first time
+                  jobs:
+                    type: array
+                    description: >-
+                      status of each job in the chain, including this one. Unlike dependents, which ends after 51
+                      levels, it has all levels
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                        status: {type: string}
+                        disabled: {type: boolean}
+                        parent_job: {type: string, description: absent if it has none that the caller may see}
+                        last_run:
+                          type: string
+                          format: date-time
+                          description: when its newest run began; absent if it never ran
+                        needs:
+                          type: array
+                          description: the entries of needs that the caller may see; absent, like join, if the job has none
+                          items:
+                            type: object
+                            properties:
+                              job: {type: string}
+                              'on': {type: string}
+                        join: {type: string}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/pipelines:
+    get:
+      operationId: listPipelines
+      summary: List the sets of jobs that are connected as parents and dependents
+      x-role: read
+      parameters:
+        - {name: job, in: query, schema: {type: string}, description: 'only that of this job, even if it stands alone'}
+        - {name: search, in: query, schema: {type: string}, description: part of a job's name}
+        - $ref: '#/components/parameters/Pretty'
+        - $ref: '#/components/parameters/Start'
+        - $ref: '#/components/parameters/End'
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    jobs:
+                      type: array
+                      description: those that the caller may see, each after its parents
+                      items:
+                        type: object
+                        properties:
+                          name: {type: string}
+                          needs:
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                job: {type: string}
+                                'on': {type: string}
+                          join: {type: string}
+                          disabled: {type: boolean}
+                          suspended: {type: boolean}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/chain-runs:
+    get:
+      operationId: listChainRuns
+      summary: List chain runs, newest first
+      x-role: read
+      parameters:
+        - {name: job, in: query, schema: {type: string}, description: only those that this job takes part in}
+        - name: pipeline
+          in: query
+          schema: {type: string}
+          description: 'instead of job: those that any job of this job''s pipeline takes part in'
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 20}}
+      responses:
+        '200':
+          description: OK
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/ChainRun'}}}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/chain-runs/{id}:
+    get:
+      operationId: getChainRun
+      summary: The state of each job in a chain run
+      x-role: read
+      parameters:
+        - $ref: '#/components/parameters/IdInPath'
+      responses:
+        '200':
+          description: OK
+          content: {application/json: {schema: {$ref: '#/components/schemas/ChainRun'}}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/chain-runs/{id}/steps/{job}:
+    get:
+      operationId: getChainStep
+      summary: The executions and inputs of a step
+      x-role: read
+      parameters:
+        - $ref: '#/components/parameters/IdInPath'
+        - $ref: '#/components/parameters/JobInPath'
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  executions:
+                    type: array
+                    description: of its newest run, without output
+                    items: {$ref: '#/components/schemas/Execution'}
+                  inputs:
+                    type: object
+                    description: the results that it got, by parent
+                    additionalProperties: {type: object, additionalProperties: {type: string}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/chain-runs/{id}/resume:
+    post:
+      operationId: resumeChainRun
+      summary: Continue a chain run at what failed, with the earlier results
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/IdInPath'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/DkronKeyRetention'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                from: {type: string, description: 'the job to run again with all below it, also after a success'}
+      responses:
+        '202':
+          description: resumed
+          content: {application/json: {schema: {type: object, properties: {id: {type: string}}}}}
+        default: {$ref: '#/components/responses/Problem'}
+components:
+  schemas:
+    ChainRun:
+      type: object
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [running, success, failed, cancelled, incomplete]}
+        root:
+          type: string
+          description: its first job; absent, like trigger and backfill, if the caller may not see it
+        trigger: {type: string, description: why the first job ran}
+        backfill: {type: string, description: 'the id of the backfill that started it, if one did'}
+        at: {type: string, format: date-time, description: the instant that its runs work for}
+        started_at: {type: string, format: date-time}
+        finished_at: {type: string, format: date-time, nullable: true}
+        resumes: {type: integer}
+        jobs:
+          type: array
+          description: those that the caller may see, each after its parents
+          items:
+            type: object
+            properties:
+              name: {type: string}
+              state:
+                type: string
+                enum: [waiting, queued, running, success, failed, cancelled, skipped, not_reached, deferred, unknown]
+              needs:
+                type: array
+                description: the parents that the caller may see
+                items:
+                  type: object
+                  properties:
+                    job: {type: string}
+                    'on': {type: string}
+              reason:
+                type: string
+                description: >-
+                  why it is in this state, such as parents, condition, overlap, inactive, added, not-in-chain-run,
+                  independent-parent, later-instant, period-joined, params-differ or no-timezone; lost also for a
+                  running step
+              waits_for: {type: array, items: {type: string}, description: the parents that have not ended}
+              blocked_by:
+                type: array
+                items: {type: string}
+                description: the parents because of which it was not reached
+              message: {type: string, description: the reason in words}
+              group:
+                type: integer
+                format: int64
+                description: of its executions; absent, like the times, unless it started
+              started_at: {type: string, format: date-time}
+              finished_at: {type: string, format: date-time, nullable: true}
+              needed:
+                type: boolean
+                description: >-
+                  false for a step that was not reached although nothing broke, such as a handler of failures; otherwise
+                  absent
+        repeated:
+          type: boolean
+          description: it did not succeed, and a later chain run has taken up the same instant with the same parameters
+        restarts:
+          type: array
+          items: {type: string}
+          description: the jobs that the caller's resume would start; empty if it is repeated

@@ -1,0 +1,177 @@
+paths:
+  /v1/jobs/{job}/tasks:
+    get:
+      operationId: listTasks
+      summary: The tasks of a job in one state, and the counts of all
+      x-role: read
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - name: state
+          in: query
+          schema: {type: string, enum: [scheduled, running, success, failed, cancelled], default: scheduled}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 100}}
+        - {name: cursor, in: query, schema: {type: string}, description: from the previous page}
+      responses:
+        '200':
+          description: a page of tasks
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  counts: {type: object, additionalProperties: {type: integer}, description: 'by state, and held'}
+                  first_due_at:
+                    type: string
+                    format: date-time
+                    nullable: true
+                    description: of the earliest scheduled task
+                  under_way:
+                    type: string
+                    enum: [retry-failed, cancel-failed, retry-held, cancel-held, cancel-scheduled]
+                    description: a change of many tasks that has not ended
+                  tasks: {type: array, items: {$ref: '#/components/schemas/Task'}}
+                  cursor: {type: string, description: absent on the last page}
+        default: {$ref: '#/components/responses/Problem'}
+    post:
+      operationId: addTasks
+      summary: Add tasks; if one is invalid, none is stored
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - {name: replace, in: query, schema: {type: boolean}, description: replace the task of a known key}
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema: {type: array, minItems: 1, maxItems: 1000, items: {$ref: '#/components/schemas/NewTask'}}
+      responses:
+        '200':
+          description: the tasks, in the order of the request
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Task'}}}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/jobs/{job}/tasks/{key}:
+    get:
+      operationId: getTask
+      summary: A task with its parameters and payload
+      x-role: read
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/KeyInPath'
+      responses:
+        '200':
+          description: the task
+          content: {application/json: {schema: {$ref: '#/components/schemas/Task'}}}
+        default: {$ref: '#/components/responses/Problem'}
+    put:
+      operationId: putTask
+      summary: Add a task
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/KeyInPath'
+        - {name: replace, in: query, schema: {type: boolean}, description: replace the task of a known key}
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content: {application/json: {schema: {$ref: '#/components/schemas/NewTask'}}}
+      responses:
+        '200':
+          description: the key is known; nothing changed, except with replace
+          content: {application/json: {schema: {$ref: '#/components/schemas/Task'}}}
+        '201':
+          description: added
+          content: {application/json: {schema: {$ref: '#/components/schemas/Task'}}}
+        default: {$ref: '#/components/responses/Problem'}
+    delete:
+      operationId: cancelTask
+      summary: Cancel a task, also one that has not arrived yet
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/KeyInPath'
+      responses:
+        '200':
+          description: cancelled
+          content: {application/json: {schema: {$ref: '#/components/schemas/Task'}}}
+        '202':
+          description: it is running, and may still succeed
+          content: {application/json: {schema: {$ref: '#/components/schemas/Task'}}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/jobs/{job}/tasks/{key}/retry:
+    post:
+      operationId: retryTask
+      summary: Schedule a failed or held task again
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/KeyInPath'
+      responses:
+        '200':
+          description: the task
+          content: {application/json: {schema: {$ref: '#/components/schemas/Task'}}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/jobs/{job}/task-changes:
+    post:
+      operationId: changeTasks
+      summary: Retry or cancel many tasks of a job
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [change]
+              properties:
+                change: {type: string, enum: [retry-failed, cancel-failed, retry-held, cancel-held, cancel-scheduled]}
+      responses:
+        '202':
+          description: begun
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  count: {type: integer, description: how many tasks it concerns}
+        default: {$ref: '#/components/responses/Problem'}
+components:
+  schemas:
+    NewTask:
+      type: object
+      properties:
+        key:
+          type: string
+          description: 1 to 200 letters, digits or characters of ._:@=+~-; generated if the path has none either
+        at: {type: string, format: date-time, description: 'default, and for a past time: now'}
+        in: {type: string, description: 'a duration such as 72h or 3d, instead of at'}
+        params: {type: object, additionalProperties: true}
+        payload: {description: 'any JSON, up to 64 KiB or the limit of the store'}
+        partition: {type: string, maxLength: 200, description: 'tasks of one partition run one at a time, in order'}
+
+    Task:
+      type: object
+      required: [key, state, at, attempts]
+      properties:
+        key: {type: string}
+        state: {type: string, enum: [scheduled, running, success, failed, cancelled]}
+        at: {type: string, format: date-time, description: the time that it was scheduled for}
+        partition: {type: string}
+        held: {type: boolean, description: waits for a decision after a restore or rollback}
+        due_at: {type: string, format: date-time, description: until it has ended}
+        finished_at: {type: string, format: date-time}
+        cancel_requested: {type: boolean}
+        successor_at: {type: string, format: date-time, description: if it was replaced while it runs}
+        attempts: {type: integer}
+        execution: {type: string, description: the last attempt that ended; the next four fields are about it}
+        reason: {type: string}
+        error: {type: string}
+        result: {type: object, additionalProperties: {type: string}}
+        exit_code: {type: integer}
+        created:
+          type: boolean
+          description: 'when adding, and when cancelling an unknown key: whether the key was new'
+        params: {type: object, additionalProperties: {type: string}, description: only when it is read by its key}
+        payload: {description: only when it is read by its key}
