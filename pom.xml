@@ -115,6 +115,7 @@
         <!-- The one version table: tests. -->
         <version.archunit>1.5.1</version.archunit>
         <version.assertj>3.27.7</version.assertj>
+        <version.json-schema-validator>2.0.8</version.json-schema-validator>
         <version.awaitility>4.4.1</version.awaitility>
         <version.axe>4.11.3</version.axe>
         <version.greenmail>2.1.15</version.greenmail>

@@ -77,6 +77,12 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>com.networknt</groupId>
+            <artifactId>json-schema-validator</artifactId>
+            <version>${version.json-schema-validator}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>com.icegreen</groupId>
             <artifactId>greenmail-junit5</artifactId>
         </dependency>
@@ -282,6 +288,7 @@
                         <dkron.stock.zip>${io.openliberty:openliberty-runtime:zip}</dkron.stock.zip>
                         <dkron.root>${project.basedir}/..</dkron.root>
                         <dkron.tests.long>${dkron.tests.long}</dkron.tests.long>
+                        <dkron.tests.openapi>true</dkron.tests.openapi>
                     </systemPropertyVariables>
                     <environmentVariables>
                         <PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>1</PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>

@@ -13,16 +13,23 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** A client of the REST API as a test wants it: every answer whole, none an exception. Thread-safe. */
+/**
+ * A client of the REST API as a test wants it: every answer whole, none an exception. An answer that differs from the OpenAPI
+ * document fails the test. Thread-safe.
+ */
 public final class Api {
     public static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration MUCH_TIME = Duration.ofSeconds(60);
+    /** Off in benchmarks, which must not pay for it. */
+    private static final boolean VALIDATES = Boolean.getBoolean("dkron.tests.openapi");
+
     private static final HttpClient CLIENT = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(5))
@@ -144,12 +151,34 @@ public final class Api {
                 Instant at = Instant.now();
                 LastWords.of("the last refusal", () -> at + " " + method + " " + base + path + ": " + answer);
             }
+            if (VALIDATES && !asksForV1(response.request())) {
+                validate(method, path, answer);
+            }
             return answer;
         } catch (IOException e) {
             throw new UncheckedIOException(method + " " + path, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
+        }
+    }
+
+    /** The document describes the current dialect; {@code OracleIT} compares the old one with recorded answers. */
+    private static boolean asksForV1(HttpRequest request) {
+        return request.headers().firstValue("Dkron-Api-Compat").orElse("").equalsIgnoreCase("v1");
+    }
+
+    private static void validate(String method, String path, Answer answer) {
+        List<String> differences = OpenApiValidator.ofThisBuild()
+                .differences(
+                        method,
+                        path,
+                        answer.status(),
+                        answer.header("Content-Type").orElse(""),
+                        answer.bytes());
+        if (!differences.isEmpty()) {
+            throw new AssertionError("the OpenAPI document does not describe the " + answer.status() + " of " + method
+                    + " " + path + ": " + differences);
         }
     }
 
