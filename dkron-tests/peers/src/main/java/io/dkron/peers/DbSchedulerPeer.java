@@ -15,7 +15,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.stream.IntStream;
 
-/** db-scheduler, set as its README and {@code docs/performance.md} recommend for many executions a second. */
+/** db-scheduler, set as its README and its notes on performance recommend for many executions a second. */
 final class DbSchedulerPeer implements Peer {
     private static final int THREADS = 20;
     private static final String TABLE = """
@@ -46,7 +46,7 @@ final class DbSchedulerPeer implements Peer {
         });
         scheduler = Scheduler.create(database.source(), once, every)
                 .threads(THREADS)
-                // With 20 threads, docs/performance.md's for machines of two cores.
+                // With 20 threads, its recommendation for machines of two cores.
                 .pollUsingLockAndFetch(4.0, 20.0)
                 // "The precision of db-scheduler is depending on the pollingInterval."
                 .pollingInterval(Duration.ofMillis(100))
