@@ -93,7 +93,7 @@ class JobFieldReferenceTest {
         }
         String container = schema.type() == ValueSchema.Type.ARRAY ? "array of " : "map of ";
         String name = schema.items()
-                .map(item -> container + type(item).replaceFirst("^\\S+", "$0s"))
+                .map(item -> container + type(item).replaceFirst("^[^\\s,]+", "$0s"))
                 .orElse(
                         FORMATS_AS_TYPES.contains(schema.format())
                                 ? schema.format()
