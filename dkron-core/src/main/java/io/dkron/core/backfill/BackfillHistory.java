@@ -83,15 +83,25 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
                         .allMatch(its -> params.getOrDefault(its.getKey(), its.getValue())
                                 .equals(its.getValue()));
         Set<Instant> left = new TreeSet<>();
-        earlier.stream()
+        List<Backfill> inOrder = earlier.stream()
                 .filter(alike)
                 .sorted(Comparator.comparing(Backfill::createdAt))
-                .forEach(backfill -> {
-                    if (!left.isEmpty()) {
-                        covered(backfill).forEach(left::remove);
-                    }
-                    left.addAll(failures.apply(backfill));
-                });
+                .toList();
+        for (int i = 0; i < inOrder.size(); i++) {
+            Backfill backfill = inOrder.get(i);
+            Set<Instant> failed = new HashSet<>(failures.apply(backfill));
+            // A retry only runs what had failed. If that is no failure any more, a resume has repaired it since.
+            if (backfill.request().only() == BackfillRequest.Only.FAILED && !left.containsAll(failed)) {
+                inOrder.subList(0, i).stream()
+                        .flatMap(this::covered)
+                        .filter(at -> !left.contains(at))
+                        .forEach(failed::remove);
+            }
+            if (!left.isEmpty()) {
+                covered(backfill).forEach(left::remove);
+            }
+            left.addAll(failed);
+        }
         List<Backfill> failing = earlier.stream()
                 .filter(backfill -> !failures.apply(backfill).isEmpty())
                 .toList();

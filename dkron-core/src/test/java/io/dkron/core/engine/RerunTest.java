@@ -373,4 +373,23 @@ class RerunTest {
         }
         assertThat(days.computed("load")).containsExactly("02-01", "02-03", "02-02");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'only':'failed'", "'only':''"})
+    void anInstantThatAResumeRepairedIsNotRepeatedUnlessAWholeBackfillFailedOnItAgain(String second) {
+        pipeline();
+        days.failing.add("load 02-02");
+        days.backfill("extract", "2026-02-02", "2026-02-02");
+        ChainRun first = chains.newest();
+        days.until(1, 11);
+        days.failing.add("load 02-02");
+        days.backfill("extract", "2026-02-02", "2026-02-02", second);
+        days.resume(first);
+        days.work();
+        assertThat(days.computed("load")).hasSize(1);
+
+        days.until(1, 12);
+        days.backfill("extract", "2026-02-02", "2026-02-02", "'only':'failed'");
+        assertThat(days.computed("load")).hasSize(second.contains("failed") ? 1 : 2);
+    }
 }
