@@ -11,6 +11,7 @@ import io.dkron.core.json.Json;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -85,8 +86,8 @@ public final class OpenApiValidator {
     public List<String> differences(String method, String target, int status, String contentType, byte[] body) {
         String path = target.replaceFirst("\\?.*", "");
         String type = contentType.replaceFirst(";.*", "").strip();
-        if (List.of("HEAD", "OPTIONS").contains(method) || (status >= 400 && !type.endsWith("json"))) {
-            return List.of(); // such errors come from a proxy, or from the container while a node starts or stops
+        if (List.of("HEAD", "OPTIONS").contains(method) || (status >= 400 && isForeign(type, body))) {
+            return List.of();
         }
         Optional<String> operation = operation(method.toLowerCase(Locale.ROOT), path);
         if (operation.isEmpty()) {
@@ -98,11 +99,19 @@ public final class OpenApiValidator {
         }
         String response = operation.get() + "/responses/" + status;
         if (document.at(response).isMissingNode() && status < 400) {
-            return List.of("no such status");
+            String range = operation.get() + "/responses/" + status / 100 + "XX";
+            return document.at(range).isMissingNode()
+                    ? List.of("no such status")
+                    : content(resolved(range), type, body);
         }
         // An error can be a problem even where the operation has another body for its status, as /health has for 503.
         boolean problem = document.at(response).isMissingNode() || type.equals("application/problem+json");
         return content(resolved(problem ? operation.get() + "/responses/default" : response), type, body);
+    }
+
+    /** An error of a proxy, or of the container: for a malformed path, or while a node starts or stops. */
+    private static boolean isForeign(String type, byte[] body) {
+        return !type.endsWith("json") || new String(body, StandardCharsets.UTF_8).startsWith("{\"error_message\"");
     }
 
     /** Its JSON Pointer. */

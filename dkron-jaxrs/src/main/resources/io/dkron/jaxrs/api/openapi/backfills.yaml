@@ -35,8 +35,11 @@ paths:
                 chain: {type: boolean}
                 params: {type: object, additionalProperties: true}
       responses:
-        '200':
-          description: the instants of a dry run
+        '201':
+          description: started
+          content: {application/json: {schema: {$ref: '#/components/schemas/Backfill'}}}
+        2XX:
+          description: '200 with dry_run: the instants'
           content:
             application/json:
               schema:
@@ -47,9 +50,6 @@ paths:
                     type: array
                     items: {type: string}
                     description: the followers that a backfill with chain will not run, or not by itself
-        '201':
-          description: started
-          content: {application/json: {schema: {$ref: '#/components/schemas/Backfill'}}}
         '400': {$ref: '#/components/responses/Problem'}
         default: {$ref: '#/components/responses/Problem'}
 

@@ -2,7 +2,7 @@ paths:
   /v1/restore:
     post:
       operationId: restore
-      summary: Store the jobs of a backup
+      summary: Store the jobs of an export
       description: >-
         All jobs are checked first. If any is invalid, nothing is stored, and the answer names the first 1000 errors by
         field, such as jobs[3].schedule. A backup of more than 500 jobs or 1 MiB is stored in steps, parents before

@@ -233,7 +233,11 @@ paths:
             text/plain: {schema: {type: string}}
             application/octet-stream: {schema: {type: string, format: binary}}
             text/event-stream: {schema: {type: string}}
-        '206': {description: a range}
+        '206':
+          description: a range
+          content:
+            text/plain: {schema: {type: string}}
+            application/octet-stream: {schema: {type: string, format: binary}}
         '416': {description: the range lies outside the output; Content-Range contains its length}
         default: {$ref: '#/components/responses/Problem'}
 

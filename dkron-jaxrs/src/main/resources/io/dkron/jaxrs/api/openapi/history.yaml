@@ -57,8 +57,10 @@ paths:
         - $ref: '#/components/parameters/DkronKeyRetention'
       responses:
         '200':
-          description: the job
-          content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}
+          description: the job; with dry_run, the result of the check
+          content:
+            application/json:
+              schema: {anyOf: [{$ref: '#/components/schemas/Job'}, {$ref: '#/components/schemas/Validation'}]}
           headers: {ETag: {schema: {type: string}}}
         default: {$ref: '#/components/responses/Problem'}
 components:
@@ -67,7 +69,7 @@ components:
       type: object
       properties:
         id: {type: string}
-        revision: {type: integer, nullable: true}
+        revision: {type: integer, nullable: true, format: int64}
         at: {type: string, format: date-time}
         action: {type: string}
         caller: {type: string}
@@ -75,7 +77,11 @@ components:
         address: {type: string}
         client: {type: string}
         changes: {type: array, items: {type: object, properties: {field: {type: string}, before: {}, after: {}}}}
-        job: {$ref: '#/components/schemas/Job'}
+        job:
+          type: object
+          allOf: [{$ref: '#/components/schemas/Job'}]
+          nullable: true
+          description: null for a deletion
 
     Change:
       type: object

@@ -98,6 +98,7 @@ paths:
         description: JSON, whatever the content type
       responses:
         '201': {$ref: '#/components/responses/JobStored'}
+        2XX: {$ref: '#/components/responses/JobChecked'}
         default: {$ref: '#/components/responses/Problem'}
     patch:
       operationId: replaceJob
@@ -117,6 +118,7 @@ paths:
         description: JSON, whatever the content type
       responses:
         '201': {$ref: '#/components/responses/JobStored'}
+        2XX: {$ref: '#/components/responses/JobChecked'}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/jobs/bulk:
@@ -167,23 +169,7 @@ paths:
       responses:
         '200':
           description: valid
-          content:
-            application/json:
-              schema:
-                type: object
-                properties:
-                  valid: {type: boolean}
-                  warnings: {type: array, items: {type: string}}
-                  field_warnings:
-                    type: array
-                    description: the same warnings, each with the path of the field that it concerns
-                    items:
-                      type: object
-                      properties:
-                        field: {type: string}
-                        message: {type: string}
-                  job: {$ref: '#/components/schemas/Job'}
-                  schedule: {$ref: '#/components/schemas/Firings'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/Validation'}}}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/jobs/{job}:
@@ -223,6 +209,7 @@ paths:
         description: JSON, whatever the content type
       responses:
         '201': {$ref: '#/components/responses/JobStored'}
+        2XX: {$ref: '#/components/responses/JobChecked'}
         default: {$ref: '#/components/responses/Problem'}
     patch:
       operationId: mergeJob
@@ -544,3 +531,19 @@ components:
               secret: {type: boolean, description: its value is masked everywhere except in the job itself}
               text: {type: string, description: what it means}
         members: {type: array, description: names of the live members that have it, items: {type: string}}
+
+    Validation:
+      type: object
+      properties:
+        valid: {type: boolean}
+        warnings: {type: array, items: {type: string}}
+        field_warnings:
+          type: array
+          description: the same warnings, each with the path of the field that it concerns
+          items:
+            type: object
+            properties:
+              field: {type: string}
+              message: {type: string}
+        job: {$ref: '#/components/schemas/Job'}
+        schedule: {$ref: '#/components/schemas/Firings'}

@@ -38,39 +38,30 @@ paths:
               schema:
                 type: object
                 properties:
+                  node: {type: string}
                   cron_entries:
                     type: object
-                    properties: {}
-                  memstats:
-                    type: object
-                    properties: {}
+                    additionalProperties: {$ref: '#/components/schemas/Job'}
+                    description: the jobs that have a next run
+                  memstats: {type: object, additionalProperties: {type: integer, format: int64}}
         default: {$ref: '#/components/responses/Problem'}
 
   /health:
     get:
       operationId: health
       summary: Whether the process answers and its plug-ins run
+      description: With the setting microprofile, the response is a Health.
       responses:
         '200':
           description: healthy
           content:
             application/json:
-              schema:
-                type: object
-                properties:
-                  status: {type: string, enum: [healthy, unhealthy]}
-                  issues: {type: array, items: {type: string}}
-                  leader: {type: boolean, description: on servers only}
+              schema: {anyOf: [{$ref: '#/components/schemas/NodeHealth'}, {$ref: '#/components/schemas/Health'}]}
         '503':
           description: a plug-in is down
           content:
             application/json:
-              schema:
-                type: object
-                properties:
-                  status: {type: string, enum: [healthy, unhealthy]}
-                  issues: {type: array, items: {type: string}}
-                  leader: {type: boolean, description: on servers only}
+              schema: {anyOf: [{$ref: '#/components/schemas/NodeHealth'}, {$ref: '#/components/schemas/Health'}]}
         default: {$ref: '#/components/responses/Problem'}
 
   /health/live:
@@ -117,7 +108,9 @@ paths:
       summary: 'This document as YAML, or as JSON with Accept: application/json'
       x-role: read
       responses:
-        '200': {description: OpenAPI}
+        '200':
+          description: OpenAPI
+          content: {application/yaml: {schema: {type: string}}, application/json: {schema: {type: object}}}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1:
@@ -178,3 +171,10 @@ components:
               data:
                 type: object
                 properties: {}
+
+    NodeHealth:
+      type: object
+      properties:
+        status: {type: string, enum: [healthy, unhealthy]}
+        issues: {type: array, items: {type: string}}
+        leader: {type: boolean, description: on servers only}

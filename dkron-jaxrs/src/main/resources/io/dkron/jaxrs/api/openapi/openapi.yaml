@@ -3,7 +3,9 @@ openapi: 3.0.3
 info:
   title: Dkron
   version: '1'
-  description: 'REST API of Dkron. Requests with the header Dkron-Api-Compat: v1 get the same answers as from Dkron 1.x.'
+  description: >-
+    REST API of Dkron. Requests with the header Dkron-Api-Compat: v1 get the responses of Dkron 1.x, which this document
+    does not describe. Every GET below /v1 also accepts the parameter consistent.
 tags:
   - {name: jobs, description: Jobs}
   - {name: executions, description: Executions and missed runs}
@@ -73,7 +75,8 @@ components:
     Runoncreate: {name: runoncreate, in: query, description: run it after saving, schema: {type: string}}
   responses:
     Problem:
-      description: an error, as in RFC 9457
+      description: >-
+        an error, as in RFC 9457. Only a path with invalid characters gets 400 in another format, from the web container
       content: {application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}}
     JobStored:
       description: stored
@@ -92,6 +95,9 @@ components:
     Paused:
       description: state
       content: {application/json: {schema: {type: object, properties: {paused: {type: boolean}}}}}
+    JobChecked:
+      description: 200 with dry_run. Generators take the lowest status for the result, hence the range
+      content: {application/json: {schema: {$ref: '#/components/schemas/Validation'}}}
   schemas:
     Problem:
       type: object

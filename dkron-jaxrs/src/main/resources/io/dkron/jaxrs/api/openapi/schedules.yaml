@@ -137,7 +137,7 @@ components:
             properties:
               utc: {type: string, format: date-time}
               local: {type: string}
-              note: {type: string, nullable: true}
+              note: {type: string, nullable: true, description: 'gap or repeated, at a clock change'}
               moved_from: {type: string, description: only for a firing that a calendar moved, format: date}
         misfire_grace: {type: string, description: 'only for a stored job: its own grace period, or else the server''s'}
 

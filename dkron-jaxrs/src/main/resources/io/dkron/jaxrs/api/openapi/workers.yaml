@@ -92,7 +92,7 @@ paths:
               required: [slots]
               properties:
                 slots: {type: integer, description: runs at a time in all}
-                wait_ms: {type: integer, description: at most 20000}
+                wait_ms: {type: integer, description: at most 20000, format: int64}
                 running: {type: array, items: {type: string}, description: ids of the runs that the worker holds}
                 cancelling: {type: array, items: {type: string}, description: those whose cancellation it has received}
       responses:
@@ -161,7 +161,7 @@ paths:
                       id: {type: string}
                       state: {type: string, enum: [running, success, failed, cancelled]}
                       output: {type: string}
-                      output_offset: {type: integer, description: bytes printed before output}
+                      output_offset: {type: integer, description: bytes printed before output, format: int64}
                       progress: {type: number, minimum: 0, maximum: 1}
                       message: {type: string}
                       error: {type: string}
@@ -170,7 +170,7 @@ paths:
                       logs_captured:
                         type: boolean
                         description: false if the worker does not send the method's log as output
-                      duration_ms: {type: integer}
+                      duration_ms: {type: integer, format: int64}
                       result: {type: object, additionalProperties: {type: string}}
                 refill: {type: integer, minimum: 0, maximum: 500, description: also claim up to this many waiting runs}
                 token:
@@ -260,7 +260,7 @@ components:
         traceparent:
           type: string
           description: the run's span as W3C Trace Context; absent if the server sends no traces
-        timeout_ms: {type: integer, description: 0 for no limit}
+        timeout_ms: {type: integer, description: 0 for no limit, format: int64}
         params: {type: object, additionalProperties: {type: string}}
         upstream: {type: object, additionalProperties: {type: object, additionalProperties: {type: string}}}
         task:
