@@ -126,6 +126,22 @@ export function prefilled(grants, job) {
 }
 
 /**
+ * A new job runs on one server by default. Where the servers run no jobs, this makes it one of the other nodes.
+ * @param {Job} job
+ * @param {{Tags?: Record<string, string>, statusText?: string}[]} members
+ * @returns {Job}
+ */
+export function onUsableNode(job, members) {
+    const usable = members.filter((member) => member.statusText === 'alive' && member.Tags?.dkron_run_jobs !== 'false');
+    const { dkron_server: server, ...others } = mapOf(job.tags);
+    const region = usable[0]?.Tags?.region;
+    if (server !== 'true:1' || !region || usable.some((member) => member.Tags?.dkron_server === 'true')) {
+        return job;
+    }
+    return { ...job, tags: { ...others, region: `${region}:1` } };
+}
+
+/**
  * A sentence that names the caller's limits; empty if there are none.
  * @param {EditGrant[]} grants
  */

@@ -12,7 +12,7 @@ import { Check, faultsOf } from './editor-check.js';
 import { askConflict, askLeave } from './editor-conflict.js';
 import { Draft } from './editor-draft.js';
 import { Form, unfold } from './editor-form.js';
-import { covers, editGrants, grantFaults, limitsText, prefilled } from './editor-grants.js';
+import { covers, editGrants, grantFaults, limitsText, onUsableNode, prefilled } from './editor-grants.js';
 import { icon } from './icons.js';
 import { installed, secretKeysOf } from './installed.js';
 import { loadJobFields } from './job-fields.js';
@@ -68,12 +68,13 @@ class Editor extends Page {
 
     async read(signal) {
         const source = this.name ?? this.copied;
-        const [found, executors, processors] = await Promise.all([
+        const [found, executors, processors, members] = await Promise.all([
             source === null ? null : request(jobApi(source), { signal }),
             this.draft ? [] : installed('/v1/executors', signal), this.draft ? [] : installed('/v1/processors', signal),
+            this.draft || source !== null ? [] : installed('/v1/members', signal),
             loadJobFields(signal),
         ]);
-        return { job: found?.data ?? null, etag: found?.response.headers.get('ETag') ?? null, executors, processors };
+        return { job: found?.data ?? null, etag: found?.response.headers.get('ETag') ?? null, executors, processors, members };
     }
 
     gone(failure) {
@@ -90,12 +91,12 @@ class Editor extends Page {
         return true;
     }
 
-    show({ job, etag, executors, processors }) {
+    show({ job, etag, executors, processors, members }) {
         if (this.draft) {
             this.#readAgain(job, etag);
             return;
         }
-        const blank = prefilled(editGrants(account), NEW_JOB);
+        const blank = onUsableNode(prefilled(editGrants(account), NEW_JOB), members);
         const start = job === null ? blank : this.copied === null ? job : prefilled(editGrants(account), { ...job, name: '' });
         this.before = this.name === null ? blank : definitionOf(job);
         this.etag = this.name === null ? null : etag;
