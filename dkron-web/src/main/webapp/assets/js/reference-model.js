@@ -36,7 +36,7 @@ export function fieldsOf(schema = {}, prefix = '') {
 
 /**
  * The operations by their tags: [{name, title, operations}]. An operation is
- * {id, method, path, summary, description, parameters, body, answers}.
+ * {id, method, path, summary, description, role, parameters, body, answers}.
  */
 export function groupsOf(description) {
     const groups = new Map(description.tags.map(({ name, description: title }) => [name, { name, title, operations: [] }]));
@@ -51,7 +51,7 @@ export function groupsOf(description) {
 
 function operation(method, path, said, resolved) {
     return {
-        id: said.operationId, method: method.toUpperCase(), path, summary: said.summary ?? '', description: said.description ?? '',
+        id: said.operationId, method: method.toUpperCase(), path, summary: said.summary ?? '', description: said.description ?? '', role: said['x-role'] ?? null,
         parameters: (said.parameters ?? []).map(resolved).map((parameter) => ({
             name: parameter.name, where: parameter.in, required: parameter.required === true, type: typeOf(parameter.schema),
             values: parameter.schema?.enum ?? [], description: parameter.description ?? '',

@@ -47,6 +47,7 @@ class Reference extends Page {
             el('summary', {}, el('span', { class: `method is-${operation.method.toLowerCase()}` }, operation.method), el('code', {}, operation.path), el('span', { class: 'muted' }, operation.summary)),
             el('div', { class: 'reference-body' },
                 operation.description ? el('p', {}, operation.description) : null,
+                operation.role ? el('p', { class: 'muted' }, say('reference.role'), ' ', el('code', {}, operation.role)) : null,
                 operation.parameters.length ? parameterTable(operation.parameters) : null,
                 operation.body ? [el('h3', {}, say('reference.body')), holder(operation.body)] : null,
                 el('h3', {}, say('reference.answers')), operation.answers.map((answer) => el('div', { class: 'reference-answer' },
