@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.problem;
 
+import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.job.JobDefinition;
@@ -186,7 +187,20 @@ public final class OutcomeMapper {
         boolean saves = refusal.needed() == Role.EDIT
                 && refusal.job().isPresent()
                 && !call.method().equals("DELETE");
-        return needs + refusal.job().map(job -> " for job " + job).orElse("") + "." + (saves ? requiredTags(call) : "");
+        return needs + refusal.job().map(job -> " for job " + job).orElse("") + "."
+                + (saves ? editableJobs(call) + requiredTags(call) : "");
+    }
+
+    private static String editableJobs(Call call) {
+        List<Grant> grants = call.caller().grants().stream()
+                .filter(grant -> grant.role() == Role.EDIT)
+                .toList();
+        return grants.isEmpty() || grants.stream().anyMatch(Grant::unlimited)
+                ? ""
+                : grants.stream()
+                        .map(Grant::scope)
+                        .distinct()
+                        .collect(Collectors.joining(" or ", " You may edit only jobs that match ", "."));
     }
 
     private static String requiredTags(Call call) {

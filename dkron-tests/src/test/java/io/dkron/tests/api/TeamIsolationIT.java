@@ -261,6 +261,9 @@ class TeamIsolationIT {
                 .asText();
 
         assertThat(expect(403, save(team, "iso-tagged", "iso", "")).text()).contains("must have the tags team=iso");
+        assertThat(expect(403, save(team, "iso-other", "other", "'tags':{'team':'iso:1'}"))
+                        .text())
+                .contains("only jobs that match team=iso");
         expect(201, save(team, "iso-tagged", "iso", "'tags':{'team':'iso:1'}"));
         expect(403, as(team, "PATCH", "/v1/jobs/iso-tagged", "{'tags':null}"));
         expect(403, as(team, "POST", "/v1/jobs/iso-tagged/revisions/" + untagged + "/restore", ""));
