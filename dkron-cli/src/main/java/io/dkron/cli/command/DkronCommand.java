@@ -45,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
@@ -103,11 +104,22 @@ public final class DkronCommand implements Callable<Integer> {
     private boolean version;
 
     /** Runs a command line. */
-    public static int run(String... arguments) {
+    public static int run(String... typed) {
+        String[] arguments = withNestedHelp(typed);
         CommandLine line = line(Surroundings.here(), namedBy(arguments));
         line.setOut(new StandardOutput(new FileOutputStream(FileDescriptor.out)));
         boolean agent = arguments.length > 0 && arguments[0].equals("agent");
         return line.execute(agent ? AgentCommand.withBooleans(arguments) : arguments);
+    }
+
+    /** The library's command {@code help} reads only one name, so {@code help job logs} becomes {@code job logs --help}. */
+    static String[] withNestedHelp(String... arguments) {
+        if (arguments.length < 3
+                || !arguments[0].equals("help")
+                || Stream.of(arguments).anyMatch(word -> word.startsWith("-"))) {
+            return arguments;
+        }
+        return Stream.concat(Stream.of(arguments).skip(1), Stream.of("--help")).toArray(String[]::new);
     }
 
     /** All commands, to run them or to describe them. */

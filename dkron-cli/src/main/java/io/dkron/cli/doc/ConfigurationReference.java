@@ -14,7 +14,7 @@ public final class ConfigurationReference {
     private static final String HEAD = """
             # Configuration
 
-            Made from the table of settings (`io.dkron.core.config.Setting`); change it there.
+            <!-- Generated from io.dkron.core.config.Setting; change it there. -->
 
             A setting has one name in four places. For `http-addr` these are:
 

@@ -85,7 +85,7 @@ final class CrontabReader {
     private void assign(String name, String value) {
         if (OF_CRON.contains(name)) {
             cronVariables.put(name, value);
-            require(!name.equals("RANDOM_DELAY"), "RANDOM_DELAY has no equal; ~ in a schedule spreads jobs");
+            require(!name.equals("RANDOM_DELAY"), "RANDOM_DELAY is not supported; ~ in a schedule spreads jobs");
             return;
         }
         require(

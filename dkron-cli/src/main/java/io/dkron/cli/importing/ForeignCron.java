@@ -42,7 +42,7 @@ final class ForeignCron {
         String text = written.strip();
         if (text.startsWith("@")) {
             String named = NAMED.get(text.toLowerCase(Locale.ROOT));
-            require(named != null, ForeignField.shown(text) + " has no equal");
+            require(named != null, ForeignField.shown(text) + " is not supported, so it was left out; keep it in cron");
             return parse(Dialect.CRON, named, seed);
         }
         List<String> words = List.of(((dialect == Dialect.CRON ? "0 " : "") + text).split("\\s+"));
@@ -52,7 +52,7 @@ final class ForeignCron {
                 "needs " + (dialect == Dialect.CRON ? "five time fields" : "six time fields, the second first"));
         require(
                 !year || words.get(words.size() - 1).equals("*"),
-                "a year has no equal; leave it out, and set starts_at and expires_at");
+                "a year is not supported; leave it out, and set starts_at and expires_at");
         return new ForeignCron(dialect, words, seed);
     }
 
@@ -83,7 +83,7 @@ final class ForeignCron {
         boolean allWeekdays = fields.get(Unit.WEEKDAY).matchesAll();
         require(
                 eitherDay || allDays || allWeekdays,
-                "it has no equal: day of month and day of week must both match there, and either here; use a calendar");
+                "not supported: day of month and day of week must both match there, and either here; use a calendar");
         if (allDays || eitherDay && allWeekdays) {
             texts.compute(Unit.DAY, (unit, text) -> "?".equals(text) ? text : "*");
         }

@@ -27,12 +27,12 @@ record ForeignSchedule(String ours, List<ZonedDateTime> before, List<ZonedDateTi
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("EEE yyyy-MM-dd HH:mm:ss", Locale.ENGLISH);
 
-    /** @throws IllegalArgumentException if it has no equal */
+    /** @throws IllegalArgumentException if Dkron has no such schedule */
     static ForeignSchedule of(ForeignCron theirs, ZonedDateTime now) {
         String ours = WrittenSchedule.plain(theirs.translation(), "", FiveFields.REFUSED);
         Schedule schedule = ScheduleParser.parse(ours, "", FiveFields.REFUSED).match(valid -> valid, problems -> {
             throw new IllegalArgumentException(
-                    "it has no equal: " + problems.get(0).message());
+                    "not supported: " + problems.get(0).message());
         });
         List<ZonedDateTime> before = firings(now, theirs::next);
         List<ZonedDateTime> after = firings(

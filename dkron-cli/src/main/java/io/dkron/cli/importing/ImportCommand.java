@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
         name = "import",
         description = {
             "Print a crontab, or an expression of Quartz or Spring, as jobs for dkron apply.",
-            "Names each line that has no equal, and then exits with 1."
+            "Names each line that it cannot convert, writes the others, and then exits with 1."
         })
 public final class ImportCommand implements Callable<Integer> {
     enum Kind {

@@ -80,9 +80,10 @@ public final class ChainCommand implements Callable<Integer> {
                 return;
             }
             List<List<String>> rows = new ArrayList<>();
-            rows.add(row("STARTED", "ROOT", "STATE", "DURATION", "FAILED", "CHAIN RUN"));
+            rows.add(row("STARTED", "FOR", "ROOT", "STATE", "DURATION", "FAILED", "CHAIN RUN"));
             runs.forEach(run -> rows.add(row(
                     Fields.time(run, "started_at").map(when()::both).orElse("-"),
+                    Fields.time(run, "at").map(when()::zoned).orElse("-"),
                     Fields.text(run, "root"),
                     Fields.text(run, "state"),
                     ChainRunFollower.took(run).orElse("-"),

@@ -200,10 +200,12 @@ final class JobBackfillCommand extends ApiCommand {
 
     private static String summary(Map<String, Object> backfill) {
         String reason = Fields.text(backfill, "reason");
+        int madeUp = Fields.list(backfill, "made_up").size();
         return Safe.text("backfill " + Fields.text(backfill, "id") + " from " + Fields.text(backfill, "from") + " to "
                 + Fields.text(backfill, "to")
                 + ": " + Fields.text(backfill, "state") + (reason.isEmpty() ? "" : " (" + reason + ")") + ", "
                 + Fields.number(backfill, "succeeded") + " of " + Fields.number(backfill, "total") + " succeeded, "
-                + Fields.list(backfill, "failed").size() + " failed" + waitsFor(backfill));
+                + Fields.list(backfill, "failed").size() + " failed"
+                + (madeUp == 0 ? "" : ", " + madeUp + " made up later") + waitsFor(backfill));
     }
 }

@@ -43,6 +43,12 @@ class DkronCommandTest {
     }
 
     @Test
+    void helpReachesTheCommandOfAGroup() {
+        assertThat(run(DkronCommand.withNestedHelp("help", "job", "logs"))).isZero();
+        assertThat(out.toString()).contains("dkron job logs", "--tail");
+    }
+
+    @Test
     void helpNamesEveryCommand() {
         assertThat(run("help")).isZero();
         assertThat(out.toString())

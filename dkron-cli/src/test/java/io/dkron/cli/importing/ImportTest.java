@@ -128,10 +128,10 @@ class ImportTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-    CRON   | @reboot          | @reboot has no equal
-    CRON   | 0 0 */2 * 1      | no equal
-    QUARTZ | 0 0 0 1 1 ? 2030 | no equal
-    SPRING | 0 0 0 13 * FRI   | no equal
+    CRON   | @reboot          | @reboot is not supported
+    CRON   | 0 0 */2 * 1      | not supported
+    QUARTZ | 0 0 0 1 1 ? 2030 | not supported
+    SPRING | 0 0 0 13 * FRI   | not supported
     CRON   | 61 * * * *       | minute "61": must be from 0 to 59
     CRON   | 0 22-2 * * *     | hour "22-2": the range runs backwards
     CRON   | */0 * * * *      | the step must be 1 or more
