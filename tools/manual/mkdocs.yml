@@ -16,6 +16,8 @@ theme:
     - media: "(prefers-color-scheme: dark)"
       scheme: slate
 
+extra_css: [docs/manual.css]
+
 markdown_extensions:
   - tables
   - sane_lists
@@ -38,12 +40,13 @@ nav:
       - Tutorial: docs/tutorial.md
       - Concepts: docs/concepts.md
       - Comparison: docs/comparison.md
+      - Moving from cron: docs/crontab.md
       - Migrating from Dkron: docs/migrating.md
   - Guides:
       - Jobs:
           - Defining a job: docs/jobs.md
           - Schedules: docs/schedules.md
-          - Calendars and crontabs: docs/calendars.md
+          - Calendars: docs/calendars.md
           - Parameters and results: docs/parameters.md
           - Output: docs/output.md
           - Why a job did not run: docs/explain.md
@@ -97,7 +100,7 @@ nav:
           - DynamoDB: docs/stores/dynamodb.md
   - Reference:
       - Job fields: docs/job-fields.md
-      - Settings: docs/configuration.md
+      - Configuration: docs/configuration.md
       - Command line: docs/cli.md
       - REST API: docs/api.md
       - Reliability: docs/reliability.md
