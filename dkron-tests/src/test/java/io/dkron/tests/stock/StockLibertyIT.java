@@ -181,7 +181,7 @@ class StockLibertyIT {
         environment.putAll(settings);
         process = builder.start();
         await("readiness; its log: " + folder.resolve("console.log"))
-                .atMost(Duration.ofSeconds(120))
+                .atMost(Duration.ofMinutes(5)) // without the class-data archive, beside other tests
                 .ignoreExceptions()
                 .failFast("the server ended: " + folder.resolve("console.log"), () -> !process.isAlive())
                 .until(() -> api.get("/health/ready").status() == 200);
