@@ -24,6 +24,7 @@ import io.dkron.server.hook.HookReceiver;
 import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.NotLoadedException;
+import io.dkron.server.service.output.ClientWriters;
 import io.dkron.server.service.route.Consistency;
 import io.dkron.server.service.route.Deadlines;
 import io.dkron.server.service.route.LaggingAnswers;
@@ -83,6 +84,9 @@ public class EdgeFilter implements Filter {
     private Instance<HookReceiver> hooks;
 
     @Inject
+    private Instance<ClientWriters> writers;
+
+    @Inject
     private LoginRecorder logins;
 
     @Inject
@@ -102,6 +106,7 @@ public class EdgeFilter implements Filter {
             Consistency consistency,
             Callers callers,
             JobReads reads,
+            ClientWriters writers,
             Call.Server server) {
         static Edge of(
                 Settings settings,
@@ -109,6 +114,7 @@ public class EdgeFilter implements Filter {
                 Consistency consistency,
                 Authentication authentication,
                 JobService jobs,
+                ClientWriters writers,
                 Call.Server server) {
             List<String> hosts = new ArrayList<>(settings.list(Setting.HTTP_HOSTS));
             hosts.add(node);
@@ -126,6 +132,7 @@ public class EdgeFilter implements Filter {
                     consistency,
                     new Callers(authentication, ClientCertificates.of(settings)),
                     new JobReads(jobs),
+                    writers,
                     server);
         }
     }
@@ -139,6 +146,7 @@ public class EdgeFilter implements Filter {
                     consistency.get(),
                     access.get().authentication(),
                     jobs.get(),
+                    writers.get(),
                     new Call.Server(lagging.get(), deadlines.get())));
             edge = known;
         }
@@ -260,7 +268,7 @@ public class EdgeFilter implements Filter {
         }
         boolean body = !isRestore(request) && BodyPlaces.isNeeded(passed);
         if (body && !BodyPlaces.enter()) {
-            BodyReceiver.begin(passed, response, limit);
+            BodyReceiver.begin(passed, response, limit, edge.writers().threads());
             return;
         }
         try {

@@ -13,6 +13,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -32,6 +34,7 @@ public final class BodyReceiver implements ReadListener {
     private final HttpServletRequest http;
     private final ServletInputStream in;
     private final Runnable passOn;
+    private final Executor threads;
     private final long limit;
     private final AtomicLong held;
     private final LongSupplier nanoTime;
@@ -41,25 +44,40 @@ public final class BodyReceiver implements ReadListener {
 
     /**
      * @param passOn runs once the body, or what went wrong, is attached to the request
+     * @param threads run {@code passOn}
      * @param limit for the body, in bytes
      * @param held bytes that all requests hold
      */
-    BodyReceiver(HttpServletRequest http, Runnable passOn, long limit, AtomicLong held, LongSupplier nanoTime)
+    BodyReceiver(
+            HttpServletRequest http,
+            Runnable passOn,
+            Executor threads,
+            long limit,
+            AtomicLong held,
+            LongSupplier nanoTime)
             throws IOException {
         this.http = http;
         this.in = http.getInputStream();
         this.passOn = passOn;
+        this.threads = threads;
         this.limit = limit;
         this.held = held;
         this.nanoTime = nanoTime;
         begun = nanoTime.getAsLong();
     }
 
-    /** Begins to receive the body. The caller's thread must leave the request alone from now on. */
-    public static void begin(HttpServletRequest http, HttpServletResponse response, long limit) throws IOException {
+    /**
+     * Begins to receive the body. The caller's thread must leave the request alone from now on.
+     *
+     * @param threads that never serve a request. Liberty gives the listener's thread the state of whatever request the
+     *     caller's thread serves by then, and a dispatch from there fails once that other request has ended
+     */
+    public static void begin(HttpServletRequest http, HttpServletResponse response, long limit, Executor threads)
+            throws IOException {
         AsyncContext later = http.startAsync(new SameAddress(http), response);
         later.setTimeout(0); // each part has its time limit, and so has the whole
-        http.getInputStream().setReadListener(new BodyReceiver(http, later::dispatch, limit, HELD, System::nanoTime));
+        http.getInputStream()
+                .setReadListener(new BodyReceiver(http, later::dispatch, threads, limit, HELD, System::nanoTime));
     }
 
     @Override
@@ -112,11 +130,19 @@ public final class BodyReceiver implements ReadListener {
             Runnable release = () -> held.addAndGet(-size);
             new ReceivedBody(received, release).attach(http);
             try {
-                passOn.run();
-            } catch (IllegalStateException e) { // the client is gone, and nobody will handle the request
-                release.run();
-                throw e;
+                threads.execute(() -> passOn(release));
+            } catch (RejectedExecutionException e) { // the node is shutting down
+                passOn(release);
             }
+        }
+    }
+
+    private void passOn(Runnable release) {
+        try {
+            passOn.run();
+        } catch (IllegalStateException e) {
+            LOG.log(Level.DEBUG, "the client is gone, so its request is not handled", e);
+            release.run();
         }
     }
 }

@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -73,7 +75,7 @@ class BodyReceiverTest {
     }
 
     private BodyReceiver receiver(long limit) throws IOException {
-        return new BodyReceiver(http, passedOn::incrementAndGet, limit, held, nanos::get);
+        return new BodyReceiver(http, passedOn::incrementAndGet, Runnable::run, limit, held, nanos::get);
     }
 
     /** What the container does when a part has arrived. */
@@ -137,18 +139,32 @@ class BodyReceiverTest {
     }
 
     @Test
+    void theRequestIsNotPassedOnByTheContainersThread() throws IOException {
+        List<Runnable> handedOver = new ArrayList<>();
+        BodyReceiver receiver =
+                new BodyReceiver(http, passedOn::incrementAndGet, handedOver::add, 1_000, held, nanos::get);
+        arrives(receiver, "abcd");
+        receiver.onAllDataRead();
+        assertThat(passedOn).hasValue(0);
+
+        handedOver.forEach(Runnable::run);
+        assertThat(passedOn).hasValue(1);
+    }
+
+    @Test
     void nothingIsHeldForARequestThatCannotBePassedOn() throws IOException {
         BodyReceiver receiver = new BodyReceiver(
                 http,
                 () -> {
                     throw new IllegalStateException("completed");
                 },
+                Runnable::run,
                 1_000,
                 held,
                 nanos::get);
         arrives(receiver, "abcd");
         assertThat(held).hasValue(4);
-        assertThatThrownBy(receiver::onAllDataRead).isInstanceOf(IllegalStateException.class);
+        receiver.onAllDataRead();
         assertThat(held).hasValue(0);
     }
 }
