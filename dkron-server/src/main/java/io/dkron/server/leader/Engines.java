@@ -18,8 +18,18 @@ public final class Engines {
     private Engines() {}
 
     public static EngineLoop.Brain leader(Settings settings, String node, Layout layout, Timetable.Factory timetables) {
+        LeaderEngine engine = new LeaderEngine(
+                settings(settings, node),
+                layout,
+                timetables,
+                RandomGenerator.getDefault(),
+                () -> UUID.randomUUID().toString());
+        return engine::step;
+    }
+
+    static EngineSettings settings(Settings settings, String node) {
         EngineSettings defaults = EngineSettings.of(node);
-        EngineSettings wanted = new EngineSettings(
+        return new EngineSettings(
                 node,
                 settings.string(Setting.REGION),
                 settings.integer(Setting.EXECUTIONS_KEPT),
@@ -37,10 +47,6 @@ public final class Engines {
                         .withChats(Channels.chats(settings))
                         .with(Channels.routes(settings), settings.duration(Setting.NOTIFY_REPEAT)),
                 taskLimit(settings.string(Setting.BACKEND), defaults));
-        RandomGenerator random = RandomGenerator.getDefault();
-        LeaderEngine engine = new LeaderEngine(
-                wanted, layout, timetables, random, () -> UUID.randomUUID().toString());
-        return engine::step;
     }
 
     /** A task takes up to four keys. What limits each store is in {@code docs/tasks.md}. */
