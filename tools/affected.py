@@ -24,6 +24,7 @@ DOCUMENT = re.compile(r"(docs|contrib)/.*|[^/]*\.md|LICENSE|Dockerfile|\.dockeri
 # Integration tests that run only if a changed file of the product, or one that refers to it, has such a path.
 EXPENSIVE = {
     "StoreClusterIT": r"dkron-connectors/|dkron-server/.*/(cluster|lease|store)/",
+    "StoreExamplesIT": r"dkron-connectors/|dkron-server/.*/(cluster|lease|store)/",
     "BrokersIT": r"dkron-brokers/|dkron-agent/.*/(executor|plugin)/",
     "InstallationIT": r"dkron-cli/.*/(launch/|Main\.java)",
     "ContainerRunIT": r"dkron-agent/.*/(container|run|journal)/|.*/(Container|Image)\w*\.java",

@@ -2,10 +2,7 @@ package io.dkron.tests.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.tests.support.Api;
-import io.dkron.tests.support.Distribution;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import io.dkron.tests.support.Manual;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -29,7 +26,7 @@ record JobExample(String name, String json, List<Statement> result) {
     /** The examples of a page, in its order. */
     static List<JobExample> of(String page) {
         List<JobExample> examples = new ArrayList<>();
-        Matcher blocks = BLOCK.matcher(text(page));
+        Matcher blocks = BLOCK.matcher(Manual.text(page));
         while (blocks.find()) {
             String json = blocks.group(1);
             List<Statement> result = new ArrayList<>();
@@ -51,15 +48,6 @@ record JobExample(String name, String json, List<Statement> result) {
             throw new AssertionError("not each line is a statement, as in \"run: success\":\n" + block);
         }
         return statements;
-    }
-
-    /** A page of {@code docs} as it is. */
-    static String text(String page) {
-        try {
-            return Files.readString(Distribution.root().resolve("docs").resolve(page));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** The job as printed, for reading. */

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Api.Answer;
+import io.dkron.tests.support.Manual;
 import io.dkron.tests.support.SharedServer;
 import io.dkron.tests.support.Workbench;
 import java.nio.charset.StandardCharsets;
@@ -85,6 +86,7 @@ class JobExamplesIT {
         assertThat(api.send("PUT", "/v1/secrets/api-token", secret).status()).isEqualTo(204);
         assertThat(api.send("PUT", "/v1/secrets/deploy-hook", secret).status()).isEqualTo(204);
         assertThat(api.send("PUT", "/v1/secrets/partner-key", secret).status()).isEqualTo(204);
+        assertThat(api.send("PUT", "/v1/secrets/broker", secret).status()).isEqualTo(204);
         byte[] weekend = "{\"weekdays\":[\"SAT\",\"SUN\"]}".getBytes(StandardCharsets.UTF_8);
         assertThat(api.send("PUT", "/v1/calendars/weekend", weekend).status()).isIn(200, 201);
         byte[] pool = "{\"slots\":3}".getBytes(StandardCharsets.UTF_8);
@@ -181,7 +183,7 @@ class JobExamplesIT {
         });
         words.remove(""); // stands for the default
         assertThat(words).isNotEmpty();
-        assertThat(JobExample.text("job-fields.md"))
+        assertThat(Manual.text("job-fields.md"))
                 .contains(words.stream().map(word -> "`" + word + "`").toList());
     }
 
@@ -194,7 +196,7 @@ class JobExamplesIT {
                     .fieldNames()
                     .forEachRemaining(key -> said.add(job.path("executor").asText() + " " + key));
         }
-        for (String row : JobExample.text("brokers.md")
+        for (String row : Manual.text("brokers.md")
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .toList()) {

@@ -14,6 +14,7 @@ import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Command.Outcome;
 import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.DkronProcess;
+import io.dkron.tests.support.Manual;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -65,14 +66,15 @@ class HttpsIT {
         Files.copy(clients.certificate(), folder.resolve("clients.pem"));
         server = DkronProcess.in(folder.resolve("server"))
                 .with(
-                        "--require-login",
                         "--http-cert-file=" + folder.resolve("api.pem"),
                         "--http-key-file=" + folder.resolve("api.key"),
                         "--http-hsts=1h",
                         "--http-cors-origins=" + FRIEND,
-                        "--http-client-ca-file=" + folder.resolve("clients.pem"),
-                        "--http-client-grants=deploy=edit:team=billing",
-                        "--http-client-grants=renewed@corp.example=read")
+                        Manual.configFlag(
+                                folder,
+                                Manual.settings("access.md", "http-client-grants"),
+                                "/etc/dkron",
+                                folder.toString()))
                 .build()
                 .launch();
         url = URI.create(server.url().replace("http:", "https:"));
@@ -264,13 +266,13 @@ class HttpsIT {
     @Test
     void renewedAuthoritiesAreTakenOverWithoutARestart() throws IOException {
         TestCa next = new TestCa(folder, "next");
-        TestCa.Issued renewed = next.issue("renewed", "/CN=x", "email:renewed@corp.example", 2);
+        TestCa.Issued renewed = next.issue("renewed", "/CN=x", "URI:spiffe://example.com/ops", 2);
         Files.writeString(
                 folder.resolve("clients.pem"), Files.readString(next.certificate()), StandardOpenOption.APPEND);
         await("the new authority")
                 .atMost(MUCH_TIME)
                 .untilAsserted(
-                        () -> assertThat(account(Optional.of(renewed))).contains("\"cert:renewed@corp.example\""));
+                        () -> assertThat(account(Optional.of(renewed))).contains("\"cert:spiffe://example.com/ops\""));
         assertThat(account(Optional.of(deploy))).contains("\"cert:deploy\"");
     }
 

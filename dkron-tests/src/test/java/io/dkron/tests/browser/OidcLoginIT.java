@@ -8,7 +8,9 @@ import com.microsoft.playwright.assertions.LocatorAssertions;
 import io.dkron.core.testing.LoginProvider;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.DkronProcess;
+import io.dkron.tests.support.Manual;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,15 +36,17 @@ class OidcLoginIT {
     private final Visitor visitor = new Visitor(server.url());
 
     @BeforeAll
-    static void start() {
+    static void start() throws IOException {
         provider = new LoginProvider();
         server = DkronProcess.in(folder)
-                .with(
-                        "--oidc-issuer=" + provider.issuer(),
-                        "--oidc-client-id=" + LoginProvider.CLIENT,
-                        "--oidc-audiences=api://default",
-                        "--oidc-grants=ops=admin,billing=edit:team=billing")
-                .env("DKRON_OIDC_CLIENT_SECRET", LoginProvider.SECRET)
+                .with(Manual.configFlag(
+                        folder,
+                        Manual.settings("oidc.md", "oidc-issuer"),
+                        "https://login.example.com/realms/staff",
+                        provider.issuer(),
+                        "/etc/dkron/oidc.secret",
+                        Files.writeString(folder.resolve("oidc.secret"), LoginProvider.SECRET + "\n")
+                                .toString()))
                 .start();
     }
 
@@ -259,9 +263,6 @@ class OidcLoginIT {
         assertThat(foreign.status()).isEqualTo(401);
         assertThat(foreign.text()).contains("not meant for dkron");
         assertThat(foreign.header("WWW-Authenticate")).isPresent();
-        assertThat(as(token(claims -> claims.put("aud", "api://default")), "GET", "/v1/jobs")
-                        .status())
-                .isEqualTo(200);
         assertThat(as("x.y.z", "GET", "/v1/jobs").status()).isEqualTo(401);
         provider.away(true);
         assertThat(as(token(claims -> {}), "GET", "/v1/jobs").status()).isEqualTo(200);

@@ -15,6 +15,7 @@ import io.dkron.core.store.TestCa;
 import io.dkron.core.testing.Claims;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.DkronProcess;
+import io.dkron.tests.support.Manual;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -75,6 +76,24 @@ class BrokersIT {
                 .isBetween(200, 204);
     }
 
+    /** Returns the output. */
+    private static String run(ObjectNode job, String expectedState) {
+        String name = job.path("name").asText();
+        node.api().save(job);
+        node.api().post("/v1/jobs/" + name + "/run");
+        JsonNode run = await().atMost(PATIENCE)
+                .until(
+                        () -> node.api().executions(name).path(0),
+                        last -> last.path("state").asText().matches("success|failed"));
+        assertThat(run.path("state").asText()).as("%s", run).isEqualTo(expectedState);
+        return run.path("output").asText();
+    }
+
+    /** Call it after another job has loaded the client library, which on a busy machine can outlast the default timeout. */
+    private static void runTheManualsExample(String executor, String... changes) {
+        run(Manual.job("brokers.md", executor, changes), "success");
+    }
+
     /** A job; of equal keys the last counts. */
     private record Post(String executor, List<String> config) {
         static Post to(String executor, String... config) {
@@ -91,15 +110,7 @@ class BrokersIT {
             ObjectNode job = Api.base(name).put("executor", executor);
             ObjectNode keys = job.putObject("executor_config");
             config.stream().map(pair -> pair.split("=", 2)).forEach(pair -> keys.put(pair[0], pair[1]));
-            node.api().save(job);
-            node.api().post("/v1/jobs/" + name + "/run");
-            JsonNode run = await().atMost(PATIENCE)
-                    .until(
-                            () -> node.api().executions(name).path(0),
-                            last -> last.path("state").asText().matches("success|failed"));
-            assertThat(run.path("state").asText()).as("%s", run).isEqualTo(state);
-
-            return run.path("output").asText();
+            return run(job, state);
         }
 
         String succeeds() {
@@ -137,6 +148,12 @@ class BrokersIT {
                 assertThat(consumer.poll(PATIENCE))
                         .extracting(read -> read.key())
                         .containsExactly("");
+
+                runTheManualsExample("kafka", "kafka1:9092,kafka2:9092", broker.machine());
+                consumer.assign(List.of(new TopicPartition("billing", 0)));
+                assertThat(consumer.poll(PATIENCE))
+                        .extracting(read -> read.value())
+                        .containsExactly("close");
             }
             Post login = post.with(
                     "brokerAddress=127.0.0.1:" + secured,
@@ -163,11 +180,17 @@ class BrokersIT {
             var consumer = Nats.connect("nats://jobs:" + Servers.PASSWORD + "@" + broker.machine());
             try {
                 var orders = consumer.subscribe("orders");
+                var billing = consumer.subscribe("billing");
                 consumer.flush(PATIENCE);
                 assertThat(post.succeeds()).isEqualTo("Result: Message successfully sent\n");
                 assertThat(orders.nextMessage(PATIENCE).getData())
                         .asString(UTF_8)
                         .isEqualTo(TEXT);
+
+                runTheManualsExample("nats", "nats1:4222", broker.machine());
+                assertThat(billing.nextMessage(PATIENCE).getData())
+                        .asString(UTF_8)
+                        .isEqualTo("close");
             } finally {
                 consumer.close();
             }
@@ -257,6 +280,11 @@ class BrokersIT {
                 var read = consumer.createChannel().basicGet("orders", true);
                 assertThat(read.getBody()).asString(UTF_8).isEqualTo(TEXT);
                 assertThat(read.getProps().getMessageId()).isEqualTo("m1");
+
+                runTheManualsExample("rabbitmq", "rabbit1:5672", broker.machine());
+                assertThat(consumer.createChannel().basicGet("billing", true).getBody())
+                        .asString(UTF_8)
+                        .isEqualTo("close");
                 consumer.createChannel()
                         .queueDeclare(
                                 "full", true, false, false, Map.of("x-max-length", 0, "x-overflow", "reject-publish"));
@@ -305,6 +333,8 @@ class BrokersIT {
             assertThat(post.succeeds()).isEqualTo("77");
             assertThat(read.get(0).getMessages(0).getData().toStringUtf8()).isEqualTo("hi");
             assertThat(read.get(0).getMessages(0).getAttributesMap()).isEqualTo(Map.of("a", "1", "b", "ü"));
+            runTheManualsExample("gcppubsub");
+            assertThat(read.get(1).getMessages(0).getData().toStringUtf8()).isEqualTo("close");
             outages.set(4);
             assertThat(post.succeeds()).isEqualTo("77");
             outages.set(5);

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
-import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.DkronProcess;
+import io.dkron.tests.support.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Container jobs through the API of the distribution. */
 @Execution(ExecutionMode.SAME_THREAD)
 class ContainerJobIT {
+    private static final String PAGE = "containers.md";
     private static final String CODE = "io.dkron.agent.container.";
 
     @AutoClose
@@ -92,17 +93,32 @@ class ContainerJobIT {
     }
 
     @Test
-    void aServerRunsTheManualsExampleAndAJobWithParametersAndSecrets() throws IOException {
+    void theManualsExampleRunsInTheDefaultNetwork(@TempDir Path folder) throws IOException {
+        Path reports = Files.createDirectory(folder.resolve("reports")).toRealPath();
+        try (Podman engine = Podman.withOwnNetwork(folder.resolve("p"));
+                DkronProcess node = DkronProcess.in(folder)
+                        .with(Manual.serverFlags(
+                                PAGE,
+                                "/var/run/docker.sock",
+                                engine.socket().toString(),
+                                "/srv/reports",
+                                reports.toString()))
+                        .start()) {
+            engine.run("tag", Podman.IMAGE, "docker.io/library/alpine:3.20");
+            start(node.api(), Manual.job(PAGE, "docker", "/srv/reports", reports.toString()));
+            JsonNode run = awaitEnd(node.api(), "report");
+            assertThat(run.path("state").asText()).as("%s", run).isEqualTo("success");
+            assertThat(reports).isDirectoryContaining("regex:.*/\\d{4}-\\d\\d-\\d\\d\\.txt");
 
+            start(node.api(), job("network", "command=ls /sys/class/net"));
+            assertThat(awaitEnd(node.api(), "network").path("output").asText()).contains("eth0");
+        }
+    }
+
+    @Test
+    void aServerRunsAJobWithParametersAndSecrets() throws IOException {
         Api api = server.api();
-        String page = Files.readString(Distribution.root().resolve("docs/containers.md"));
-        podman.run("tag", Podman.IMAGE, "docker.io/library/alpine:3.20");
-        ObjectNode example = Api.parse(page.split("```json\n", -1)[1].split("```", -1)[0].replace(
-                "/srv/reports", base.resolve("m").toString()));
-        ((ObjectNode) example.path("executor_config")).put("pull", "never");
-        start(api, example);
-        assertThat(awaitEnd(api, "report").path("state").asText()).isEqualTo("success");
-        assertThat(base.resolve("m")).isDirectoryContaining("regex:.*/\\d{4}-\\d\\d-\\d\\d\\.txt");
+        String page = Manual.text(PAGE);
         api.get("/v1/executors").json().forEach(executor -> {
             if (executor.path("name").asText().equals("docker")) {
                 assertThat(executor.path("keys").findValuesAsText("name"))

@@ -12,6 +12,7 @@ import java.util.List;
 final class Podman extends Engine {
     private static final Path INIT = PACKAGES.resolve("catatonit/usr/bin/catatonit");
 
+    private final List<String> servicePrefix;
     private Process service;
 
     Podman(Path folder) throws IOException {
@@ -19,7 +20,12 @@ final class Podman extends Engine {
     }
 
     Podman(Path folder, boolean hasInit) throws IOException {
+        this(folder, hasInit, List.of());
+    }
+
+    private Podman(Path folder, boolean hasInit, List<String> servicePrefix) throws IOException {
         super(folder);
+        this.servicePrefix = servicePrefix;
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/podman")) && Files.isExecutable(INIT),
                 "needs Podman and catatonit: run dkron-tests/install-servers");
@@ -49,8 +55,15 @@ final class Podman extends Engine {
         start();
     }
 
+    /** One whose containers can have the default network. Its bridge is in a namespace, so the machine's interfaces stay. */
+    static Podman withOwnNetwork(Path folder) throws IOException {
+        return new Podman(folder, true, List.of("unshare", "--net"));
+    }
+
     void start() throws IOException {
-        service = serve(command("system", "service", "--time=0", "unix://" + socket()), socket());
+        ProcessBuilder daemon = command("system", "service", "--time=0", "unix://" + socket());
+        daemon.command().addAll(0, servicePrefix);
+        service = serve(daemon, socket());
     }
 
     /** Its containers go on. */

@@ -48,6 +48,10 @@ final class Application implements AutoCloseable {
         return !terminated && (!process.isAlive() || printed().matches("(?s).*CWWKZ00(02E|12I).*"));
     }
 
+    boolean hasEnded() {
+        return !process.isAlive();
+    }
+
     /** Sends SIGTERM, and does not wait. */
     void terminate() {
         terminated = true;

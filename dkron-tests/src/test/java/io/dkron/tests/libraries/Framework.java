@@ -130,7 +130,28 @@ enum Framework {
         Files.writeString(folder.resolve("pom.xml"), """
                 <project><modelVersion>4.0.0</modelVersion><groupId>test</groupId><artifactId>releases</artifactId>
                 <version>1</version><packaging>pom</packaging><modules>%s</modules></project>""".formatted(modules));
-        LibraryInstallation.maven(folder, "-Dmaven.test.skip", "package");
+        build(folder, folder);
+    }
+
+    /** Builds the folder {@code application} with the example's pom, but only these classes and properties. */
+    void buildAlone(Path folder, LibraryInstallation libraries, List<String> classes, String properties)
+            throws Exception {
+        Path project = Files.createDirectories(folder.resolve("application"));
+        Path source = Distribution.root().resolve("examples").resolve(example);
+        Command.run("cp", "-R", source.resolve("src").toString(), project.toString());
+        Files.writeString(project.resolve("pom.xml"), libraries.use(Files.readString(source.resolve("pom.xml"))));
+        Path java = project.resolve("src/main/java/com/example/billing");
+        Command.run("find", java.toString(), "-type", "f", "!", "-name", "BillingApplication.java", "-delete");
+        for (int i = 0; i < classes.size(); i++) {
+            Files.writeString(java.resolve("Example" + i + ".java"), "package com.example.billing;\n" + classes.get(i));
+        }
+        String file = isSpring() ? "application.properties" : "META-INF/microprofile-config.properties";
+        Files.writeString(project.resolve("src/main/resources").resolve(file), properties);
+        build(folder, project);
+    }
+
+    private void build(Path folder, Path project) throws Exception {
+        LibraryInstallation.maven(project, "-Dmaven.test.skip", "package");
         if (this == OPEN_LIBERTY) {
             Command.run("unzip", "-q", LibraryInstallation.libertyArchive().toString(), "-d", folder.toString());
         }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Command;
+import io.dkron.tests.support.Manual;
 import io.dkron.tests.support.SharedServer;
 import java.io.IOException;
 import java.nio.file.Files;

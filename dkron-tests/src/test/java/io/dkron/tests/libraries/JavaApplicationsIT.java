@@ -10,6 +10,7 @@ import io.dkron.client.JsonMap;
 import io.dkron.core.testing.Claims;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.LoginServer;
+import io.dkron.tests.support.Manual;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,7 +99,6 @@ class JavaApplicationsIT {
                 "DKRON_APP", app,
                 "DKRON_SERVERS", proxy.url(),
                 "DKRON_TOKEN", token.string("token").orElseThrow(),
-                "DKRON_SHUTDOWN_TIMEOUT", "3m",
                 "SHARED", folder.toString()));
     }
 
@@ -163,6 +163,95 @@ class JavaApplicationsIT {
         assertThat(check.printed()).endsWith("3");
         assertThat(jars).hasSize(3);
         assertThatOnlyOurPackagesAreIn(jars);
+    }
+
+    @Test
+    void theManualsClientCreatesChangesAndRunsAJob() throws Exception {
+        createToken("client");
+        Path script = Files.writeString(folder.resolve("backup.sh"), "#!/bin/sh\necho backed up\n");
+        Files.setAttribute(script, "unix:mode", 0700);
+        List<String> jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(jar -> jar.contains("/dkron-client/"))
+                .toList();
+        String example = Manual.adapted(
+                Manual.javaWith("DkronClient.builder"),
+                "https://dkron-1:8080",
+                "http://127.0.0.1:" + Claims.port(),
+                "https://dkron-2:8080",
+                proxy.url(),
+                "/opt/backup.sh",
+                script.toString());
+        Files.writeString(folder.resolve("Calls.java"), """
+                import io.dkron.client.*; import java.time.*; import java.util.*;
+                class Calls { public static void main(String[] args) throws Exception {
+                    String token = System.getenv("TOKEN");
+                    %s
+                } }""".formatted(example));
+        settings.put("TOKEN", LoginServer.admin());
+        admin.send(ApiRequest.of("PUT", "/v1/calendars/holidays")
+                .withBody(JsonMap.of(Map.of("days", List.of("2040-01-01")))));
+        try {
+            Application calls = java(jars, "Calls.java");
+            Awaitility.await("the output")
+                    .atMost(LIMIT)
+                    .until(() -> calls.hasEnded() || calls.printed().contains("backed up"));
+            assertThat(calls.printed()).contains("backed up");
+            assertThat(admin.job("backup").orElseThrow().fields().integer("retries"))
+                    .hasValue(2);
+            // The example waits for the next event, and nothing says when it has subscribed.
+            Awaitility.await("its end")
+                    .atMost(LIMIT)
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> {
+                        admin.run("backup");
+                        return calls.hasEnded();
+                    });
+            assertThat(calls.awaitEnd()).as(calls.printed()).isZero();
+        } finally {
+            admin.delete(Job.named("backup"));
+            admin.send(ApiRequest.of("DELETE", "/v1/calendars/holidays"));
+        }
+    }
+
+    @Test
+    void theManualsSpringApplicationRunsItsJobAndItsTask() throws Exception {
+        String page = "spring.md";
+        startFromTheManual(
+                Framework.SPRING_BOOT_4,
+                page,
+                "http://localhost:8080",
+                Manual.blockWith(page, "java", "class Reminders"));
+        assertThat(awaitSuccess("remind", Instant.EPOCH).output()).isEqualTo("Please pay order 17\n");
+    }
+
+    @Test
+    void theManualsCdiBeanRunsItsJob() throws Exception {
+        startFromTheManual(Framework.OPEN_LIBERTY, "cdi.md", "https://dkron.example.com");
+    }
+
+    /** Builds the page's first class and first properties, starts them with nothing but a token, and runs the job. */
+    private void startFromTheManual(Framework framework, String page, String printedServer, String... moreClasses)
+            throws Exception {
+        createToken("billing");
+        settings.keySet().retainAll(List.of("DKRON_TOKEN"));
+        String invoices = """
+                import io.dkron.worker.*;
+                import %s;
+                %s""".formatted(
+                        framework.isSpring()
+                                ? "org.springframework.stereotype.Component"
+                                : "jakarta.enterprise.context.*; import jakarta.transaction.Transactional",
+                        Manual.adapted(Manual.blocks(page, "java").get(0), "…", "run.output().print(\"sent\");"));
+        framework.buildAlone(
+                folder,
+                libraries,
+                Stream.concat(Stream.of(invoices), Stream.of(moreClasses)).toList(),
+                Manual.adapted(Manual.blocks(page, "properties").get(0), printedServer, proxy.url()));
+        started.add(framework.start(folder.resolve("application"), settings));
+        await("the job").until(() -> admin.job("billing-invoices").isPresent());
+        assertThat(job("invoices").schedule()).isEqualTo("0 0 6 * * *");
+        admin.run("billing-invoices");
+        assertThat(awaitSuccess("invoices", Instant.EPOCH).output()).isEqualTo("sent");
     }
 
     private List<String> resolve(String dependency) throws Exception {
@@ -354,7 +443,7 @@ class JavaApplicationsIT {
     }
 
     private Application start(Framework framework, String release) throws IOException {
-        settings.put("DKRON_VERSION", release);
+        settings.putAll(Map.of("DKRON_VERSION", release, "DKRON_SHUTDOWN_TIMEOUT", "3m"));
         started.add(framework.start(folder.resolve(release), settings));
         return started.get(started.size() - 1);
     }

@@ -2,7 +2,7 @@ package io.dkron.tests.libraries;
 
 import io.dkron.connectors.postgres.PostgresServers;
 import io.dkron.core.store.ServerProcess;
-import java.io.IOException;
+import io.dkron.tests.support.Manual;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -13,12 +13,12 @@ import java.sql.Statement;
 final class OutboxDatabase implements AutoCloseable {
     private final ServerProcess server = PostgresServers.with("fsync=off");
 
-    OutboxDatabase() throws IOException, SQLException {
+    OutboxDatabase() throws SQLException {
         server.start();
         try (Connection connection = DriverManager.getConnection(url());
                 Statement statement = connection.createStatement()) {
             statement.execute(Manual.blockWith("java.md", "sql", "dkron_outbox"));
-        } catch (IOException | SQLException e) {
+        } catch (SQLException e) {
             server.close();
             throw e;
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
+import io.dkron.tests.support.Manual;
 import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;

@@ -2,6 +2,7 @@ package io.dkron.tests.libraries;
 
 import io.dkron.core.store.ServerProcess;
 import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;

@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.DkronProcess;
+import io.dkron.tests.support.Manual;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,8 +31,9 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One server with a mail server and a webhook, and what they get. */
+/** One server with the manual's settings for a mail server and a webhook, and what they get. */
 class NotificationsIT {
+    private static final String PAGE = "notifications.md";
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final List<JsonNode> POSTED = new CopyOnWriteArrayList<>();
     private static final CountDownLatch OVER = new CountDownLatch(1);
@@ -53,15 +55,17 @@ class NotificationsIT {
         mail = new GreenMail(new ServerSetup(0, "127.0.0.1", ServerSetup.PROTOCOL_SMTP));
         mail.start();
         server = DkronProcess.in(base)
-                .with(
-                        "--webhook-endpoint=http://127.0.0.1:"
-                                + hook.getAddress().getPort() + "/",
-                        "--webhook-payload={\"job\": \"{{.JobName}}\", \"ok\": {{.Success}}, \"node\": \"{{.NodeName}}\","
-                                + " \"output\": \"{{.Output}}\"}",
-                        "--webhook-headers=X-Token: a:b",
-                        "--mail-host=127.0.0.1",
-                        "--mail-port=" + mail.getSmtp().getPort(),
-                        "--mail-from=dkron@example.org")
+                .with(Manual.configFlag(
+                        base,
+                        Manual.settings(PAGE, "webhook-payload") + Manual.settings(PAGE, "mail-host"),
+                        "https://hooks.example.com",
+                        "http://127.0.0.1:" + hook.getAddress().getPort(),
+                        "TOKEN",
+                        "a:b",
+                        "smtp.example.com",
+                        "127.0.0.1",
+                        "mail-port: 25",
+                        "mail-port: " + mail.getSmtp().getPort()))
                 .start();
     }
 
