@@ -39,7 +39,8 @@ def skipped():
     for name, skip in cases("skipped"):
         why = "%s %s" % (skip.get("message"), skip.text)
         if "dkron.tests.long" not in why and "the backend " not in why:  # what a kind of store does not have
-            print("    %s: %s" % (name, skip.get("message")))
+            reason = skip.get("message") or (skip.text or "").strip().partition("\n")[0].split("Assumption failed: ")[-1]
+            print("    %s: %s" % (name, reason))
 
 
 def times(took, used, cores):
