@@ -28,7 +28,9 @@ class JobFieldReferenceTest {
         if (Boolean.getBoolean("dkron.write")) {
             Files.writeString(PAGE, wanted);
         }
-        assertThat(PAGE).as("outdated: run this test with -Ddkron.write=true").hasContent(wanted);
+        assertThat(Files.readString(PAGE))
+                .as("outdated: run this test with -Ddkron.write=true")
+                .isEqualTo(wanted);
     }
 
     private static String reference() {
