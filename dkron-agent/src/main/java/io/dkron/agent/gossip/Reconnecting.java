@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
 final class Reconnecting {
     private static final long SHORTEST_PAUSE = TimeUnit.SECONDS.toNanos(1);
 
+    /** A server that returns does not call its agents, and runs that waited through its outage have little grace left. */
+    private static final long LONGEST_PAUSE_WITHOUT_SERVER = TimeUnit.SECONDS.toNanos(2);
+
     private final MemberTable table;
     private final Greetings greetings;
     private final long longestPause;
@@ -25,9 +28,12 @@ final class Reconnecting {
 
     /** Greets one of the failed members whose pause is over. */
     void greetOne(long now) {
+        boolean withoutServer =
+                !isServer(table.self()) && table.others().stream().noneMatch(Reconnecting::isServer);
         List<MemberRecord> failed = table.shown().stream()
                 .filter(Reconnecting::isAwaited)
-                .filter(member -> now - tried.getOrDefault(member.id(), member.since()) >= pause(now - member.since()))
+                .filter(member -> now - tried.getOrDefault(member.id(), member.since())
+                        >= pause(now - member.since(), longestPause, withoutServer && isServer(member)))
                 .toList();
         tried.keySet()
                 .removeIf(id -> table.byId(id).filter(Reconnecting::isAwaited).isEmpty());
@@ -42,11 +48,17 @@ final class Reconnecting {
     private static boolean isAwaited(MemberRecord member) {
         return member.status() == MemberStatus.FAILED
                 || (member.status() == MemberStatus.LEFT
-                        && member.peer().member().server()
+                        && isServer(member)
                         && member.peer().expectedBack());
     }
 
-    private long pause(long failedFor) {
-        return Math.min(longestPause, Math.max(SHORTEST_PAUSE, failedFor / 4));
+    private static boolean isServer(MemberRecord member) {
+        return member.peer().member().server();
+    }
+
+    /** In nanoseconds. @param needed whether the member is a server, and this node has none */
+    static long pause(long failedFor, long longestPause, boolean needed) {
+        long longest = needed ? Math.min(longestPause, LONGEST_PAUSE_WITHOUT_SERVER) : longestPause;
+        return Math.min(longest, Math.max(SHORTEST_PAUSE, failedFor / 4));
     }
 }
