@@ -47,7 +47,10 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
                                 : Stream.empty()));
     }
 
-    /** The failed instants of this backfill that a later one with the same settings has run with success. */
+    /**
+     * The failed instants of this backfill that a later one with the same settings has run with success. For a retry, also
+     * those that a resume has repaired in the backfill that it repeated.
+     */
     public List<Instant> madeUp(Backfill backfill) {
         Set<Instant> left = new HashSet<>(backfill.cursor().failed());
         earlier.stream()
@@ -56,6 +59,16 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
                 .forEach(later -> plans.apply(later.id()).stream()
                         .flatMap(later::succeeded)
                         .forEach(left::remove));
+        if (!left.isEmpty() && backfill.request().only() == BackfillRequest.Only.FAILED) {
+            List<Backfill> repeated = earlier.stream()
+                    .filter(other -> repeats(backfill, other))
+                    .sorted(Comparator.comparing(Backfill::createdAt))
+                    .toList();
+            Stream<Backfill> newest = repeated.stream().skip(Math.max(0, repeated.size() - Backfill.MAX_FAILURES));
+            left.retainAll(stillFailed(
+                    Stream.concat(newest, Stream.of(backfill)).toList(),
+                    its -> its.cursor().failed()));
+        }
         return backfill.cursor().failed().stream()
                 .filter(at -> !left.contains(at))
                 .toList();
@@ -82,11 +95,30 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
                 && backfill.params().entrySet().stream()
                         .allMatch(its -> params.getOrDefault(its.getKey(), its.getValue())
                                 .equals(its.getValue()));
-        Set<Instant> left = new TreeSet<>();
-        List<Backfill> inOrder = earlier.stream()
-                .filter(alike)
-                .sorted(Comparator.comparing(Backfill::createdAt))
+        Set<Instant> left = stillFailed(
+                earlier.stream()
+                        .filter(alike)
+                        .sorted(Comparator.comparing(Backfill::createdAt))
+                        .toList(),
+                failures);
+        List<Backfill> failing = earlier.stream()
+                .filter(backfill -> !failures.apply(backfill).isEmpty())
                 .toList();
+        return new Problems()
+                .unless(
+                        failing.isEmpty() || failing.stream().anyMatch(alike),
+                        "only",
+                        "finds failed instants only in backfills with other params or another chain; give the same ones")
+                .unless(
+                        left.size() <= BackfillPlan.MAX_INSTANTS,
+                        "to",
+                        "gives more than " + BackfillPlan.MAX_INSTANTS + " failed instants; choose a shorter time")
+                .orValue(() -> BackfillPlan.of(left));
+    }
+
+    /** What is left of the failures of these backfills, oldest first, after each has run its instants. */
+    private Set<Instant> stillFailed(List<Backfill> inOrder, Function<Backfill, List<Instant>> failures) {
+        Set<Instant> left = new TreeSet<>();
         for (int i = 0; i < inOrder.size(); i++) {
             Backfill backfill = inOrder.get(i);
             Set<Instant> failed = new HashSet<>(failures.apply(backfill));
@@ -102,18 +134,6 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
             }
             left.addAll(failed);
         }
-        List<Backfill> failing = earlier.stream()
-                .filter(backfill -> !failures.apply(backfill).isEmpty())
-                .toList();
-        return new Problems()
-                .unless(
-                        failing.isEmpty() || failing.stream().anyMatch(alike),
-                        "only",
-                        "finds failed instants only in backfills with other params or another chain; give the same ones")
-                .unless(
-                        left.size() <= BackfillPlan.MAX_INSTANTS,
-                        "to",
-                        "gives more than " + BackfillPlan.MAX_INSTANTS + " failed instants; choose a shorter time")
-                .orValue(() -> BackfillPlan.of(left));
+        return left;
     }
 }

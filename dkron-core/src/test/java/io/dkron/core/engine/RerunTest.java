@@ -4,6 +4,8 @@ import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
@@ -15,6 +17,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.RecentGroup;
+import io.dkron.core.kind.RecordSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -387,6 +390,13 @@ class RerunTest {
         days.resume(first);
         days.work();
         assertThat(days.computed("load")).hasSize(1);
+        List<Backfill> all =
+                List.copyOf(RecordSet.read(bench.store, bench.layout.keys(), List.of(StoredKinds.BACKFILLS))
+                        .of(StoredKinds.BACKFILLS)
+                        .values());
+        BackfillHistory history =
+                new BackfillHistory(all, id -> StoredKinds.BACKFILL_PLANS.find(bench.store, bench.layout.keys(), id));
+        assertThat(all).flatMap(history::madeUp).hasSize(second.contains("failed") ? 1 : 0);
 
         days.until(1, 12);
         days.backfill("extract", "2026-02-02", "2026-02-02", "'only':'failed'");

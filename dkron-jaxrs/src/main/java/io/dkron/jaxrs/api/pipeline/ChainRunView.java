@@ -99,7 +99,8 @@ final class ChainRunView {
     List<String> resumeWarnings(Optional<JobName> from) {
         return Stream.concat(
                         isRepeated()
-                                ? Stream.of("a later run has taken up the same instant, so this repeats its work")
+                                ? Stream.of(
+                                        "a later run has taken up the same instant; if that one succeeded, this repeats its work")
                                 : Stream.empty(),
                         overwriteWarning(from))
                 .toList();
