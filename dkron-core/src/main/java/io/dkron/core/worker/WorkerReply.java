@@ -48,7 +48,7 @@ public sealed interface WorkerReply extends ResponseBody {
         }
     }
 
-    record Claimed(List<Grant> granted, List<String> refused) implements WorkerReply {
+    record Claimed(List<RunGrant> granted, List<String> refused) implements WorkerReply {
         public Claimed {
             granted = List.copyOf(granted);
             refused = List.copyOf(refused);
@@ -56,7 +56,8 @@ public sealed interface WorkerReply extends ResponseBody {
 
         @Override
         public Map<String, Object> toJson() {
-            return JsonObjects.of("granted", granted.stream().map(Grant::toJson).toList(), "refused", refused);
+            return JsonObjects.of(
+                    "granted", granted.stream().map(RunGrant::toJson).toList(), "refused", refused);
         }
     }
 
@@ -73,7 +74,7 @@ public sealed interface WorkerReply extends ResponseBody {
     }
 
     /** @param nextToken for the next refill; empty if the worker must poll and claim */
-    record Refilled(List<String> done, List<Grant> granted, String nextToken) implements WorkerReply {
+    record Refilled(List<String> done, List<RunGrant> granted, String nextToken) implements WorkerReply {
         public Refilled {
             done = List.copyOf(done);
             granted = List.copyOf(granted);
@@ -82,7 +83,12 @@ public sealed interface WorkerReply extends ResponseBody {
         @Override
         public Map<String, Object> toJson() {
             return JsonObjects.of(
-                    "done", done, "granted", granted.stream().map(Grant::toJson).toList(), "next_token", nextToken);
+                    "done",
+                    done,
+                    "granted",
+                    granted.stream().map(RunGrant::toJson).toList(),
+                    "next_token",
+                    nextToken);
         }
     }
 

@@ -12,7 +12,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.problem.Validated;
-import io.dkron.core.worker.Grant;
+import io.dkron.core.worker.RunGrant;
 import io.dkron.core.worker.WorkerCall;
 import io.dkron.core.worker.WorkerReply;
 import java.time.Instant;
@@ -44,7 +44,7 @@ final class ClaimHandler {
 
     WorkerReply.Claimed claim(String app, String worker, WorkerCall.Claim call, Instant now) {
         WorkerClaim claim = new WorkerClaim(worker, call.token());
-        List<Grant> granted = new ArrayList<>();
+        List<RunGrant> granted = new ArrayList<>();
         List<String> refused = new ArrayList<>();
         for (String id : call.runs()) {
             applications
@@ -57,7 +57,7 @@ final class ClaimHandler {
         return new WorkerReply.Claimed(granted, refused);
     }
 
-    private Optional<Grant> grant(Application app, OpenRun run, WorkerClaim claim, Instant now) {
+    private Optional<RunGrant> grant(Application app, OpenRun run, WorkerClaim claim, Instant now) {
         Execution execution = applications.execution(app.name, run.id).orElseThrow();
         JobEntry entry = jobs.find(run.job).orElseThrow();
         Optional<WorkerClaim> earlier = WorkerClaim.of(execution);
@@ -85,7 +85,7 @@ final class ClaimHandler {
             applications.changed.add(app); // it may have been on offer to another worker
         }
         run.heard = applications.second();
-        return Optional.of(new Grant(
+        return Optional.of(new RunGrant(
                 run.id,
                 run.method,
                 execution,

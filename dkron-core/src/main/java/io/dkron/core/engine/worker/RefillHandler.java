@@ -3,7 +3,7 @@ package io.dkron.core.engine.worker;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.execution.WorkerClaim;
-import io.dkron.core.worker.Grant;
+import io.dkron.core.worker.RunGrant;
 import io.dkron.core.worker.WorkerCall;
 import io.dkron.core.worker.WorkerReply;
 import java.time.Instant;
@@ -45,7 +45,7 @@ final class RefillHandler {
             runs = app.map(found -> claimed(found, new WorkerClaim(workerId, call.token())))
                     .orElse(List.of());
         }
-        List<Grant> granted = claims.claim(appName, workerId, new WorkerCall.Claim(call.token(), runs), now)
+        List<RunGrant> granted = claims.claim(appName, workerId, new WorkerCall.Claim(call.token(), runs), now)
                 .granted();
         app.ifPresent(found -> runs.forEach(id -> found.run(id).ifPresent(run -> run.unnamed = true)));
         return new WorkerReply.Refilled(

@@ -16,7 +16,7 @@ import java.util.SortedMap;
  *
  * @param zone of the job's schedule
  */
-public record Grant(
+public record RunGrant(
         String id,
         String method,
         Execution execution,
@@ -65,6 +65,6 @@ public record Grant(
 
     @Override
     public String toString() {
-        return "Grant[" + id + "]";
+        return "RunGrant[" + id + "]";
     }
 }
