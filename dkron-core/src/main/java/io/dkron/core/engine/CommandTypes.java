@@ -37,6 +37,15 @@ public final class CommandTypes {
                     .forJob(Event.Delete::job)
                     .dependsOn(delete -> job(delete.job()))
                     .sentInOwnMessage(),
+            repeatable(Event.CheckDeletion.class)
+                    .needs(Role.EDIT)
+                    .forJob(Event.CheckDeletion::job)
+                    .dependsOn(check -> Stream.empty())
+                    .sentAs(
+                            "check-deletion",
+                            check -> Map.of("job", check.job().value()),
+                            (now, request, in) ->
+                                    new Event.CheckDeletion(now, request, new JobName(Json.text(in, "job")))),
             once(Event.Toggle.class, Kind.TOGGLE)
                     .needs(Role.RUN)
                     .forJob(Event.Toggle::job)
@@ -202,7 +211,17 @@ public final class CommandTypes {
                     .needs(command -> command.change().kind().role().orElseThrow())
                     .changes(command -> Stream.of(new ChangeTarget(
                             command.change().kind().name(), command.change().name())))
-                    .sentAs("change-record", RecordChangeJson::write, RecordChangeJson::read));
+                    .sentAs(
+                            "change-record",
+                            command -> RecordChangeJson.write(command.change()),
+                            (now, request, in) -> new Event.ChangeRecord(now, request, RecordChangeJson.read(in))),
+            repeatable(Event.CheckRecord.class)
+                    .needs(check -> check.change().kind().role().orElseThrow())
+                    .dependsOn(check -> Stream.empty())
+                    .sentAs(
+                            "check-record",
+                            check -> RecordChangeJson.write(check.change()),
+                            (now, request, in) -> new Event.CheckRecord(now, request, RecordChangeJson.read(in))));
 
     private static final Map<Class<?>, CommandType<?>> BY_CLASS =
             ALL.stream().collect(Collectors.toUnmodifiableMap(CommandType::type, Function.identity()));

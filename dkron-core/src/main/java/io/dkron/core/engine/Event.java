@@ -368,6 +368,12 @@ public sealed interface Event {
     record Delete(Instant now, Request request, JobName job, Condition condition, boolean cascade) implements Command {}
 
     /**
+     * The dry run of a {@link Delete} without cascade. Answered by its refusal, or by {@link Outcome.Done}. It is not a flag of
+     * that command, because an older leader would ignore the flag.
+     */
+    record CheckDeletion(Instant now, Request request, JobName job) implements Command {}
+
+    /**
      * Change {@code disabled}. Answered by {@link Outcome.Saved}, {@link Outcome.JobNotFound}, {@link
      * Outcome.RevisionMismatch}.
      *
@@ -493,6 +499,14 @@ public sealed interface Event {
      * Outcome.AccessChanged} or {@link Outcome.AccessRefused}.
      */
     record ChangeRecord(Instant now, Request request, RecordChange<?> change) implements Command {
+        @Override
+        public Set<Feature> features() {
+            return change.features();
+        }
+    }
+
+    /** The dry run of a {@link ChangeRecord}, with the same outcomes. */
+    record CheckRecord(Instant now, Request request, RecordChange<?> change) implements Command {
         @Override
         public Set<Feature> features() {
             return change.features();
@@ -630,7 +644,7 @@ public sealed interface Event {
             if (wanted.only() == BackfillRequest.Only.FAILED) {
                 return Set.of(Feature.BACKFILLS, Feature.PIPELINE_PERIODS);
             }
-            return dryRun ? Set.of() : Set.of(Feature.BACKFILLS);
+            return Set.of(Feature.BACKFILLS);
         }
     }
 

@@ -3,18 +3,16 @@ package io.dkron.core.engine;
 import io.dkron.core.json.Json;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.kind.StoredKind;
-import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The form of {@link Event.ChangeRecord} between servers. The value is in its stored form, as base64. */
+/** The form of a {@link RecordChange} between servers. The value is in its stored form, as base64. */
 final class RecordChangeJson {
     private RecordChangeJson() {}
 
-    static Map<String, Object> write(Event.ChangeRecord command) {
-        RecordChange<?> change = command.change();
+    static Map<String, Object> write(RecordChange<?> change) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("kind", change.kind().name());
         fields.put("name", change.name());
@@ -25,16 +23,13 @@ final class RecordChangeJson {
         return fields;
     }
 
-    static Event.ChangeRecord read(Instant now, Request request, Map<String, Object> fields) {
+    static RecordChange<?> read(Map<String, Object> fields) {
         StoredKind<?> kind = StoredKinds.named(Json.text(fields, "kind")).orElseThrow(UnknownCommandException::new);
         Optional<byte[]> value = Optional.ofNullable(fields.get("value"))
                 .map(text -> Base64.getDecoder().decode(text.toString()));
-        return new Event.ChangeRecord(
-                now,
-                request,
-                RecordChange.decoded(kind, Json.text(fields, "name"), value)
-                        .onlyIf(
-                                Optional.ofNullable(fields.get("if_version")).map(Object::toString),
-                                Boolean.TRUE.equals(fields.get("if_absent"))));
+        return RecordChange.decoded(kind, Json.text(fields, "name"), value)
+                .onlyIf(
+                        Optional.ofNullable(fields.get("if_version")).map(Object::toString),
+                        Boolean.TRUE.equals(fields.get("if_absent")));
     }
 }

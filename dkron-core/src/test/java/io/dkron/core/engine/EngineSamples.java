@@ -35,6 +35,7 @@ import io.dkron.core.kind.RecordChange;
 import io.dkron.core.maintenance.MaintenanceWindow;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.queue.Pool;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.secret.Secret;
 import io.dkron.core.task.BulkChange;
@@ -97,6 +98,11 @@ public final class EngineSamples {
                         false,
                         true),
                 new Event.Delete(NOW, REQUEST, JOB, Condition.ABSENT, true),
+                new Event.CheckDeletion(NOW, REQUEST, JOB),
+                new Event.CheckRecord(
+                        NOW,
+                        REQUEST,
+                        RecordChange.of(StoredKinds.POOLS, "db", Optional.of(new Pool("db", 2, List.of("a-*"))))),
                 new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.empty()),
                 new Event.Toggle(NOW, REQUEST, JOB, Condition.NONE, Optional.of(false)),
                 new Event.Run(NOW, REQUEST, JOB, true),

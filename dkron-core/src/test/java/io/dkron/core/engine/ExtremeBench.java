@@ -105,6 +105,7 @@ final class ExtremeBench {
     }
 
     <T> void put(StoredKind<T> kind, String name, T value) {
+        send(new Event.CheckRecord(now(), request(), RecordChange.of(kind, name, Optional.of(value))));
         send(new Event.ChangeRecord(now(), request(), RecordChange.of(kind, name, Optional.of(value))));
     }
 

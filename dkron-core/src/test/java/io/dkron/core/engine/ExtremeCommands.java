@@ -99,6 +99,7 @@ final class ExtremeCommands {
                 "{'revision':1,'cascade':true}",
                 (b, in) -> b.send(
                         new Event.Delete(b.now(), b.request(), b.anyJob(), condition(b, in), flag(in, "cascade"))));
+        add("check deletion", "{}", (b, in) -> b.send(new Event.CheckDeletion(b.now(), b.request(), b.anyJob())));
         add(
                 "toggle",
                 "{'revision':1}",

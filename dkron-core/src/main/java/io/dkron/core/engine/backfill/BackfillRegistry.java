@@ -72,12 +72,8 @@ public final class BackfillRegistry {
         return BackfillHistory.of(job, all.values(), id -> Optional.ofNullable(plans.get(id)));
     }
 
-    /**
-     * Forgets ended backfills until this one fits, each in a step of its own.
-     *
-     * @return why it cannot fit; then nothing was forgotten
-     */
-    public Optional<String> makeRoom(Backfill wanted, Caller caller) {
+    /** Why there is no room for this backfill; empty if there is. */
+    public Optional<String> refusal(Backfill wanted, Caller caller) {
         List<Backfill> running = active.stream().map(all::get).toList();
         Optional<String> refusal = MAX_ACTIVE
                 .refusal(LimitUsage.count(running, Backfill::createdBy, any -> 1), wanted.createdBy(), 1, caller)
@@ -86,10 +82,6 @@ public final class BackfillRegistry {
                         wanted.createdBy(),
                         wanted.total(),
                         caller));
-        if (refusal.isEmpty()) {
-            forgetEnded(any -> 1, MAX_KEPT - 1L - running.size());
-            forgetEnded(Backfill::total, MAX_INSTANTS.limit());
-        }
         return refusal.map(why -> why + " Wait for some to end, or stop them; GET /v1/backfills lists them.");
     }
 
@@ -109,7 +101,10 @@ public final class BackfillRegistry {
         }
     }
 
+    /** Forgets ended backfills to make room for this one. */
     public void add(Backfill backfill, BackfillPlan plan) {
+        forgetEnded(any -> 1, MAX_KEPT - 1L - active.size());
+        forgetEnded(Backfill::total, MAX_INSTANTS.limit());
         plans.put(backfill.id(), plan);
         writes.put(StoredKinds.BACKFILL_PLANS, backfill.id(), plan);
         put(backfill);

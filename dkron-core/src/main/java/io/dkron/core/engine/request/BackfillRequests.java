@@ -68,9 +68,7 @@ public final class BackfillRequests {
             return new Outcome.Invalid(planned.problems());
         }
         BackfillPlan plan = planned.orThrow();
-        if (event.dryRun()) {
-            return new Outcome.BackfillPlanned(plan);
-        }
+
         Backfill backfill = new Backfill(
                 id,
                 entry.name(),
@@ -82,8 +80,8 @@ public final class BackfillRequests {
                 plan.size(),
                 Backfill.Cursor.START);
         return refusal(entry, plan)
-                .or(() -> registry.makeRoom(backfill, event.request().caller()).map(Outcome.CapacityExceeded::new))
-                .orElseGet(() -> store(event, backfill, plan));
+                .or(() -> registry.refusal(backfill, event.request().caller()).map(Outcome.CapacityExceeded::new))
+                .orElseGet(() -> event.dryRun() ? new Outcome.BackfillPlanned(plan) : store(event, backfill, plan));
     }
 
     private Optional<Outcome> refusal(JobEntry entry, BackfillPlan plan) {

@@ -28,6 +28,8 @@ public record CommandRouter(
             replies.answer(asked, accessRequests.change(change));
         } else if (asked instanceof Event.ChangeRecord change) {
             replies.answer(asked, recordRequests.change(change, now));
+        } else if (asked instanceof Event.CheckRecord check) {
+            replies.answer(asked, recordRequests.check(check.change()));
         } else if (asked instanceof Event.AcknowledgeAlert seen) {
             replies.answer(asked, runRequests.acknowledge(seen));
         } else if (asked instanceof Event.Suspend suspend) {
@@ -41,6 +43,8 @@ public record CommandRouter(
             replies.answer(asked, missing.isEmpty() ? jobRequests.save(save) : new Outcome.Invalid(missing));
         } else if (asked instanceof Event.Delete delete) {
             jobRequests.delete(delete);
+        } else if (asked instanceof Event.CheckDeletion check) {
+            replies.answer(asked, jobRequests.checkDeletion(check));
         } else if (asked instanceof Event.Toggle toggle) {
             replies.answer(asked, jobRequests.toggle(toggle));
         } else if (asked instanceof Event.Run run) {

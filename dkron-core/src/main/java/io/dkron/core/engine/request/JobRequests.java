@@ -2,6 +2,7 @@ package io.dkron.core.engine.request;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
+import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.RequestRecord.Told;
@@ -126,32 +127,43 @@ public final class JobRequests {
 
     /** Deletes a job; answered once its executions are gone too. */
     void delete(Event.Delete event) {
-        Optional<JobEntry> entry = jobs.find(event.job());
-        if (entry.isEmpty()) {
-            replies.answer(event, new Outcome.JobNotFound(event.job()));
+        Optional<Outcome> refused = refuseDeletion(event);
+        if (refused.isPresent()) {
+            replies.answer(event, refused.get());
             return;
         }
-        Optional<Outcome> unmet = saving.refuse(event.job(), event.condition())
-                .or(() -> tasks.refuseDeletion(event.cascade() ? removal.family(entry.get()) : List.of(entry.get())));
+        JobEntry entry = jobs.find(event.job()).orElseThrow();
+        Job job = entry.job();
         List<JobName> children = List.copyOf(jobs.childrenOf(event.job()));
-        if (unmet.isPresent()) {
-            replies.answer(event, unmet.get());
-        } else if (!children.isEmpty() && !event.cascade()) {
-            replies.answer(
-                    event,
-                    new Outcome.HasDependents(
-                            event.job(), seen(children, event.request().caller())));
-        } else {
-            Job job = entry.get().job();
-            List<JobEntry> family = removal.family(entry.get());
-            List<JobName> others = family.stream()
-                    .map(JobEntry::name)
-                    .filter(n -> !n.equals(event.job()))
-                    .toList();
-            replies.done(event, Optional.of(job), OptionalLong.empty(), told(job, children));
-            removal.removeAll(
-                    family, changes.of(event), () -> replies.answer(event, new Outcome.Deleted(job, children, others)));
+        List<JobEntry> family = removal.family(entry);
+        List<JobName> others = family.stream()
+                .map(JobEntry::name)
+                .filter(n -> !n.equals(event.job()))
+                .toList();
+        replies.done(event, Optional.of(job), OptionalLong.empty(), told(job, children));
+        removal.removeAll(
+                family, changes.of(event), () -> replies.answer(event, new Outcome.Deleted(job, children, others)));
+    }
+
+    Outcome checkDeletion(Event.CheckDeletion check) {
+        return refuseDeletion(new Event.Delete(check.now(), check.request(), check.job(), Condition.NONE, false))
+                .orElseGet(Outcome.Done::new);
+    }
+
+    /** Dependents come last, so that a dry run that would delete them first learns of every other refusal. */
+    private Optional<Outcome> refuseDeletion(Event.Delete event) {
+        Optional<JobEntry> entry = jobs.find(event.job());
+        if (entry.isEmpty()) {
+            return Optional.of(new Outcome.JobNotFound(event.job()));
         }
+        Caller caller = event.request().caller();
+        List<JobEntry> deleted = event.cascade() ? removal.family(entry.get()) : List.of(entry.get());
+        List<JobName> children = List.copyOf(jobs.childrenOf(event.job()));
+        return saving.refuse(event.job(), event.condition())
+                .or(() -> tasks.refuseDeletion(deleted))
+                .or(() -> children.isEmpty() || event.cascade()
+                        ? Optional.empty()
+                        : Optional.of(new Outcome.HasDependents(event.job(), seen(children, caller))));
     }
 
     private Told told(Job deleted, List<JobName> dependents) {

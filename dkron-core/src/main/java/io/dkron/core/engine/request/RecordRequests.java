@@ -52,10 +52,7 @@ public final class RecordRequests {
     private <T> Outcome change(Event.ChangeRecord command, RecordChange<T> change, Instant now) {
         StoredKind<T> kind = change.kind();
         Optional<T> before = Optional.ofNullable(records.all(kind).get(change.name()));
-        List<JobEntry> users = jobs.all().stream()
-                .filter(entry -> kind.referencedBy(entry.definition()).contains(change.name()))
-                .sorted(Comparator.comparing(JobEntry::name))
-                .toList();
+        List<JobEntry> users = users(change);
         Optional<Outcome> early =
                 hooks(kind).refuse(change, before, users).or(() -> withoutWriting(change, before, users));
         if (early.isPresent()) {
@@ -69,6 +66,23 @@ public final class RecordRequests {
         };
         hooks(kind).apply(write, users, now);
         return new Outcome.Done();
+    }
+
+    /** The outcome that the change would have. */
+    <T> Outcome check(RecordChange<T> change) {
+        RecordHooks<T> own = hooks(change.kind());
+        Optional<T> before = Optional.ofNullable(records.all(change.kind()).get(change.name()));
+        List<JobEntry> users = users(change);
+        return own.translate(own.refuse(change, before, users)
+                .or(() -> withoutWriting(change, before, users))
+                .orElseGet(Outcome.Done::new));
+    }
+
+    private List<JobEntry> users(RecordChange<?> change) {
+        return jobs.all().stream()
+                .filter(entry -> change.kind().referencedBy(entry.definition()).contains(change.name()))
+                .sorted(Comparator.comparing(JobEntry::name))
+                .toList();
     }
 
     /** The outcome of a change that is refused or not needed; empty if it is to be made. */
