@@ -2,6 +2,7 @@ package io.dkron.server;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.Event;
+import io.dkron.core.feature.FeatureHold;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.server.cluster.ClusterEvents;
 import io.dkron.server.cluster.Membership;
@@ -33,7 +34,8 @@ final class MemberNews implements Runnable {
         last = members;
         List<Member> outlook = membership.outlook();
         FeatureSet supported = membership.supportedByAll();
-        loop.tell(now -> new Event.Members(now, outlook, supported));
+        FeatureHold hold = membership.hold();
+        loop.tell(now -> new Event.Members(now, outlook, supported, hold));
         events.run();
     }
 }

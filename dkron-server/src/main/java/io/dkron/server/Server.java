@@ -165,7 +165,7 @@ public final class Server {
         leading = new LeaderComponents(parts, layout, guard, copy, clocks.engine(), metrics, outputs);
         membership = new Membership(
                 parts.cluster(), parts.agent(), copy.model(), leading.writer(), clocks::offsets, parts.workers());
-        features = new FeatureGate(membership::serversWithout);
+        features = new FeatureGate(membership::serversWithout, membership::whyHeld);
         planning = new PlanningGate(copy.forPlanning(guard, layout, leading::leads), clocks.engine(), parts.answers());
         loops = new VitalLoops(parts.loops(), this::stopping, this::end);
         RemoteRoute.Parts routing = new RemoteRoute.Parts(

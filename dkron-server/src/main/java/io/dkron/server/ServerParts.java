@@ -5,6 +5,7 @@ import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.NodeData;
 import io.dkron.agent.rpc.RpcSecurity;
 import io.dkron.core.cluster.Member;
+import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.store.Layout;
@@ -84,6 +85,9 @@ public record ServerParts(
                 Peer.EXECUTORS, agent.executors().keySet().stream().sorted().collect(Collectors.joining(",")));
         attributes.put(Peer.TASKS, "yes");
         attributes.put(Peer.FEATURES, FeatureSet.SUPPORTED.text());
+        if (settings.bool(Setting.HOLD_FEATURES)) {
+            attributes.put(Peer.HOLD_FEATURES, "yes");
+        }
         attributes.put(Peer.JOBS_HEAP, Long.toString(Heap.forJobs()));
         return new Peer(member, identity.starts(), Optional.empty(), attributes);
     }

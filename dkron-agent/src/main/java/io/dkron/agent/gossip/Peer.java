@@ -35,6 +35,9 @@ public record Peer(Member member, long starts, Optional<String> clusterId, Sorte
     public static final String EXECUTORS = "executors";
     /** Attribute of a server: its features as {@link FeatureSet#text}. Older versions lack it. */
     public static final String FEATURES = "features";
+    /** Attribute of a server with the setting of this name. */
+    public static final String HOLD_FEATURES = "hold-features";
+
     /** Attribute of a server: the bytes that it has for jobs. Older versions lack it. */
     public static final String JOBS_HEAP = "jobs-heap";
     /** Attribute of a node that runs tasks. Not a tag, since users can give an older node any tag. */

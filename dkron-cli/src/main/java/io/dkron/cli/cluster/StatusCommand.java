@@ -62,6 +62,11 @@ public final class StatusCommand extends ApiCommand {
         Fields.list(overview, "quarantined").stream()
                 .map(Json::object)
                 .forEach(each -> rows.add(row("Quarantined", quarantined(each))));
+        List<String> holding = Fields.strings(cluster, "features_held_by");
+        if (!holding.isEmpty()) {
+            rows.add(row(
+                    "Features", "none comes into first use; hold-features is set on " + String.join(", ", holding)));
+        }
         rows.add(row("As seen by", Fields.text(cluster, "node")));
         TextTable.print(rows, out());
         return leader.isEmpty() || !storeUp ? FAILED : OK;

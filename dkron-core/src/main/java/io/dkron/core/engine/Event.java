@@ -12,6 +12,7 @@ import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureHold;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.hook.HookDelivery;
@@ -92,10 +93,10 @@ public sealed interface Event {
      *     this node started and were not heard of since
      * @param supported the features that all servers have
      */
-    record Members(Instant now, List<Member> members, FeatureSet supported) implements Event {
+    record Members(Instant now, List<Member> members, FeatureSet supported, FeatureHold hold) implements Event {
         /** Of a cluster whose servers all have this version. */
         public Members(Instant now, List<Member> members) {
-            this(now, members, FeatureSet.SUPPORTED);
+            this(now, members, FeatureSet.SUPPORTED, FeatureHold.NONE);
         }
 
         public Members {
@@ -541,7 +542,9 @@ public sealed interface Event {
 
         @Override
         public Set<Feature> features() {
-            return from.isPresent() ? Set.of(Feature.PIPELINES, Feature.PIPELINE_PERIODS) : Set.of(Feature.PIPELINES);
+            return from.isPresent()
+                    ? Set.of(Feature.PIPELINES, Feature.PIPELINE_PERIODS, Feature.RUN_LIFECYCLE)
+                    : Set.of(Feature.PIPELINES);
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.Locale;
  * <p>To add one, append a constant and name it in the job field, stored kind or command that needs it. The refusal
  * during an upgrade and the record of its first use follow (protocol P26). That first use ends a rollback, so no default
  * value may need a feature. What a leader does by itself needs one only if work would be lost otherwise, and waits until
- * all servers have it.
+ * all servers have it and none has {@code hold-features}; see {@code FeatureSwitch}.
  */
 public enum Feature {
     SECRET_CALLERS("the callers of a secret"),

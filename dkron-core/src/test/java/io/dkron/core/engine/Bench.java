@@ -13,6 +13,7 @@ import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureHold;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -59,6 +60,7 @@ public final class Bench {
     final java.util.Set<String> refusing = new java.util.HashSet<>();
     List<Member> members = List.of();
     FeatureSet supported = FeatureSet.SUPPORTED;
+    FeatureHold hold = FeatureHold.NONE;
     EngineSettings settings = EngineSettings.of("node1");
     Timetable.Factory timetables = new ScheduleTimetables(java.time.ZoneOffset.UTC);
     private LeaderEngine engine;
@@ -94,7 +96,7 @@ public final class Bench {
         held.clear();
         engine =
                 new LeaderEngine(settings, layout, timetables, new SplittableRandom(1)::nextLong, () -> "uid" + ++uids);
-        step(new Event.Members(now, members.isEmpty() ? List.of(member("node1")) : members, supported));
+        step(new Event.Members(now, members.isEmpty() ? List.of(member("node1")) : members, supported, hold));
         elect(gap);
     }
 
@@ -106,13 +108,25 @@ public final class Bench {
     /** Who is a member from now on. */
     void members(Member... now) {
         members = List.of(now);
-        step(new Event.Members(this.now, members, supported));
+        step(new Event.Members(this.now, members, supported, hold));
     }
 
     /** From now on, one server lacks the feature. */
     void withServerThatLacks(Feature feature) {
         supported = supported.minus(FeatureSet.of(Set.of(feature)));
-        step(new Event.Members(now, members.isEmpty() ? List.of(member("node1")) : members, supported));
+        step(new Event.Members(now, members.isEmpty() ? List.of(member("node1")) : members, supported, hold));
+    }
+
+    /** From now on, these servers have {@code hold-features}. */
+    void holdFeatures(String... servers) {
+        hold = new FeatureHold(List.of(servers));
+        step(new Event.Members(now, members.isEmpty() ? List.of(member("node1")) : members, supported, hold));
+    }
+
+    FeatureSet usedFeatures() {
+        return LeaderRecords.JSON
+                .read(store.get(layout.keys().leader()).orElseThrow().value())
+                .features();
     }
 
     Member member(String name) {

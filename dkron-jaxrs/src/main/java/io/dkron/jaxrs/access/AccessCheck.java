@@ -64,7 +64,7 @@ public class AccessCheck implements ContainerRequestFilter {
         }
         if (needed.covers(Role.RUN) && caller.hasNodeLimit()) {
             // Limits from the settings were never checked, and an older leader would answer a misleading 403.
-            FeatureCheck.require(cluster, Set.of(Feature.NODE_LIMITS));
+            FeatureCheck.requireSupport(cluster, Set.of(Feature.NODE_LIMITS));
         }
         if (job != null && !job.isEmpty() && !caller.mayAlways(needed)) {
             check(caller, needed, job);

@@ -3,6 +3,7 @@ package io.dkron.server.cluster;
 import io.dkron.agent.gossip.Peer;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureHold;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.service.cluster.FeatureStatus;
@@ -59,6 +60,16 @@ final class FeatureSupport {
         return FeatureSet.of(Stream.of(Feature.values())
                 .filter(feature ->
                         serversWithout(feature.text(), peers, List.of()).isEmpty())
+                .toList());
+    }
+
+    /** A server that is down counts with its last announcement, since it may be on its way back to the earlier version. */
+    static FeatureHold hold(Collection<Peer> peers) {
+        return new FeatureHold(peers.stream()
+                .filter(peer -> peer.member().server() && peer.expectedBack())
+                .filter(peer -> peer.attribute(Peer.HOLD_FEATURES).isPresent())
+                .map(peer -> peer.member().name())
+                .sorted()
                 .toList());
     }
 

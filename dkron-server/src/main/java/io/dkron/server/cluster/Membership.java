@@ -6,6 +6,7 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.ContainerKeys;
 import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureHold;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.raft.RaftOperations;
@@ -139,6 +140,17 @@ public final class Membership implements ClusterService.View {
     @Override
     public List<FeatureStatus> features() {
         return FeatureSupport.list(usedFeatures(), cluster.peers().all(), raftServers());
+    }
+
+    @Override
+    public FeatureHold hold() {
+        return FeatureSupport.hold(cluster.peers().all());
+    }
+
+    @Override
+    public Optional<String> whyHeld(Feature feature) {
+        // Until this server has read the store, only the engine can tell a first use.
+        return model.leader().flatMap(record -> hold().refusal(List.of(feature), record.features()));
     }
 
     private FeatureSet usedFeatures() {

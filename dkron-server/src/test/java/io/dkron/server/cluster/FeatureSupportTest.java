@@ -114,4 +114,17 @@ class FeatureSupportTest {
                         List.of(new RaftOperations.Server("s2#b2", "", "", "failed", true))))
                 .isEmpty();
     }
+
+    @Test
+    void p26EveryServerThatMayComeBackHoldsFeatures() {
+        Map<String, String> holds = Map.of(Peer.HOLD_FEATURES, "yes");
+        assertThat(FeatureSupport.hold(List.of(
+                                peer("down", true, MemberStatus.FAILED, holds),
+                                peer("alive", true, MemberStatus.ALIVE, holds),
+                                peer("gone", true, MemberStatus.LEFT, holds),
+                                peer("agent", false, MemberStatus.ALIVE, holds),
+                                peer("plain", true, MemberStatus.ALIVE, CURRENT)))
+                        .servers())
+                .containsExactly("alive", "down");
+    }
 }

@@ -4,6 +4,8 @@ import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobDefinition;
@@ -21,6 +23,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Finds what holds a new run back, and asks the {@link WaitPolicy} about each reason. It changes nothing. */
 record AdmissionRule(
@@ -30,7 +33,8 @@ record AdmissionRule(
         RunQueue queue,
         SlotScheduler scheduler,
         ChainLocks locks,
-        FeatureSwitch feature) {
+        FeatureSwitch feature,
+        BooleanSupplier queueIsOpen) {
     private static final AdmissionDecision START = new AdmissionDecision.Start();
 
     AdmissionDecision decide(JobEntry entry, PendingRun run, Lane lane, Instant now) {
@@ -44,8 +48,9 @@ record AdmissionRule(
         RunKind kind = RunKind.of(run, lane);
         Map<WaitReason, Action> waits = new EnumMap<>(WaitReason.class);
         for (WaitReason reason : reasons(entry, run, lane, now)) {
-            Action action =
-                    feature.isOn() ? WaitPolicy.onArrival(kind, reason) : WaitPolicy.duringUpgrade(kind, reason);
+            Action action = feature.isOn() && queueIsOpen.getAsBoolean()
+                    ? WaitPolicy.onArrival(kind, reason)
+                    : WaitPolicy.duringUpgrade(kind, reason);
             if (action == Action.DROP || (action == Action.BY_OVERLAP && skipsOverlap(entry))) {
                 return new AdmissionDecision.Drop(reason.dropReason());
             }
@@ -130,6 +135,9 @@ record AdmissionRule(
     private AdmissionDecision enqueue(
             JobEntry entry, PendingRun run, Lane lane, Map<WaitReason, Action> waits, Instant now) {
 
+        if (!queueIsOpen.getAsBoolean()) {
+            return withoutQueue(entry, waits.keySet());
+        }
         QueuedRun draft = queue.draft(entry, run, lane, now);
         if (queue.isFullFor(entry, draft)) {
             // An execution can wait for a worker too, so a deployment does not cost runs at a small queue_limit.
@@ -144,5 +152,18 @@ record AdmissionRule(
                 waits.containsValue(Action.GRACE) && (!blocked || waits.containsKey(WaitReason.CORDON)),
                 waits.entrySet().stream()
                         .anyMatch(wait -> wait.getValue() != WaitPolicy.duringUpgrade(draft.kind(), wait.getKey())));
+    }
+
+    /** An execution can wait for a full node too, so {@code slots} hold without the queue. Nothing else can wait there. */
+    private static AdmissionDecision withoutQueue(JobEntry entry, Set<WaitReason> reasons) {
+        long waiting = entry.unfinished().stream()
+                .filter(execution -> execution.state() == ExecutionState.WAITING)
+                .map(Execution::group)
+                .distinct()
+                .count();
+        return reasons.equals(Set.of(WaitReason.NODE_FULL))
+                        && waiting < entry.definition().get(JobFields.QUEUE_LIMIT)
+                ? START
+                : new AdmissionDecision.Drop(DropReason.QUEUE_FULL);
     }
 }

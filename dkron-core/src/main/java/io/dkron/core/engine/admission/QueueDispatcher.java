@@ -62,7 +62,7 @@ public final class QueueDispatcher implements LeaderTask {
     private final Runs runs;
     private final ExecutionCanceller canceller;
     private final FeatureSwitch feature;
-    private final Runnable onUse;
+    private final FeatureSwitch queues;
     private final RunQueue queue;
     private final PoolUsage usage;
     private final ChainLocks locks;
@@ -74,7 +74,7 @@ public final class QueueDispatcher implements LeaderTask {
 
     /**
      * @param pools a view of all pools
-     * @param onUse records that the queue is in use, so that no older server leads (protocol P26)
+     * @param queues records that the queue is in use, so that no older server leads (protocol P26)
      */
     public QueueDispatcher(
             LeaderContext context,
@@ -83,13 +83,13 @@ public final class QueueDispatcher implements LeaderTask {
             Runs runs,
             Map<String, Pool> pools,
             FeatureSwitch feature,
-            Runnable onUse) {
+            FeatureSwitch queues) {
         this.context = context;
         this.jobs = jobs;
         this.writes = writes;
         this.runs = runs;
         this.feature = feature;
-        this.onUse = onUse;
+        this.queues = queues;
         canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
         queue = new RunQueue(writes, context.settings().jobsHeap());
         usage = new PoolUsage(pools);
@@ -139,6 +139,11 @@ public final class QueueDispatcher implements LeaderTask {
         return queue;
     }
 
+    /** Whether runs may be stored in the queue. */
+    boolean isOpen() {
+        return queues.isOn();
+    }
+
     ChainLocks locks() {
         return locks;
     }
@@ -149,7 +154,7 @@ public final class QueueDispatcher implements LeaderTask {
 
     /** Stores the run in the present step. */
     void add(JobEntry entry, QueuedRun run) {
-        onUse.run();
+        queues.use();
         queue.add(entry, run);
         writes.guard(entry.name());
         review(entry);

@@ -70,7 +70,8 @@ public final class RunAdmission {
                 queue,
                 dispatcher.scheduler(),
                 dispatcher.locks(),
-                feature);
+                feature,
+                dispatcher::isOpen);
     }
 
     public ChainLocks locks() {
@@ -147,6 +148,9 @@ public final class RunAdmission {
     public String whyFull(JobEntry entry, PendingRun run, Caller reader, Instant now) {
         if (!feature.isOn() && placement.workersAreBusy(entry)) {
             return "Too many runs of job " + entry.name() + " wait for a worker already.";
+        }
+        if (!dispatcher.isOpen()) {
+            return "The feature queues is not in use yet, and hold-features or an older server keeps it off.";
         }
         return queue.whyFull(entry, queue.draft(entry, run, laneOf(run), now), reader);
     }

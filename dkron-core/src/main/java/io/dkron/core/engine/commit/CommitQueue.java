@@ -237,6 +237,11 @@ public final class CommitQueue implements Writes {
         }
     }
 
+    /** The features in use. */
+    public FeatureSet features() {
+        return features;
+    }
+
     public boolean uses(FeatureSet wanted) {
         return features.containsAll(wanted);
     }

@@ -123,7 +123,7 @@ public final class LeaderEngine implements Engine {
         } else if (event instanceof Event.CommitLost lost && leadership.isPresent()) {
             lost(lost, effects);
         } else if (event instanceof Event.Members now) {
-            Set<String> changed = members.replace(now.members(), now.supported());
+            Set<String> changed = members.replace(now.members(), now.supported(), now.hold());
             leadership.ifPresent(l -> l.membersChanged(changed, event.now()));
         }
         if (leadership.isPresent() && ClockRules.isStep(Duration.between(event.now(), latest))) {

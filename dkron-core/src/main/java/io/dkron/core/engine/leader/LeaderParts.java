@@ -161,7 +161,13 @@ final class LeaderParts {
         PendingRuns pending = new PendingRuns(commits);
         MissedRunReporter misses = new MissedRunReporter(jobs, commits, notifications, outbox);
         queue = new QueueDispatcher(
-                context, jobs, commits, runs, records.all(StoredKinds.POOLS), feature, () -> commits.found(QUEUES));
+                context,
+                jobs,
+                commits,
+                runs,
+                records.all(StoredKinds.POOLS),
+                feature,
+                new FeatureSwitch(QUEUES, members, commits));
         commits.onJobWrite(queue::jobChanged);
         commits.onJobWrite(retention::jobChanged);
         quarantine.onSlotsFreed(fault -> {

@@ -4,6 +4,7 @@ import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.Progress;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.Timetable;
@@ -39,6 +40,7 @@ final class Leadership {
 
     private final LeaderContext context;
     private final Supplier<String> uids;
+    private final Members members;
     private final LeaderParts parts;
 
     /** What the passing of time changes. It comes before each event, which belongs to the new hour, day or state. */
@@ -60,6 +62,7 @@ final class Leadership {
             LongSupplier tickets) {
         this.context = context;
         this.uids = uids;
+        this.members = members;
         parts = new LeaderParts(context, takeover, quarantine, members, timetables, uids, tickets);
         beforeEvent = List.of(parts.applications, parts.days, parts.hours, parts.maintenance);
         tasks = Stream.concat(
@@ -180,6 +183,12 @@ final class Leadership {
     /** Handles a request; its answer is among the effects of a later {@link #flush} or {@link #committed}. */
     void ask(Event.Command asked, Instant now) {
         advance(beforeEvent, now);
+        Optional<String> held = members.hold().refusal(asked.features(), parts.commits.features());
+        if (held.isPresent()) {
+            parts.commits.afterCommit(new Effect.Answer(asked.request().id(), new Outcome.NeedsUpgrade(held.get())));
+            parts.commits.endStep();
+            return;
+        }
         parts.commits.using(
                 asked.features(),
                 asked instanceof Event.Work work

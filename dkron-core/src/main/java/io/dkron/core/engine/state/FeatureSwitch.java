@@ -6,7 +6,12 @@ import io.dkron.core.feature.FeatureSet;
 /** Guards behaviour that the leader begins by itself, and whose records an older server would misread (protocol P26). */
 public record FeatureSwitch(FeatureSet feature, Members members, CommitQueue commits) {
     public boolean isOn() {
-        return commits.uses(feature) || members.supported().containsAll(feature);
+        return commits.uses(feature) || (isSupported() && !members.hold().isOn());
+    }
+
+    /** For a feature that stores nothing. It never ends a rollback, so {@code hold-features} does not apply. */
+    public boolean isSupported() {
+        return members.supported().containsAll(feature);
     }
 
     /** Call in the step that stores such a record. No older server leads from then on. */

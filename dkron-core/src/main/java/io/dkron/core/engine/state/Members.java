@@ -2,6 +2,7 @@ package io.dkron.core.engine.state;
 
 import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.feature.FeatureHold;
 import io.dkron.core.feature.FeatureSet;
 import java.util.Collection;
 import java.util.Collections;
@@ -17,6 +18,7 @@ public final class Members {
     private final Map<String, Member> byName = new LinkedHashMap<>();
     private boolean anyHasSlots;
     private FeatureSet supported = FeatureSet.NONE;
+    private FeatureHold hold = FeatureHold.NONE;
     private Optional<Member> smallestServer = Optional.empty();
 
     public Collection<Member> all() {
@@ -26,6 +28,10 @@ public final class Members {
     /** The features that all servers have. */
     FeatureSet supported() {
         return supported;
+    }
+
+    public FeatureHold hold() {
+        return hold;
     }
 
     /** Whether any member limits its load by {@code slots}. */
@@ -60,8 +66,9 @@ public final class Members {
     }
 
     /** Replaces all members; returns the names of those that came, went, or have another journal. */
-    public Set<String> replace(Collection<Member> members, FeatureSet features) {
+    public Set<String> replace(Collection<Member> members, FeatureSet features, FeatureHold held) {
         supported = features;
+        hold = held;
         Map<String, Member> before = new LinkedHashMap<>(byName);
         byName.clear();
         members.forEach(m -> byName.put(m.name(), m));

@@ -36,7 +36,7 @@ final class RefillHandler {
             String appName, String workerId, WorkerCall.Refill call, List<String> done, Instant now) {
         Optional<Application> app = applications.find(appName);
         // An older leader could not repeat a response that was lost, so no token is valid while one may follow.
-        Optional<Worker> worker = app.flatMap(found -> found.worker(workerId)).filter(any -> feature.isOn());
+        Optional<Worker> worker = app.flatMap(found -> found.worker(workerId)).filter(any -> feature.isSupported());
         List<String> runs;
         if (worker.flatMap(found -> found.refillToken).equals(Optional.of(call.token()))) {
             worker.get().refillToken = Optional.empty();

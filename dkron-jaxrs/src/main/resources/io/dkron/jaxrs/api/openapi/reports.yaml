@@ -60,6 +60,10 @@ paths:
                       store: {type: string}
                       store_status: {type: string, enum: [ok, away]}
                       raft: {type: boolean, description: whether /v1/raft exists}
+                      features_held_by:
+                        type: array
+                        items: {type: string}
+                        description: the servers with the setting hold-features
                       spare_servers:
                         type: integer
                         description: >-

@@ -4,6 +4,7 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureHold;
 import io.dkron.raft.RaftOperations;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +42,11 @@ public final class ClusterService {
 
         /** See {@link ClusterService#serversWithout}. */
         List<String> serversWithout(Feature feature);
+
+        FeatureHold hold();
+
+        /** Why {@code hold-features} keeps the feature from being used; empty if it does not. */
+        Optional<String> whyHeld(Feature feature);
 
         /** See {@link ClusterService#features}. */
         List<FeatureStatus> features();
@@ -123,6 +129,15 @@ public final class ClusterService {
     /** The names of the servers that lack the feature, sorted; includes servers that are down and may come back. */
     public List<String> serversWithout(Feature feature) {
         return view.serversWithout(feature);
+    }
+
+    public FeatureHold hold() {
+        return view.hold();
+    }
+
+    /** See {@link View#whyHeld}. */
+    public Optional<String> whyHeld(Feature feature) {
+        return view.whyHeld(feature);
     }
 
     /** All features that a server has or that the cluster uses, ordered by name. */

@@ -18,8 +18,9 @@ import java.util.function.Function;
  * server that is too old. Safe for many threads.
  *
  * @param serversWithout the names of the servers that lack a feature
+ * @param whyHeld why {@code hold-features} refuses a feature. The engine checks that too, but an older one does not
  */
-public record FeatureGate(Function<Feature, List<String>> serversWithout) {
+public record FeatureGate(Function<Feature, List<String>> serversWithout, Function<Feature, Optional<String>> whyHeld) {
     /** Why these features cannot be used now; empty if they can. */
     public Optional<Outcome.NeedsUpgrade> refusal(Collection<Feature> features) {
         return features.stream()
@@ -31,7 +32,7 @@ public record FeatureGate(Function<Feature, List<String>> serversWithout) {
     private Optional<Outcome.NeedsUpgrade> refusal(Feature feature) {
         List<String> servers = serversWithout.apply(feature);
         return servers.isEmpty()
-                ? Optional.empty()
+                ? whyHeld.apply(feature).map(Outcome.NeedsUpgrade::new)
                 : Optional.of(new Outcome.NeedsUpgrade("These servers do not support " + feature.description() + ": "
                         + String.join(", ", servers)
                         + ". Upgrade them, or remove those that are gone for good. Nothing was changed."));

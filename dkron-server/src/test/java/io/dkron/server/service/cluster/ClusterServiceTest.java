@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureHold;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.service.cluster.ClusterService.ForgetAnswer;
 import io.dkron.server.service.cluster.ClusterService.LeaveAnswer;
@@ -68,6 +69,16 @@ class ClusterServiceTest {
         @Override
         public List<FeatureStatus> features() {
             return List.of();
+        }
+
+        @Override
+        public FeatureHold hold() {
+            return FeatureHold.NONE;
+        }
+
+        @Override
+        public Optional<String> whyHeld(Feature feature) {
+            return Optional.empty();
         }
 
         @Override

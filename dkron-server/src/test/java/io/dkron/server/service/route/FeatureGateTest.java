@@ -10,6 +10,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class FeatureGateTest {
                         ("{\"name\":\"a\",\"schedule\":\"" + schedule + "\"}").getBytes(StandardCharsets.UTF_8))
                 .definition();
         Request request = Request.system("id", false);
-        return new FeatureGate(feature -> List.of(oldServers))
+        return new FeatureGate(feature -> List.of(oldServers), feature -> Optional.empty())
                 .before((any, command) -> CompletableFuture.completedStage(PASSED))
                 .ask(request, now -> new Event.Save(now, request, job, List.of(), Condition.NONE, false, false))
                 .toCompletableFuture()
