@@ -19,6 +19,9 @@ public record Origin(String caller, String login, String address, String client)
     private static final int LONGEST = 200;
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}]");
 
+    /** What the leader does by itself. No account can have this name. */
+    public static final Origin LEADER = new Origin("(leader)", "none", "", "");
+
     public Origin {
         caller = caller.isEmpty() ? ANONYMOUS : caller;
         Objects.requireNonNull(login, "login");

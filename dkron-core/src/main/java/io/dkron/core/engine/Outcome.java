@@ -127,6 +127,9 @@ public sealed interface Outcome {
      */
     record Forbidden(Role needed, Optional<JobName> job) implements Outcome {}
 
+    /** The change would take the job out of a suspension with this scope, which the caller may not end. */
+    record SuspensionHolds(JobName job, String scope) implements Outcome {}
+
     /** The jobs of the backup in their order, each with whether it was stored. */
     record Restored(List<Item> items) implements Outcome {
         /** @param reason why the job was not stored; empty if it was */

@@ -54,6 +54,16 @@ public record Suspension(String id, String jobs, MaintenanceWindow window, boole
         return byOperator && !caller.mayAlways(Role.RUN);
     }
 
+    /** Whether the caller may end it. */
+    public boolean mayBeResumedBy(Caller caller, Function<JobName, Optional<JobDefinition>> stored) {
+        return !outranks(caller) && liesWithin(caller, Role.RUN, stored);
+    }
+
+    /** Whether it would also cover any new job of the same name as one that it covers now. */
+    public boolean outlastsDeletion() {
+        return jobs.contains("*") && !jobs.contains("=");
+    }
+
     /** Whether the text is a scope that a grant could have. */
     public static boolean isScope(String text) {
         return Grant.parse(Role.RUN.text() + ":" + text)

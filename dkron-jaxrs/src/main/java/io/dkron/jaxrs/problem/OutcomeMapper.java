@@ -28,6 +28,11 @@ public final class OutcomeMapper {
             response(
                     Outcome.Forbidden.class,
                     (call, o) -> ProblemAnswers.of(call, ProblemType.FORBIDDEN, forbidden(call, o))),
+            problem(
+                    Outcome.SuspensionHolds.class,
+                    ProblemType.FORBIDDEN,
+                    o -> "This would take job " + o.job() + " out of the suspension of " + o.scope()
+                            + ", which you may not end. Ask an operator to resume it, or to make this change."),
             response(Outcome.Unavailable.class, OutcomeMapper::unavailable),
             problem(Outcome.HasDependents.class, ProblemType.HAS_DEPENDENTS, OutcomeMapper::dependents),
             problem(Outcome.RevisionMismatch.class, ProblemType.VERSION_MISMATCH, OutcomeMapper::revision),

@@ -2,6 +2,7 @@ package io.dkron.server.rpc;
 
 import com.google.protobuf.ByteString;
 import io.dkron.agent.rpc.proto.ForwardGeneric;
+import io.dkron.core.access.Role;
 import io.dkron.core.backfill.BackfillJson;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.engine.Event;
@@ -129,6 +130,12 @@ final class GenericOutcomes {
                     o -> Map.of("job", o.job().value()),
                     in -> new Outcome.Quarantined(new JobName(Json.text(in, "job"))),
                     o -> new Outcome.AccessRefused("the job is quarantined")),
+            new Codec<>(
+                    "suspension-holds",
+                    Outcome.SuspensionHolds.class,
+                    o -> Map.of("job", o.job().value(), "scope", o.scope()),
+                    in -> new Outcome.SuspensionHolds(new JobName(Json.text(in, "job")), Json.text(in, "scope")),
+                    o -> new Outcome.Forbidden(Role.RUN, Optional.empty())),
             new Codec<>(
                     "not-queued",
                     Outcome.NotQueued.class,

@@ -118,6 +118,7 @@ class ForwardMessagesTest {
                 new Outcome.Forbidden(Role.ADMIN, Optional.empty()),
                 new Outcome.Cancelling(job(), List.of(running(), ended()), 3),
                 new Outcome.RunLost(JOB),
+                new Outcome.SuspensionHolds(JOB, "team=a"),
                 new Outcome.Repeated(record.with(RequestRecord.Told.queued("q", Optional.empty())), Optional.empty()),
                 new Outcome.Repeated(
                         other.with(RequestRecord.Told.queued("q", Optional.of(DropReason.TIMED_OUT))),

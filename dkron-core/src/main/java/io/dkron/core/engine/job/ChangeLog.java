@@ -1,6 +1,8 @@
 package io.dkron.core.engine.job;
 
+import io.dkron.core.access.Origin;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.history.Change;
@@ -10,6 +12,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.store.Keys;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -17,7 +20,7 @@ import java.util.Optional;
 
 /**
  * Records who changed what, in the present step, so that a change and its record are stored together. Only requests with an
- * {@link io.dkron.core.access.Origin} are recorded: those are people's and their programs'.
+ * {@link io.dkron.core.access.Origin} are recorded: those are people's and their programs'. The end of a suspension is always recorded.
  */
 public final class ChangeLog {
     /** Is told how a step changes jobs, in the part of the step that writes the job. */
@@ -86,15 +89,37 @@ public final class ChangeLog {
         write(asked, what, action, detail, 0, Optional.empty());
     }
 
+    /** Records that a suspension ended although nobody resumed it. */
+    void suspensionEnded(Suspension suspension, String why, Origin origin, Instant now) {
+        write(
+                origin,
+                now,
+                new Subject(StoredKinds.SUSPENSIONS.name(), suspension.id()),
+                Change.DELETED,
+                suspension.summary() + " (" + why + ")",
+                0,
+                Optional.empty());
+    }
+
     private void write(
             Event.Command asked, Subject what, String action, String detail, long revision, Optional<Job> before) {
-        asked.request().origin().ifPresent(origin -> {
-            Instant now = asked.now();
-            newest = Math.max(ChronoUnit.MICROS.between(Instant.EPOCH, now), newest + 1);
-            Change change = new Change(newest, now, origin, what, action, detail, revision, before);
-            Optional<byte[]> kept = before.map(ChangeLog::stored).filter(sizes::keepsBefore);
-            writes.put(ChangeRecords.key(keys, what, newest), ChangeRecords.write(change, kept));
-        });
+        asked.request()
+                .origin()
+                .ifPresent(origin -> write(origin, asked.now(), what, action, detail, revision, before));
+    }
+
+    private void write(
+            Origin origin,
+            Instant now,
+            Subject what,
+            String action,
+            String detail,
+            long revision,
+            Optional<Job> before) {
+        newest = Math.max(ChronoUnit.MICROS.between(Instant.EPOCH, now), newest + 1);
+        Change change = new Change(newest, now, origin, what, action, detail, revision, before);
+        Optional<byte[]> kept = before.map(ChangeLog::stored).filter(sizes::keepsBefore);
+        writes.put(ChangeRecords.key(keys, what, newest), ChangeRecords.write(change, kept));
     }
 
     /** The definition, without counters and results. */

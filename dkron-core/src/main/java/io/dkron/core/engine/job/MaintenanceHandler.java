@@ -1,5 +1,6 @@
 package io.dkron.core.engine.job;
 
+import io.dkron.core.access.Origin;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
@@ -32,14 +33,22 @@ public final class MaintenanceHandler implements LeaderTask {
     private final Writes writes;
     private final RunAdmission admission;
     private final Firing firing;
+    private final ChangeLog changes;
     private Optional<Instant> nextEnd = Optional.empty();
 
-    public MaintenanceHandler(ManagedRecords records, Jobs jobs, Writes writes, RunAdmission admission, Firing firing) {
+    public MaintenanceHandler(
+            ManagedRecords records,
+            Jobs jobs,
+            Writes writes,
+            RunAdmission admission,
+            Firing firing,
+            ChangeLog changes) {
         this.records = records;
         this.jobs = jobs;
         this.writes = writes;
         this.admission = admission;
         this.firing = firing;
+        this.changes = changes;
     }
 
     /** Ends what was over before this leadership. Call it before anything fires. */
@@ -62,6 +71,7 @@ public final class MaintenanceHandler implements LeaderTask {
         for (Suspension each : List.copyOf(records.all(StoredKinds.SUSPENSIONS).values())) {
             if (each.window().isOver(now)) {
                 resume(each, each.window().until().orElseThrow(), now);
+                changes.suspensionEnded(each, "expired", Origin.LEADER, now);
                 writes.info("suspension expired id=" + each.id());
                 writes.endStep();
             }

@@ -1,5 +1,7 @@
 package io.dkron.core.engine.job;
 
+import io.dkron.core.access.Origin;
+import io.dkron.core.engine.Event;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.admission.PendingRuns;
@@ -50,6 +52,7 @@ public final class Removal implements RunListener {
     private final RunLifecycle lifecycle;
     private final Outbox outbox;
     private final Retention retention;
+    private final ChangeLog changes;
     private final Map<JobName, Long> purges;
     private final Map<JobName, List<Runnable>> whenGone = new HashMap<>();
     private final Map<JobName, Long> generations = new HashMap<>();
@@ -67,6 +70,7 @@ public final class Removal implements RunListener {
             RunLifecycle lifecycle,
             Outbox outbox,
             Retention retention,
+            ChangeLog changes,
             Map<JobName, Long> purges) {
         this.keys = keys;
         this.jobs = jobs;
@@ -79,6 +83,7 @@ public final class Removal implements RunListener {
         this.lifecycle = lifecycle;
         this.outbox = outbox;
         this.retention = retention;
+        this.changes = changes;
         this.purges = new TreeMap<>(purges);
     }
 
@@ -96,10 +101,11 @@ public final class Removal implements RunListener {
         if (outcome instanceof RunOutcome.Succeeded run
                 && run.entry().definition().ephemeral()
                 && !run.group().isBackfill()
+                && !new SuspensionGuard(jobs).keepsEphemeral(run.entry())
                 && jobs.childrenOf(run.entry().name()).isEmpty()
                 && admission.queued(run.entry().name()).stream()
                         .noneMatch(queued -> queued.isRequested() || queued.trigger() == Trigger.HOOK)) {
-            removeAll(List.of(run.entry()), ChangeLog.Recorder.NONE, () -> {});
+            removeAll(List.of(run.entry()), Optional.empty(), now, () -> {});
         }
     }
 
@@ -112,15 +118,18 @@ public final class Removal implements RunListener {
      * Removes a family of jobs, each in a part of its own. The job itself goes last: after a crash in between, its
      * dependents are still found.
      *
+     * @param asked empty if the leader removes them by itself
      * @param gone called when the executions of all are removed too
      */
-    public void removeAll(List<JobEntry> family, ChangeLog.Recorder recorder, Runnable gone) {
+    public void removeAll(List<JobEntry> family, Optional<Event.Command> asked, Instant now, Runnable gone) {
+        ChangeLog.Recorder recorder = asked.map(changes::of).orElse(ChangeLog.Recorder.NONE);
+        Origin origin = asked.flatMap(command -> command.request().origin()).orElse(Origin.LEADER);
         JobEntry root = family.get(family.size() - 1);
         RemainingWork rest = new RemainingWork.Remove(root.name(), root.state().uid(), family.size() > 1);
         int[] left = {family.size()};
         for (JobEntry entry : family) {
             writes.part(() -> rest);
-            endSuspensions(entry, rest);
+            endSuspensions(entry, rest, origin, now);
             recorder.changes(Optional.of(entry.job()), Optional.empty());
             remove(entry, () -> {
                 if (--left[0] == 0) {
@@ -131,15 +140,18 @@ public final class Removal implements RunListener {
     }
 
     /** A suspension of this one job must not stop the next job of that name, which may be another team's. */
-    private void endSuspensions(JobEntry entry, RemainingWork rest) {
+    private void endSuspensions(JobEntry entry, RemainingWork rest, Origin origin, Instant now) {
+        String why = "its job was deleted";
         for (Suspension each : List.copyOf(records.all(StoredKinds.SUSPENSIONS).values())) {
             if (each.jobs().equals(entry.name().value())) {
                 records.apply(RecordChange.of(StoredKinds.SUSPENSIONS, each.id(), Optional.empty()));
+                changes.suspensionEnded(each, why, origin, now);
                 writes.guard(entry.name());
                 writes.info("suspension ended with its job id=" + each.id() + " job=" + entry.name());
                 writes.part(() -> rest);
             }
         }
+        Suspension.afterFailures(entry.job()).ifPresent(own -> changes.suspensionEnded(own, why, origin, now));
     }
 
     /** The job and its dependents of any depth, each after all of its own dependents. */

@@ -103,7 +103,8 @@ public final class Saving {
         if (!unlessStored.isEmpty() && jobs.find(definition.name()).isEmpty()) {
             return Optional.of(new Outcome.Invalid(unlessStored));
         }
-        Optional<Outcome> unmet = refuse(definition.name(), condition);
+        Optional<Outcome> unmet =
+                refuse(definition.name(), condition).or(() -> new SuspensionGuard(jobs).refuseSave(definition, caller));
         if (unmet.isPresent()) {
             return unmet;
         }

@@ -190,6 +190,7 @@ final class LeaderParts {
 
         tasks = new TaskCoordinator(context, takeover, jobs, commits, sizes, runs, queue, notifications, tickets, uids);
         firing = new Firing(context, jobs, commits, admission, pending, misses);
+        ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
         removal = new Removal(
                 layout.keys(),
                 jobs,
@@ -202,6 +203,7 @@ final class LeaderParts {
                 lifecycle,
                 outbox,
                 retention,
+                changes,
                 takeover.purges());
         saving = new Saving(
                 layout.jobs(),
@@ -214,8 +216,7 @@ final class LeaderParts {
                 runs.results(),
                 removal,
                 takeover.paused());
-        maintenance = new MaintenanceHandler(records, jobs, commits, admission, firing);
-        ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
+        maintenance = new MaintenanceHandler(records, jobs, commits, admission, firing, changes);
         RecordRequests recordRequests = new RecordRequests(
                 records,
                 jobs,

@@ -5,7 +5,6 @@ import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.commit.CommitQueue;
 import io.dkron.core.engine.firing.ClockRules;
-import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.job.Removal;
 import io.dkron.core.engine.job.Saving;
 import io.dkron.core.engine.notice.Outbox;
@@ -23,6 +22,7 @@ import io.dkron.core.job.JobState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -118,7 +118,7 @@ final class Recovery {
             chains.follow(follow, now);
         } else if (work instanceof RemainingWork.Remove remove
                 && (remove.dependents() || jobs.childrenOf(entry.name()).isEmpty())) {
-            removal.removeAll(removal.family(entry), ChangeLog.Recorder.NONE, () -> {});
+            removal.removeAll(removal.family(entry), Optional.empty(), now, () -> {});
         }
     }
 

@@ -13,6 +13,7 @@ import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.job.Removal;
 import io.dkron.core.engine.job.Restoring;
 import io.dkron.core.engine.job.Saving;
+import io.dkron.core.engine.job.SuspensionGuard;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.SizeLimits;
@@ -142,7 +143,10 @@ public final class JobRequests {
                 .toList();
         replies.done(event, Optional.of(job), OptionalLong.empty(), told(job, children));
         removal.removeAll(
-                family, changes.of(event), () -> replies.answer(event, new Outcome.Deleted(job, children, others)));
+                family,
+                Optional.of(event),
+                event.now(),
+                () -> replies.answer(event, new Outcome.Deleted(job, children, others)));
     }
 
     Outcome checkDeletion(Event.CheckDeletion check) {
@@ -160,6 +164,7 @@ public final class JobRequests {
         List<JobEntry> deleted = event.cascade() ? removal.family(entry.get()) : List.of(entry.get());
         List<JobName> children = List.copyOf(jobs.childrenOf(event.job()));
         return saving.refuse(event.job(), event.condition())
+                .or(() -> new SuspensionGuard(jobs).refuseDeletion(deleted, caller))
                 .or(() -> tasks.refuseDeletion(deleted))
                 .or(() -> children.isEmpty() || event.cascade()
                         ? Optional.empty()

@@ -75,8 +75,9 @@ public final class SuspensionRequests {
         if (found.isEmpty()) {
             return new Outcome.Done(); // it has expired, or the request is repeated
         }
-        if (!isAllowed(command, found.get())
-                || found.get().outranks(command.request().caller())) {
+        if (!found.get()
+                .mayBeResumedBy(
+                        command.request().caller(), name -> jobs.find(name).map(JobEntry::definition))) {
             return new Outcome.Forbidden(Role.RUN, Optional.empty());
         }
         maintenance.resume(found.get(), now, now);

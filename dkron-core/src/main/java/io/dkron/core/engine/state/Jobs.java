@@ -81,6 +81,13 @@ public final class Jobs {
         return Suspension.isSuspended(entry.job(), suspensions.values());
     }
 
+    /** The stored suspensions that cover the job. */
+    public List<Suspension> suspensionsOf(JobEntry entry) {
+        return suspensions.values().stream()
+                .filter(each -> each.covers(entry.definition()))
+                .toList();
+    }
+
     /** The job of this step; empty if it was deleted since. */
     public Optional<JobEntry> find(ChainStep step) {
         return find(step.job()).filter(entry -> entry.state().uid().equals(step.uid()));

@@ -209,6 +209,8 @@ public final class JobDeclarer {
             return text(invalid.problems().get(0));
         } else if (refusal instanceof Outcome.CapacityExceeded full) {
             return full.reason();
+        } else if (refusal instanceof Outcome.SuspensionHolds held) {
+            return "the change would take it out of the suspension of " + held.scope();
         }
         return refusal instanceof Outcome.Paused ? "changes of jobs are paused" : "a parent does not exist";
     }
