@@ -330,7 +330,7 @@ public final class StoredKinds {
     public static final StoredKind<String> COPYING =
             register(StoredKind.of("copying", "_dkron/copying", STORE_LOCAL, TEXT));
 
-    /** When a backup was last restored into this store. Firings that fell due before may have run elsewhere. */
+    /** When a backup was last restored, or a rollback accepted. What was due before may have run without a record. */
     public static final StoredKind<Instant> RESTORED = register(StoredKind.of(
                     "restored",
                     "_dkron/restored",

@@ -13,6 +13,7 @@ import io.dkron.core.notification.Notice;
 import io.dkron.core.report.ClosedDays;
 import io.dkron.core.store.Limits;
 import io.dkron.core.store.Stored;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,6 +79,11 @@ public record Takeover(
     /** The record of a kind that has a single key. */
     public <T> Optional<T> single(StoredKind<T> kind) {
         return Optional.ofNullable(records(kind).get(StoredKind.SINGLE));
+    }
+
+    /** The last restore or accepted rollback; empty also if the clock was ahead at that time. */
+    public Optional<Instant> restoredAt() {
+        return single(StoredKinds.RESTORED).filter(at -> !at.isAfter(record.beat()));
     }
 
     public boolean paused() {

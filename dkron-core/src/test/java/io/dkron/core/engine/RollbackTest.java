@@ -2,13 +2,16 @@ package io.dkron.core.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.cluster.Progress;
 import io.dkron.core.engine.leader.TakeoverAttempt;
+import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.store.Batch;
@@ -20,6 +23,7 @@ import io.dkron.core.store.Store;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -217,5 +221,54 @@ class RollbackTest {
         assertThat(bench.answer(request)).isInstanceOf(Outcome.NotRolledBack.class);
         assertThat(bench.all(Effect.Reload.class)).isEmpty();
         assertThat(Optional.of(bench.run("a"))).containsInstanceOf(Outcome.JobNotFound.class);
+    }
+
+    /** The leader that accepts it ends before its first commit, and the next one knows only the store. */
+    private void acceptAndFail() {
+        bench.now = bench.now.plusSeconds(15);
+        assertThat(take(Claim.of("node1", Reason.STORE).accept())).isInstanceOf(Takeover.Result.Taken.class);
+        bench.orders.clear();
+        bench.restart(Reason.NO_LEADER);
+    }
+
+    @Test
+    void p14AnAcceptedRollbackOutlivesItsFirstLeader() {
+        bench.save(Bench.every("a", 10));
+        acceptAndFail();
+        assertThat(bench.orders).isEmpty();
+        assertThat(new QueueBench(bench).missed("a")).containsExactly("rollback 1");
+
+        bench.now = bench.now.plusSeconds(10);
+        bench.restart(Reason.DOWN);
+        assertThat(bench.orders).as("a later outage is no rollback").hasSize(1);
+    }
+
+    @Test
+    void p14ALaterLeaderRepeatsNoRunFromBeforeTheRollback() {
+        QueueBench queue = new QueueBench(bench);
+        queue.pool("db", 1);
+        bench.save(QueueBench.using("a", "db", 1));
+        bench.run("a");
+        queue.enqueue("a");
+        acceptAndFail();
+        Effect.AskAgent asked = bench.all(Effect.AskAgent.class).get(0);
+        bench.step(new Event.AgentListed(
+                bench.now, asked.fence().term(), "node1", asked.question(), List.of("j1"), List.of()));
+
+        assertThat(bench.orders).isEmpty();
+        assertThat(queue.stored()).isEmpty();
+        assertThat(bench.executions("a")).extracting(Execution::state).containsExactly(ExecutionState.FAILED);
+    }
+
+    @Test
+    void p14ALaterLeaderStopsABackfillFromBeforeTheRollback() {
+        bench.save(Bench.manual("a").schedule("0 0 3 * * *"));
+        BackfillRequest days = BackfillRequest.parse(Map.of("from", "2026-02-01", "to", "2026-02-05"))
+                .orThrow();
+        bench.step(new Event.StartBackfill(bench.now, bench.request(), new JobName("a"), days, false));
+        RunOrder first = bench.orders.get(0);
+        acceptAndFail();
+        bench.finish(first, ExecutionState.SUCCESS);
+        assertThat(bench.orders).isEmpty();
     }
 }

@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -50,14 +51,16 @@ public final class BackfillRunner implements RunListener, LeaderTask {
     }
 
     /** Goes on with the backfills of an earlier leader. */
-    public void recover(boolean afterRollback, Instant now) {
+    public void recover(Predicate<Backfill> rolledBack, Instant now) {
         registry.deleteUnless(backfill -> jobOf(backfill).isPresent());
         for (String id : registry.active()) {
             WorkOwner owner = WorkOwner.of(registry.find(id).orElseThrow());
             jobs.quarantine()
                     .guard(
                             owner,
-                            () -> reasonToStop(owner, afterRollback)
+                            () -> reasonToStop(
+                                            owner,
+                                            rolledBack.test(registry.find(id).orElseThrow()))
                                     // The earlier leader may have stored the stop, but not all of its drops.
                                     .or(registry.find(id).orElseThrow().cursor()::stopped)
                                     .ifPresent(why -> stop(id, why, now)));

@@ -127,7 +127,7 @@ public final class Reconciliation {
         Set<RunKey> known = new HashSet<>();
         for (KnownRun run : event.runs()) {
             known.add(run.key());
-            if (run.ended() && context.afterRollback()) {
+            if (run.ended()) {
                 expectReport(run.key(), event.now());
             }
         }
@@ -164,7 +164,7 @@ public final class Reconciliation {
                     "outcome unknown: the journal of node " + event.node() + " was replaced or is an old copy",
                     false,
                     event.now());
-        } else if (context.afterRollback() && context.beforeElection(execution.startedAt())) {
+        } else if (context.mayHaveLost(execution.startedAt()) && context.beforeElection(execution.startedAt())) {
             // It may have ended, and its node may have forgotten it, in what the store lost (protocol P14).
             fail(
                     order,
@@ -215,7 +215,9 @@ public final class Reconciliation {
      */
     private void expectReport(RunKey key, Instant now) {
         Optional<OpenOrder> order = orders.find(key);
-        if (order.isPresent()) {
+        if (order.flatMap(orders::execution)
+                .filter(e -> context.mayHaveLost(e.startedAt()))
+                .isPresent()) {
             timers.at(
                     now.plus(context.settings().lostAfter()),
                     later -> orders.execution(order.get())

@@ -239,8 +239,14 @@ public final class LeaderEngine implements Engine {
     private void elected(Event.Elected event, List<Effect> effects) {
         end("the leadership began anew", effects);
         Takeover takeover = event.takeover();
-        LeaderContext context =
-                new LeaderContext(settings, layout, random, takeover.record().fence(), event.now(), gapOf(takeover));
+        LeaderContext context = new LeaderContext(
+                settings,
+                layout,
+                random,
+                takeover.record().fence(),
+                event.now(),
+                gapOf(takeover),
+                takeover.restoredAt());
         quarantine = faults.quarantine(takeover, event.now());
         Leadership begun = new Leadership(context, takeover, quarantine, members, timetables, uids, () -> ++tickets);
         leadership = Optional.of(begun);

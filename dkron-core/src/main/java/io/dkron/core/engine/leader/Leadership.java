@@ -18,14 +18,12 @@ import io.dkron.core.engine.state.Quarantine;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
-import io.dkron.core.queue.QueuedRun;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -102,23 +100,15 @@ final class Leadership {
         parts.quarantines.recover(takeover.records(StoredKinds.QUARANTINE).values());
         parts.queue.recover(
                 takeover.records(StoredKinds.QUEUED_RUNS).values(),
-                mayHaveStarted(takeover),
+                run -> context.mayHaveLost(run.queuedAt()),
                 clock::adjust,
                 clock.now());
         parts.maintenance.recover(clock.now());
-        parts.backfills.recover(context.afterRollback(), clock.now());
+        parts.backfills.recover(backfill -> context.mayHaveLost(backfill.createdAt()), clock.now());
         parts.tasks.recover(context.afterRollback(), clock.now());
         parts.admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
         parts.commits.found(UnrecordedFeatures.in(takeover));
         parts.commits.endStep();
-    }
-
-    /** After a rollback or a restore, the store may lack the start of a run that it shows as queued (protocol P14, P27). */
-    private Predicate<QueuedRun> mayHaveStarted(Takeover takeover) {
-        Optional<Instant> restored = takeover.single(StoredKinds.RESTORED)
-                .filter(at -> !at.isAfter(takeover.record().beat()));
-        return run -> context.afterRollback()
-                || restored.filter(run.queuedAt()::isBefore).isPresent();
     }
 
     /** Takes the event to the part that it concerns. What it changes is collected until {@link #flush}. */

@@ -8,8 +8,9 @@ import io.dkron.core.store.Stored;
 import java.util.List;
 
 /**
- * Finds out whether a takeover must treat the store as gone back in time, because a backup was restored (protocol P27).
- * It follows from the store alone, so it also holds if the first leader after the restore ends early.
+ * Finds out whether a takeover must treat the store as gone back in time, after a restore or an accepted rollback
+ * (protocol P14, P27).
+ * It follows from the store alone, so it also holds if the first leader after that ends early.
  */
 final class RestoreGap {
     private RestoreGap() {}

@@ -4,10 +4,12 @@ import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.cluster.Progress;
 import io.dkron.core.engine.Claim;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.kind.StoredKind;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.CopyMarker;
@@ -61,6 +63,9 @@ public final class TakeoverAttempt {
             Batch batch = new Batch()
                     .expect(layout.keys().leader(), found.map(Entry::version).orElse(Batch.ABSENT))
                     .put(layout.keys().leader(), LeaderRecords.JSON.write(mine));
+            if (claim.accepted()) { // the new term hides the rollback from every later takeover
+                batch.put(StoredKinds.RESTORED.key(layout.keys(), StoredKind.SINGLE), StoredKinds.RESTORED.write(now));
+            }
             return store.commit(batch).match(new CommitResult.Cases<>() {
                 @Override
                 public Takeover.Result committed(CommitResult.Committed c) {

@@ -12,6 +12,7 @@ import io.dkron.core.store.Layout;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -20,6 +21,7 @@ import java.util.random.RandomGenerator;
  * @param random chooses targets and spreads retries
  * @param fence the term; every order to an agent carries it
  * @param gap why firings that fell due before the election were not handled
+ * @param restoredAt the last restore or accepted rollback, also under an earlier leader
  */
 public record LeaderContext(
         EngineSettings settings,
@@ -27,7 +29,8 @@ public record LeaderContext(
         RandomGenerator random,
         Fence fence,
         Instant electedAt,
-        MissedFirings.Reason gap) {
+        MissedFirings.Reason gap,
+        Optional<Instant> restoredAt) {
     /** How long after an election some members may not have been heard of yet. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
@@ -47,6 +50,11 @@ public record LeaderContext(
      */
     public boolean afterRollback() {
         return gap == MissedFirings.Reason.ROLLBACK;
+    }
+
+    /** Whether the store may lack what became of work that an earlier leader recorded at this time (protocol P14, P27). */
+    public boolean mayHaveLost(Instant recorded) {
+        return afterRollback() || restoredAt.filter(recorded::isBefore).isPresent();
     }
 
     /** Whether this node has led all along, and only read the store again for a quarantine (protocol P36). */

@@ -43,7 +43,8 @@ final class DeadRunHandler {
     /** Takes over an unfinished execution of an earlier leader. Returns false for a retry that goes on waiting. */
     boolean recover(JobEntry entry, Execution execution, Instant now) {
         boolean claimed = WorkerClaim.of(execution).isPresent();
-        if (!claimed && context.afterRollback()) { // the store may have lost its claim (protocol P14)
+        if (!claimed
+                && context.mayHaveLost(execution.startedAt())) { // the store may have lost its claim (protocol P14)
             String reason = "outcome unknown: the store went back in time, and a worker may have run it";
             fail(execution, Reason.OUTCOME_UNKNOWN, reason, false, now);
         } else if (execution.state() == ExecutionState.WAITING) {
