@@ -253,7 +253,7 @@ public final class Server {
                 () -> new NodeFilter(cluster.region(), records.all(StoredKinds.CORDONS)),
                 copy.model());
         metrics.add(out -> placement.writeMetrics(out, clocks.engine().instant()));
-        ServerGauges.register(metrics, jobs, copy.model(), readiness, cluster, leading);
+        ServerGauges.register(metrics, jobs, records, copy.model(), readiness, cluster, leading);
         ServerGauges.registerMaintenance(metrics, records);
         queue = new QueueService(
                 copy.queue(),

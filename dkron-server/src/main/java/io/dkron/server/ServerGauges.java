@@ -2,11 +2,11 @@ package io.dkron.server;
 
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.WorkFault;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.job.RecordService;
-import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.model.ReadModel;
 import java.util.stream.Stream;
 
@@ -17,6 +17,7 @@ final class ServerGauges {
     static void register(
             ServerMetrics metrics,
             JobService jobs,
+            RecordService records,
             ReadModel model,
             ServerReadiness readiness,
             ClusterService cluster,
@@ -35,8 +36,10 @@ final class ServerGauges {
         for (MemberStatus status : MemberStatus.values()) {
             metrics.members(status, () -> cluster.count(status));
         }
-        metrics.ledJobs(
-                () -> cluster.leads() ? model.jobs().unordered().stream().map(CatalogJob::job) : Stream.empty());
+        metrics.ledJobs(() -> cluster.leads()
+                ? model.jobs().unordered().stream()
+                        .map(each -> WorkFault.withAlert(each.job(), records.all(StoredKinds.QUARANTINE)))
+                : Stream.empty());
         metrics.clockOffsets(cluster::clockOffsets);
     }
 

@@ -3,7 +3,10 @@ package io.dkron.core.engine;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobWatch;
 import io.dkron.core.json.Json;
 import java.time.Instant;
 import java.util.HashSet;
@@ -28,8 +31,10 @@ public record WorkFault(WorkOwner owner, String jobVersion, int failures, String
     /** Its unfinished runs are left as they are too, and agents keep their results. */
     public static final int FROZEN = 3;
 
-    /** Not even its missed runs and alerts are recorded. */
+    /** Its record is no longer written, so its missed runs wait, and its alert follows from the fault. */
     public static final int IGNORED = 4;
+
+    public static final String ALERT_ADVICE = " after an internal error; saving the job lifts that";
 
     private static final int MAX_STORED_ENDS = 500; // agents repeat the others to each leader
 
@@ -55,6 +60,26 @@ public record WorkFault(WorkOwner owner, String jobVersion, int failures, String
                 || (started
                         && !run.state().settled()
                         && !ended.contains(run.id().toString()));
+    }
+
+    /** The job with the alert of this fault, if its record could not take that alert. */
+    public Job withAlert(Job job) {
+        JobWatch watch = job.state().watch();
+        if (failures < IGNORED || owner.kind() != WorkOwner.Kind.JOB || watch.isOpen(Alert.Kind.QUARANTINE)) {
+            return job;
+        }
+        return job.with(job.state()
+                .with()
+                .watch(watch.broken(Alert.Kind.QUARANTINE, "is quarantined" + ALERT_ADVICE, at)
+                        .changing(Alert.Kind.QUARANTINE, alert -> alert.withTold(1)))
+                .build());
+    }
+
+    /** As {@link #withAlert(Job)}, among the stored faults by the keys of their owners. */
+    public static Job withAlert(Job job, Map<String, WorkFault> stored) {
+        WorkFault own =
+                stored.isEmpty() ? null : stored.get(WorkOwner.of(job.name()).key());
+        return own == null ? job : own.withAlert(job);
     }
 
     public byte[] write() {

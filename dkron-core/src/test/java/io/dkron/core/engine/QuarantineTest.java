@@ -461,4 +461,30 @@ class QuarantineTest {
 
         assertThat(queue.running()).containsExactly("bad", "good");
     }
+
+    @Test
+    void p36AJobWhoseRecordCannotBeWrittenHasItsAlertAndBothMessages() {
+        twoJobs();
+        recordFails = true;
+        bench.passInSeconds(25);
+        bench.restart(Reason.DOWN);
+        bench.passInSeconds(15);
+        Map<String, WorkFault> faults = RecordSet.read(
+                        bench.store, bench.layout.keys(), List.of(StoredKinds.QUARANTINE))
+                .of(StoredKinds.QUARANTINE);
+        assertThat(faults.values()).extracting(WorkFault::failures).containsExactly(WorkFault.IGNORED);
+        assertThat(WorkFault.withAlert(bench.job("bad"), faults).state().watch().isOpen(Alert.Kind.QUARANTINE))
+                .isTrue();
+        assertThat(WorkFault.withAlert(bench.job("good"), faults)).isEqualTo(bench.job("good"));
+
+        recordFails = false;
+        bench.save(Bench.every("bad", 10));
+        bench.passInSeconds(5);
+        assertThat(openAlerts("bad")).isEmpty();
+        assertThat(bench.all(Effect.Notify.class).stream()
+                        .distinct()
+                        .map(sent -> sent.notice().subject().headline())
+                        .filter(text -> text.contains("uarantine")))
+                .containsExactly("Alert: bad is quarantined" + WorkFault.ALERT_ADVICE, "Quarantine lifted: bad");
+    }
 }

@@ -140,10 +140,10 @@ final class LeaderParts {
                 new MemoryLimit(settings.jobsHeap(), members),
                 quarantine,
                 commits);
-        quarantines = new QuarantineRecorder(jobs, commits);
         outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
+        quarantines = new QuarantineRecorder(jobs, commits, notifications);
         applications = new ApplicationRegistry(context, jobs, sizes);
         runs = new Runs(
                 context,

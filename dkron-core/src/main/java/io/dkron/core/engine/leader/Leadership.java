@@ -97,7 +97,7 @@ final class Leadership {
                         parts.removal,
                         parts.outbox)
                 .run(clock);
-        parts.quarantines.recover(takeover.records(StoredKinds.QUARANTINE).values());
+        parts.quarantines.recover(takeover.records(StoredKinds.QUARANTINE).values(), clock.now());
         parts.queue.recover(
                 takeover.records(StoredKinds.QUEUED_RUNS).values(),
                 run -> context.mayHaveLost(run.queuedAt()),

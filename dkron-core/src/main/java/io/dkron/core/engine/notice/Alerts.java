@@ -104,7 +104,7 @@ public final class Alerts implements LeaderTask {
                         : "has the quarantined " + owner.kind().text() + " " + owner.id())
                 .sorted(Comparator.reverseOrder())
                 .limit(MAX_NAMED)
-                .collect(Collectors.joining(" and ", "", " after an internal error; saving the job lifts that"));
+                .collect(Collectors.joining(" and ", "", WorkFault.ALERT_ADVICE));
         return watch.changing(
                         Alert.Kind.QUARANTINE,
                         alert -> alert.text().equals(text)

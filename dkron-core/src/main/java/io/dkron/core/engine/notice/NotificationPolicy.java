@@ -176,7 +176,7 @@ public final class NotificationPolicy {
     }
 
     /** Sends the next message of an alert, whatever {@code notify_on} says. */
-    void alert(JobEntry entry, Alert alert, Instant now) {
+    public void alert(JobEntry entry, Alert alert, Instant now) {
         boolean closing = alert.told() > 0;
         Moment moment = closing ? Moment.RESOLVED : Moment.ALERT;
         long number = Nanos.of(alert.opened());

@@ -4,6 +4,8 @@ import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.WorkFault;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
@@ -22,7 +24,7 @@ import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.job.JobService;
-import io.dkron.server.service.model.CatalogJob;
+import io.dkron.server.service.job.RecordService;
 import io.dkron.server.service.model.JobQuery;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -47,6 +49,9 @@ public class AlertsResource {
     private JobService jobs;
 
     @Inject
+    private RecordService records;
+
+    @Inject
     private Settings settings;
 
     /** Unacknowledged alerts come first, then the other open ones, then the closed ones. */
@@ -69,7 +74,7 @@ public class AlertsResource {
         JobQuery wanted = JobQuery.searching(call.query().value("search").orElse(""));
         List<AlertQuery.Row> all = query.select(
                 jobs.list(JobVisibility.of(call, jobs).within(wanted)).jobs().stream()
-                        .map(CatalogJob::job),
+                        .map(each -> WorkFault.withAlert(each.job(), records.all(StoredKinds.QUARANTINE))),
                 Instant.now());
         Response.ResponseBuilder response = Rendered.sent(call, json -> {
             json.startArray();
