@@ -15,6 +15,7 @@ import io.dkron.core.engine.ChainRunRepository;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.NodeFilter;
 import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.store.Layout;
 import io.dkron.server.access.AccessService;
 import io.dkron.server.audit.LoginAudit;
@@ -493,7 +494,13 @@ public final class Server {
     }
 
     private boolean canRecord() {
-        return leading.leads() && alive() && readiness.storeUp() == 1 && readiness.held() == 0;
+        return leading.leads()
+                && alive()
+                && readiness.storeUp() == 1
+                && readiness.held() == 0
+                // A rehearsal with the settings of production must not hide an outage there.
+                && !Suspension.holdsNotifications(
+                        records.all(StoredKinds.SUSPENSIONS).values());
     }
 
     private void watchStalls() {

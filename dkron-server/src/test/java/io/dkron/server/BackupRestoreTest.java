@@ -64,8 +64,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BackupRestoreTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Origin ORIGIN = new Origin("root", "password", "", "");
-    private static final RestoreOptions PLAIN = new RestoreOptions(false, false, false, ORIGIN);
-    private static final RestoreOptions REPLACE = new RestoreOptions(true, false, false, ORIGIN);
+    private static final RestoreOptions PLAIN = new RestoreOptions(false, false, false, false, ORIGIN);
+    private static final RestoreOptions REPLACE = new RestoreOptions(true, false, false, false, ORIGIN);
     private static final Limits SMALLEST = new Limits(32, 256 << 10, 128 << 10);
 
     private final ExecutorService workers = Executors.newCachedThreadPool();
@@ -180,7 +180,7 @@ class BackupRestoreTest {
                 () -> node.server.backupRestores().restore(new ByteArrayInputStream(backup), 10, REPLACE),
                 Reason.TOO_LARGE,
                 "http-max-restore");
-        assertThat(node.restore(backup, new RestoreOptions(true, false, true, ORIGIN))
+        assertThat(node.restore(backup, new RestoreOptions(true, false, true, false, ORIGIN))
                         .records())
                 .containsEntry("job", 1L);
         assertThat(node.server.cluster().term()).isEqualTo(term);
@@ -233,7 +233,7 @@ class BackupRestoreTest {
         Node target = new Node("new");
 
         assertFails(() -> target.restore(backup, PLAIN), Reason.MISSING_KEY, "secrets.key");
-        assertThat(target.restore(backup, new RestoreOptions(false, true, true, ORIGIN))
+        assertThat(target.restore(backup, new RestoreOptions(false, true, true, false, ORIGIN))
                         .lockedSecrets())
                 .containsExactly("db");
         assertThat(target.secrets().all()).isEmpty();

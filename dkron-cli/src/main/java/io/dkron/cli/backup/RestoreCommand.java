@@ -9,6 +9,7 @@ import io.dkron.cli.job.Surroundings;
 import io.dkron.cli.print.Safe;
 import io.dkron.core.backup.BackupException;
 import io.dkron.core.backup.BackupReader;
+import io.dkron.core.feature.Feature;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.AccessDeniedException;
@@ -35,6 +36,11 @@ public final class RestoreCommand extends ApiCommand {
 
     @Option(names = "--dry-run", description = "only check that the backup can be restored")
     private boolean dryRun;
+
+    @Option(
+            names = "--suspended",
+            description = "start no run or task and send no notification until dkron resume --all")
+    private boolean suspended;
 
     @Option(
             names = "--ignore-missing-keys",
@@ -92,7 +98,12 @@ public final class RestoreCommand extends ApiCommand {
     private void restore(ApiClient api, Path backup) throws IOException {
         BackupReader.verify(Files.newInputStream(backup));
         requireAccess(api);
-        String query = "?replace=" + replace + "&dry_run=" + dryRun + "&ignore_missing_keys=" + ignoreMissingKeys;
+        if (suspended
+                && !api.supports(Feature.SUSPENDED_RESTORE)) { // it would ignore the parameter, and start all jobs
+            throw new IllegalStateException("the server does not support --suspended; upgrade it");
+        }
+        String query = "?replace=" + replace + "&dry_run=" + dryRun + "&ignore_missing_keys=" + ignoreMissingKeys
+                + (suspended ? "&suspended=true" : "");
         try {
             print(api.upload(Call.post(ROUTE + query).with("Content-Type", "application/gzip"), backup)
                     .object());
@@ -122,30 +133,11 @@ public final class RestoreCommand extends ApiCommand {
     private void print(Map<String, Object> summary) {
         out().println((dryRun ? "would restore" : "restored") + " the backup of "
                 + when().zoned(Instant.parse(Fields.text(summary, "taken"))));
-        Fields.object(summary, "records")
-                .forEach((kind, count) -> out().println(String.format("%9s  %s", count, Safe.text(kind))));
-        String unfinished = Fields.number(summary, "unfinished");
-        if (!unfinished.equals("0")) {
-            out().println("unfinished executions, stored as failed with an unknown outcome: " + unfinished);
-        }
-        Fields.objects(Fields.list(summary, "dropped")).forEach(this::printDropped);
+        new RestoreFormatter(dryRun, suspended).lines(summary).forEach(line -> out().println(Safe.text(line)));
         List<String> locked = Fields.strings(summary, "locked_secrets");
         if (!locked.isEmpty()) {
             err().println("dkron: warning: a server lacks the key of these secrets; set them again: "
                     + Safe.text(String.join(", ", locked)));
         }
-    }
-
-    private void printDropped(Map<String, Object> work) {
-        String job = Fields.text(work, "job");
-        String count = Fields.number(work, "count");
-        String kind = Fields.text(work, "kind").replace('-', ' ') + (count.equals("1") ? "" : "s");
-        out().println(Safe.text(String.format(
-                "%s from the %s: %s %s of %s",
-                dryRun ? "would drop" : "dropped",
-                Fields.text(work, "source"),
-                count,
-                kind,
-                job.isEmpty() ? "other jobs" : job)));
     }
 }

@@ -1,5 +1,6 @@
 package io.dkron.cli.client;
 
+import io.dkron.core.feature.Feature;
 import io.dkron.core.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -269,5 +270,15 @@ public final class ApiClient {
             }
         });
         return new Answer(status, headers, bytes);
+    }
+
+    /**
+     * Whether this server has the feature. An older one ignores the parameters that belong to it, and lists the features of its
+     * newer peers with an empty description.
+     */
+    public boolean supports(Feature feature) {
+        return find(Call.get("/v1/features")).map(Answer::objects).orElse(List.of()).stream()
+                .anyMatch(each ->
+                        Fields.text(each, "name").equals(feature.text()) && !"".equals(each.get("description")));
     }
 }

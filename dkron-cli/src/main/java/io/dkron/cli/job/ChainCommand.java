@@ -163,7 +163,7 @@ public final class ChainCommand implements Callable<Integer> {
 
         @Override
         protected int run(ApiClient api) {
-            if (from.isPresent() && !RunOptions.isSupported(api, Feature.PIPELINE_PERIODS)) {
+            if (from.isPresent() && !api.supports(Feature.PIPELINE_PERIODS)) {
                 failed("the server does not support --from; upgrade it");
                 return FAILED;
             }

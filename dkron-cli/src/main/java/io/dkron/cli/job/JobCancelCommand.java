@@ -46,7 +46,7 @@ final class JobCancelCommand extends ApiCommand {
         if (queued && execution.isPresent()) {
             throw wrong("--queued: cannot be combined with an execution");
         }
-        if ((queued || settle) && !RunOptions.isSupported(api, Feature.RUN_LIFECYCLE)) {
+        if ((queued || settle) && !api.supports(Feature.RUN_LIFECYCLE)) {
             failed("the server does not support --queued and --settle; upgrade it");
             return FAILED;
         }

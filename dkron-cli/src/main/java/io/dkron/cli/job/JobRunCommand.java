@@ -72,11 +72,11 @@ final class JobRunCommand extends ApiCommand {
             throw wrong("--chain: cannot be combined with --alone or --no-wait");
         }
         Feature needed = chain || options.alone() ? Feature.PIPELINES : Feature.PARAMETERS;
-        if ((chain || !body.isEmpty()) && !RunOptions.isSupported(api, needed)) {
+        if ((chain || !body.isEmpty()) && !api.supports(needed)) {
             failed("the server does not support " + needed.description() + "; upgrade it");
             return FAILED;
         }
-        if (inTurn && !RunOptions.isSupported(api, Feature.QUEUES)) {
+        if (inTurn && !api.supports(Feature.QUEUES)) {
             failed("the server does not support " + Feature.QUEUES.description() + "; upgrade it");
             return FAILED;
         }

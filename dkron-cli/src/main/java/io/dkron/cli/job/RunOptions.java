@@ -1,10 +1,5 @@
 package io.dkron.cli.job;
 
-import io.dkron.cli.client.Answer;
-import io.dkron.cli.client.ApiClient;
-import io.dkron.cli.client.Call;
-import io.dkron.cli.client.Fields;
-import io.dkron.core.feature.Feature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,11 +54,5 @@ final class RunOptions {
             body.put("alone", true);
         }
         return body;
-    }
-
-    /** An older server would ignore the body, and run the job all the same. */
-    static boolean isSupported(ApiClient api, Feature feature) {
-        return api.find(Call.get("/v1/features")).map(Answer::objects).orElse(List.of()).stream()
-                .anyMatch(each -> Fields.text(each, "name").equals(feature.text()));
     }
 }

@@ -97,4 +97,28 @@ class BackupCommandsTest extends CommandTest {
                         verb + " from the backup: 3 queued runs of deploy",
                         verb + " from the cluster: 1 backfill of other jobs");
     }
+
+    private Result restoreSuspended(String description) throws IOException {
+        server.refuseNext(400, "invalid-backup", "The file is empty.");
+        server.answerNext(
+                200, "application/json", "[{\"name\":\"suspended-restore\",\"description\":\"" + description + "\"}]");
+        server.answerNext(200, "application/json", """
+                {"taken":"2026-01-02T03:04:05Z","records":{"change":4,"task":3,"task-index-entry":3},"unfinished":0,
+                 "held_tasks":[{"job":"remind","count":2}]}""");
+        return dkron("restore", Files.write(folder.resolve("b"), backup).toString(), "--suspended");
+    }
+
+    @Test
+    void aSuspendedRestoreNamesHeldTasksAndNoInternalKinds() throws IOException {
+        assertThat(restoreSuspended("known").ends(0).out())
+                .contains("3  tasks", "4  audit records", "held: 2 tasks of remind", "dkron resume --all")
+                .doesNotContain("index");
+        assertThat(server.asked()).last().asString().contains("suspended=true");
+    }
+
+    @Test
+    void aSuspendedRestoreIsNotSentToAServerThatWouldIgnoreTheFlag() throws IOException {
+        assertThat(restoreSuspended("").ends(1).err()).contains("does not support --suspended");
+        assertThat(server.asked()).last().isEqualTo("GET /v1/features");
+    }
 }

@@ -34,6 +34,11 @@ public record Origin(String caller, String login, String address, String client)
         return new Origin(caller.name(), "", "", "");
     }
 
+    /** The caller, or the address while access is not controlled. */
+    public String author() {
+        return caller.equals(ANONYMOUS) ? address : caller;
+    }
+
     /** Clients choose this text freely. */
     private static String line(String text) {
         String clean = INVISIBLE.matcher(text).replaceAll(" ").strip();

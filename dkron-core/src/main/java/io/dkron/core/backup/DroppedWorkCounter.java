@@ -12,6 +12,8 @@ import io.dkron.core.kind.StoredKind;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.store.Keys;
 import io.dkron.core.store.Store;
+import io.dkron.core.task.TaskState;
+import io.dkron.core.task.TaskTotals;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,14 +22,16 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** Counts the {@link DroppedWork} of a backup, and of the store that it replaces. Not thread-safe. */
+/** Counts the {@link DroppedWork} of a backup, and of the store that it replaces, and the held tasks. Not thread-safe. */
 final class DroppedWorkCounter {
     /** For each source and kind, so that the summary fits into one message. */
     private static final int MAX_JOBS = 100;
 
     private final SortedMap<String, Long> queued = new TreeMap<>();
     private final SortedMap<String, Long> chainRuns = new TreeMap<>();
+    private final SortedMap<String, Long> held = new TreeMap<>();
     private final Map<String, JobName> backfills = new HashMap<>();
 
     /** The next leader drops each queued run of the backup, since it may have started (protocol P27). */
@@ -46,6 +50,20 @@ final class DroppedWorkCounter {
         if (!backfill.isOver()) {
             backfills.put(backfill.id(), backfill.job());
         }
+    }
+
+    /** The next leader holds the running tasks too (protocol P43). */
+    void note(TaskTotals tasks) {
+        long unfinished = tasks.count(TaskState.SCHEDULED) + tasks.count(TaskState.RUNNING);
+        if (unfinished > 0) {
+            held.merge(tasks.job().value(), unfinished, Long::sum);
+        }
+    }
+
+    /** See {@link RestoreSummary#heldTasks}. */
+    Map<String, Long> heldTasks() {
+        return rows("backup", StoredKinds.TASKS, held).stream()
+                .collect(Collectors.toMap(DroppedWork::job, DroppedWork::count));
     }
 
     void note(ChainRun open) {

@@ -1,6 +1,9 @@
 package io.dkron.core.backup;
 
 import io.dkron.core.access.Origin;
+import io.dkron.core.feature.Feature;
+import io.dkron.core.feature.FeatureSet;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -9,10 +12,17 @@ import java.util.Objects;
  * @param replace delete the cluster's data; otherwise a cluster with data is refused
  * @param ignoreMissingKeys restore secrets even if a server cannot open them
  * @param dryRun only check
+ * @param suspended start nothing and notify nobody until an operator resumes
  * @param origin who asks, for the audit record
  */
-public record RestoreOptions(boolean replace, boolean ignoreMissingKeys, boolean dryRun, Origin origin) {
+public record RestoreOptions(
+        boolean replace, boolean ignoreMissingKeys, boolean dryRun, boolean suspended, Origin origin) {
     public RestoreOptions {
         Objects.requireNonNull(origin, "origin");
+    }
+
+    /** Those that the restore uses beyond the features of the backup. */
+    public FeatureSet features() {
+        return suspended ? FeatureSet.of(List.of(Feature.SUSPENSIONS, Feature.SUSPENDED_RESTORE)) : FeatureSet.NONE;
     }
 }

@@ -97,6 +97,7 @@ public final class RestorePlan {
         StoredKinds.JOBS.nameOf(layout.keys(), key).ifPresent(jobs::add);
         read(StoredKinds.JOBS, key, value).ifPresent(this::inspect);
         read(StoredKinds.QUEUED_RUNS, key, value).ifPresent(dropped::note);
+        read(StoredKinds.TASK_TOTALS, key, value).ifPresent(dropped::note);
         read(StoredKinds.SECRETS, key, value).ifPresent(secrets::add);
         if (scope.is(StoredKinds.ACCOUNTS, key)) {
             accounts.put(key, value);
@@ -150,6 +151,7 @@ public final class RestorePlan {
                 counts,
                 unfinished.count(),
                 dropped.list(target, layout.keys()),
+                dropped.heldTasks(),
                 lockedSecrets);
     }
 

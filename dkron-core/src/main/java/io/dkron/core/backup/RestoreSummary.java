@@ -14,6 +14,7 @@ import java.util.TreeMap;
  * @param records their number by the name of their kind; {@code other} for kinds of later versions
  * @param unfinished executions that were unfinished in the backup, and are stored as failed
  * @param dropped other work that does not continue
+ * @param heldTasks the number of tasks that wait for a decision, by job; the empty name sums up the jobs that are not listed
  * @param lockedSecrets names of the secrets whose key a server lacks
  */
 public record RestoreSummary(
@@ -22,12 +23,14 @@ public record RestoreSummary(
         Map<String, Long> records,
         long unfinished,
         List<DroppedWork> dropped,
+        Map<String, Long> heldTasks,
         List<String> lockedSecrets) {
     public RestoreSummary {
         Objects.requireNonNull(taken, "taken");
         Objects.requireNonNull(cluster, "cluster");
         records = Collections.unmodifiableSortedMap(new TreeMap<>(records));
         dropped = List.copyOf(dropped);
+        heldTasks = Collections.unmodifiableSortedMap(new TreeMap<>(heldTasks));
         lockedSecrets = List.copyOf(lockedSecrets);
     }
 }

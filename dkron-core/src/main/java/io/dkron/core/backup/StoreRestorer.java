@@ -9,6 +9,7 @@ import io.dkron.core.engine.leader.TakeoverAttempt;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.kind.StoredKind;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.CopyMarker;
@@ -149,7 +150,7 @@ public final class StoreRestorer {
         }
         fenceVersion = found.map(Entry::version).orElse(Batch.ABSENT);
         fence = TakeoverAttempt.succeeding(stored, claim.accept(), nonces, clock.instant())
-                .using(plan.info().features());
+                .using(plan.info().features().plus(options.features()));
     }
 
     private void deleteOldData(BatchPacker packer) {
@@ -190,21 +191,32 @@ public final class StoreRestorer {
 
     private void finish() {
         Instant now = clock.instant();
-        Change audit = new Change(
-                ChronoUnit.MICROS.between(Instant.EPOCH, now),
+        Batch last = new Batch()
+                .delete(keys.copying())
+                .put(StoredKinds.RESTORED.key(keys, StoredKind.SINGLE), StoredKinds.RESTORED.write(now));
+        audit(
+                last,
                 now,
-                options.origin(),
                 new Change.Subject("cluster", "store"),
                 "backup restored",
-                "taken " + plan.info().taken() + " of cluster " + plan.info().cluster(),
-                0,
-                Optional.empty());
-        commit(
-                new Batch()
-                        .delete(keys.copying())
-                        .put(StoredKinds.RESTORED.key(keys, StoredKind.SINGLE), StoredKinds.RESTORED.write(now))
-                        .put(ChangeRecords.key(keys, audit.what(), audit.id()), StoredKinds.HISTORY.write(audit)),
-                fence.next(now));
+                "taken " + plan.info().taken() + " of cluster " + plan.info().cluster());
+        if (options.suspended()) {
+            Suspension all = Suspension.afterRestore(now, options.origin().author());
+            last.put(StoredKinds.SUSPENSIONS.key(keys, all.id()), StoredKinds.SUSPENSIONS.write(all));
+            audit(
+                    last,
+                    now,
+                    new Change.Subject(StoredKinds.SUSPENSIONS.name(), all.id()),
+                    Change.CREATED,
+                    all.summary());
+        }
+        commit(last, fence.next(now));
+    }
+
+    private void audit(Batch batch, Instant now, Change.Subject what, String action, String detail) {
+        long id = ChronoUnit.MICROS.between(Instant.EPOCH, now);
+        Change change = new Change(id, now, options.origin(), what, action, detail, 0, Optional.empty());
+        batch.put(ChangeRecords.key(keys, what, id), StoredKinds.HISTORY.write(change));
     }
 
     private void commitNext(Batch batch) {

@@ -35,7 +35,8 @@ public enum Feature {
             "joins by period, overlap_scope, inherited parameters, and repeating a step or the failures of a backfill"),
     HOOK_OPTIONS("dedupe, accept_skipped and conditions on headers in a webhook"),
     TASKS("tasks"),
-    WORKER_REFILLS("reports of workers that claim their next runs");
+    WORKER_REFILLS("reports of workers that claim their next runs"),
+    SUSPENDED_RESTORE("restoring a backup with all jobs and notifications suspended");
 
     private final String description;
 

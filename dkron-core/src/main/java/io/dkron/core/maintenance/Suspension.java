@@ -28,8 +28,10 @@ import java.util.regex.Pattern;
  *
  * @param jobs a scope as in a {@link Grant}, or {@link #ALL}
  * @param byOperator whether its creator may run all jobs; false in records of versions that did not note it
+ * @param holdsNotifications whether all notifications and the heartbeat wait for its end too
  */
-public record Suspension(String id, String jobs, MaintenanceWindow window, boolean byOperator) {
+public record Suspension(
+        String id, String jobs, MaintenanceWindow window, boolean byOperator, boolean holdsNotifications) {
     public static final String ALL = "*";
 
     private static final String AUTOMATIC = "job:";
@@ -42,11 +44,25 @@ public record Suspension(String id, String jobs, MaintenanceWindow window, boole
     }
 
     public Suspension(String id, String jobs, MaintenanceWindow window) {
-        this(id, jobs, window, false);
+        this(id, jobs, window, false, false);
     }
 
     public Suspension madeBy(Caller creator) {
-        return new Suspension(id, jobs, window, creator.mayAlways(Role.RUN));
+        return new Suspension(id, jobs, window, creator.mayAlways(Role.RUN), holdsNotifications);
+    }
+
+    /** Keeps a restored cluster from acting on the outside world. */
+    public static Suspension afterRestore(Instant now, String by) {
+        return new Suspension(
+                "restore-" + now.toEpochMilli(),
+                ALL,
+                new MaintenanceWindow("restored from a backup; notifications are held too", now, Optional.empty(), by),
+                true,
+                true);
+    }
+
+    public static boolean holdsNotifications(Collection<Suspension> stored) {
+        return stored.stream().anyMatch(each -> each.holdsNotifications);
     }
 
     /** Whether it was made with a wider grant than this caller has, who therefore cannot lift it. */
@@ -147,7 +163,11 @@ public record Suspension(String id, String jobs, MaintenanceWindow window, boole
 
     /** Its fields in the store, between servers and in the API; the caller may add more. */
     public Map<String, Object> fields() {
-        return window.after(new TreeMap<>(Map.of("id", id, "jobs", jobs, "by_operator", byOperator)));
+        Map<String, Object> own = new TreeMap<>(Map.of("id", id, "jobs", jobs, "by_operator", byOperator));
+        if (holdsNotifications) {
+            own.put("holds_notifications", true);
+        }
+        return window.after(own);
     }
 
     /** Ignores unknown fields, and throws if one is missing. */
@@ -156,7 +176,8 @@ public record Suspension(String id, String jobs, MaintenanceWindow window, boole
                 Json.text(fields, "id"),
                 Json.text(fields, "jobs"),
                 MaintenanceWindow.of(fields),
-                Boolean.TRUE.equals(fields.get("by_operator")));
+                Boolean.TRUE.equals(fields.get("by_operator")),
+                Boolean.TRUE.equals(fields.get("holds_notifications")));
     }
 
     public byte[] write() {

@@ -324,7 +324,8 @@ class StoreRestorerTest {
     }
 
     private StoreRestorer restorer(boolean replace) throws IOException {
-        return new StoreRestorer(store, plan(Long.MAX_VALUE), new RestoreOptions(replace, false, false, ADMIN), clock);
+        return new StoreRestorer(
+                store, plan(Long.MAX_VALUE), new RestoreOptions(replace, false, false, false, ADMIN), clock);
     }
 
     private RestorePlan plan(long heap) throws IOException {

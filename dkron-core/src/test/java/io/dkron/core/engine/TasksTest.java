@@ -7,6 +7,7 @@ import io.dkron.core.backup.BackupArchive;
 import io.dkron.core.backup.Backups;
 import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestorePlan;
+import io.dkron.core.backup.RestoreSummary;
 import io.dkron.core.backup.StoreRestorer;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.execution.Execution;
@@ -26,6 +27,7 @@ import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.json.Json;
+import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.task.BulkChange;
@@ -215,7 +217,7 @@ class TasksTest extends TaskFixture {
     @Test
     void p43ARestoreHoldsTheTasksThatWereRunningInTheBackup() throws IOException {
         add("'key':'a','partition':'p','payload':1", "'key':'b','partition':'p'");
-        restoreFromBackup();
+        restoreFromBackup(false);
         bench.orders.clear();
         bench.restart(Reason.DOWN);
         bench.pass(Duration.ofMinutes(1));
@@ -232,7 +234,35 @@ class TasksTest extends TaskFixture {
         assertThat(running()).containsExactly("b");
     }
 
-    private void restoreFromBackup() throws IOException {
+    @Test
+    void p27ASuspendedRestoreStartsAndSendsNothingUntilItIsResumed() throws IOException {
+        add("'key':'a','partition':'p'", "'key':'b','partition':'p'");
+        bench.save(Bench.every("report", 10));
+        bench.now = bench.now.plusSeconds(25);
+        String suspension = Suspension.afterRestore(bench.now, "root").id();
+        assertThat(restoreFromBackup(true).heldTasks()).isEqualTo(Map.of("remind", 2L));
+        bench.orders.clear();
+        bench.effects.clear();
+        bench.settings = bench.settings.telling(NoticeRules.NONE.on(Set.of(Notification.Channel.WEBHOOK)));
+        bench.restart(Reason.DOWN);
+        add("'key':'new'");
+        bench.passInSeconds(20);
+        bench.restart(Reason.DOWN);
+        bench.passInSeconds(20);
+
+        assertThat(bench.orders).isEmpty();
+        assertThat(bench.all(Effect.Notify.class)).isEmpty();
+        assertThat(new QueueBench(bench).missed("report")).containsExactlyInAnyOrder("rollback 2", "suspended 4");
+
+        bench.step(new Event.Resume(bench.now, bench.request(), suspension));
+        assertThat(bench.all(Effect.Notify.class))
+                .anyMatch(sent -> sent.notice().subject().headline().startsWith("Alert: remind"));
+        bench.passInSeconds(5);
+        assertThat(new QueueBench(bench).running()).containsExactlyInAnyOrder("remind", "report");
+        assertThat(totals().held()).isEqualTo(2);
+    }
+
+    private RestoreSummary restoreFromBackup(boolean suspended) throws IOException {
         Map<String, byte[]> records = new TreeMap<>();
         bench.store
                 .list("dkron/", "", 10_000)
@@ -245,8 +275,10 @@ class TasksTest extends TaskFixture {
                 "dkron",
                 bench.store.limits(),
                 Long.MAX_VALUE);
-        RestoreOptions replace = new RestoreOptions(true, false, false, new Origin("root", "password", "", ""));
+        RestoreOptions replace =
+                new RestoreOptions(true, false, false, suspended, new Origin("root", "password", "", ""));
         new StoreRestorer(bench.store, plan, replace, () -> bench.now).run(Claim.of("node1", Reason.DOWN), () -> "n");
+        return plan.summary(bench.store, List.of());
     }
 
     @Test

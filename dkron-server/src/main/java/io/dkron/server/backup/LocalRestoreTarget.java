@@ -91,7 +91,7 @@ public final class LocalRestoreTarget implements RestoreTarget {
         }
         try {
             BackupArchive archive = new BackupArchive(file, parts.jobsHeap() / 2);
-            requireFeatures(archive.info().features());
+            requireFeatures(archive.info().features().plus(options.features()));
             RestorePlan plan =
                     new RestorePlan(archive, parts.keyspace(), parts.store().limits(), parts.jobsHeap());
             new StoreRestorer(parts.store(), plan, options, parts.clock()).check();
@@ -109,7 +109,7 @@ public final class LocalRestoreTarget implements RestoreTarget {
         }
     }
 
-    private void requireFeatures(FeatureSet used) {
+    void requireFeatures(FeatureSet used) {
         if (!FeatureSet.SUPPORTED.containsAll(used)) {
             throw new BackupException(
                     Reason.NEEDS_UPGRADE,

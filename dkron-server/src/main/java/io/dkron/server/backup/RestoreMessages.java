@@ -23,6 +23,7 @@ final class RestoreMessages {
                 .setReplace(options.replace())
                 .setIgnoreMissingKeys(options.ignoreMissingKeys())
                 .setDryRun(options.dryRun())
+                .setSuspended(options.suspended())
                 .setCaller(options.origin().caller())
                 .setLogin(options.origin().login())
                 .setAddress(options.origin().address())
@@ -35,6 +36,7 @@ final class RestoreMessages {
                 start.getReplace(),
                 start.getIgnoreMissingKeys(),
                 start.getDryRun(),
+                start.getSuspended(),
                 new Origin(start.getCaller(), start.getLogin(), start.getAddress(), start.getClient()));
     }
 
@@ -48,6 +50,7 @@ final class RestoreMessages {
                         .addAllDropped(summary.dropped().stream()
                                 .map(RestoreMessages::dropped)
                                 .toList())
+                        .putAllHeldTasks(summary.heldTasks())
                         .addAllLockedSecrets(summary.lockedSecrets()))
                 .build();
     }
@@ -87,6 +90,7 @@ final class RestoreMessages {
                 done.getDroppedList().stream()
                         .map(work -> new DroppedWork(work.getSource(), work.getKind(), work.getJob(), work.getCount()))
                         .toList(),
+                done.getHeldTasksMap(),
                 done.getLockedSecretsList());
     }
 }

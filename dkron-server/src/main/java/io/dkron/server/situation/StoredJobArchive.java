@@ -1,6 +1,5 @@
 package io.dkron.server.situation;
 
-import io.dkron.core.access.Origin;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.engine.StoredKinds;
@@ -128,14 +127,13 @@ final class StoredJobArchive implements JobArchive {
                 .filter(change -> !lifted.contains(change.what()))
                 .flatMap(
                         change -> Suspension.ofSummary(
-                                change.what().name(), change.detail(), change.at(), author(change.origin()))
+                                change.what().name(),
+                                change.detail(),
+                                change.at(),
+                                change.origin().author())
                                 .stream())
                 .filter(each -> each.covers(job.definition())
                         && each.window().until().filter(at::isAfter).isEmpty())
                 .findFirst();
-    }
-
-    private static String author(Origin origin) {
-        return origin.caller().equals(Origin.ANONYMOUS) ? origin.address() : origin.caller();
     }
 }

@@ -2,7 +2,9 @@ package io.dkron.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.access.Origin;
 import io.dkron.core.backup.DroppedWork;
+import io.dkron.core.backup.RestoreOptions;
 import io.dkron.core.backup.RestoreSummary;
 import java.time.Instant;
 import java.util.List;
@@ -13,8 +15,15 @@ class RestoreMessagesTest {
     @Test
     void aFollowerGetsTheWholeSummary() {
         List<DroppedWork> dropped = List.of(new DroppedWork("backup", "queued-run", "a", 3));
-        RestoreSummary summary = new RestoreSummary(Instant.EPOCH, "c", Map.of("job", 1L), 2, dropped, List.of("db"));
+        RestoreSummary summary = new RestoreSummary(
+                Instant.EPOCH, "c", Map.of("job", 1L), 2, dropped, Map.of("remind", 3L), List.of("db"));
 
         assertThat(RestoreMessages.result(RestoreMessages.done(summary))).isEqualTo(summary);
+    }
+
+    @Test
+    void theLeaderLearnsThatARestoreIsSuspended() {
+        RestoreOptions options = new RestoreOptions(false, false, false, true, new Origin("root", "token", "", ""));
+        assertThat(RestoreMessages.options(RestoreMessages.start(options))).isEqualTo(options);
     }
 }

@@ -373,7 +373,7 @@ class SharedClusterTest {
         }
 
         private void restore(byte[] backup) throws IOException {
-            RestoreOptions replace = new RestoreOptions(true, false, false, Origin.of(Caller.SYSTEM));
+            RestoreOptions replace = new RestoreOptions(true, false, false, false, Origin.of(Caller.SYSTEM));
             server.backupRestores().restore(new ByteArrayInputStream(backup), Long.MAX_VALUE, replace);
         }
 

@@ -118,7 +118,12 @@ public final class Firing implements LeaderTask {
     }
 
     private void miss(JobEntry entry, Instant through, Reason reason) {
-        jobs.quarantine().guardRecords(entry.name(), () -> recordMissed(entry, through, reason));
+        jobs.quarantine().guardRecords(entry.name(), () -> {
+            if (context.afterRollback()) { // they may have run, so a backfill of missed runs must not repeat them
+                recordMissed(entry, context.beforeElection(through) ? through : context.electedAt(), Reason.ROLLBACK);
+            }
+            recordMissed(entry, through, reason);
+        });
     }
 
     private void recordMissed(JobEntry entry, Instant through, Reason reason) {

@@ -5,6 +5,7 @@ import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.firing.Firing;
+import io.dkron.core.engine.notice.Outbox;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -34,6 +35,7 @@ public final class MaintenanceHandler implements LeaderTask {
     private final RunAdmission admission;
     private final Firing firing;
     private final ChangeLog changes;
+    private final Outbox outbox;
     private Optional<Instant> nextEnd = Optional.empty();
 
     public MaintenanceHandler(
@@ -42,13 +44,15 @@ public final class MaintenanceHandler implements LeaderTask {
             Writes writes,
             RunAdmission admission,
             Firing firing,
-            ChangeLog changes) {
+            ChangeLog changes,
+            Outbox outbox) {
         this.records = records;
         this.jobs = jobs;
         this.writes = writes;
         this.admission = admission;
         this.firing = firing;
         this.changes = changes;
+        this.outbox = outbox;
     }
 
     /** Ends what was over before this leadership. Call it before anything fires. */
@@ -119,6 +123,7 @@ public final class MaintenanceHandler implements LeaderTask {
         } else {
             records.apply(RecordChange.of(StoredKinds.SUSPENSIONS, suspension.id(), Optional.empty()));
             findNextEnd();
+            outbox.sendHeld();
         }
         covered.forEach(jobs::lookAgain);
         covered.forEach(admission::review);

@@ -216,7 +216,7 @@ final class LeaderParts {
                 runs.results(),
                 removal,
                 takeover.paused());
-        maintenance = new MaintenanceHandler(records, jobs, commits, admission, firing, changes);
+        maintenance = new MaintenanceHandler(records, jobs, commits, admission, firing, changes, outbox);
         RecordRequests recordRequests = new RecordRequests(
                 records,
                 jobs,

@@ -231,7 +231,15 @@ public final class Outbox {
         }
     }
 
+    /** Call after a suspension has ended, which may have held the notifications. */
+    public void sendHeld() {
+        queues.values().forEach(this::next);
+    }
+
     private void next(EndpointQueue queue) {
+        if (jobs.notificationsAreHeld()) {
+            return;
+        }
         for (List<String> keys = queue.take(this::notice); !keys.isEmpty(); keys = queue.take(this::notice)) {
             String first = keys.get(0);
             SortedMap<String, Notice> backlog = new TreeMap<>();

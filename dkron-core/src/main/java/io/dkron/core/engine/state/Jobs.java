@@ -88,6 +88,10 @@ public final class Jobs {
                 .toList();
     }
 
+    public boolean notificationsAreHeld() {
+        return Suspension.holdsNotifications(suspensions.values());
+    }
+
     /** The job of this step; empty if it was deleted since. */
     public Optional<JobEntry> find(ChainStep step) {
         return find(step.job()).filter(entry -> entry.state().uid().equals(step.uid()));

@@ -43,6 +43,7 @@ public class BackupRestoreResource {
                 replace(call),
                 call.query().flag("ignore_missing_keys"),
                 call.query().flag("dry_run"),
+                call.query().flag("suspended"),
                 call.origin());
         Response.ResponseBuilder response =
                 call.ok(json(restores.restore(body, settings.bytes(Setting.HTTP_MAX_RESTORE), options)));
@@ -63,7 +64,13 @@ public class BackupRestoreResource {
             json.name("records").startObject();
             summary.records().forEach((kind, count) -> json.number(kind, count.longValue()));
             json.endObject().number("unfinished", summary.unfinished());
-            json.name("locked_secrets").startArray();
+            json.name("held_tasks").startArray();
+            summary.heldTasks()
+                    .forEach((job, count) -> json.startObject()
+                            .text("job", job)
+                            .number("count", count.longValue())
+                            .endObject());
+            json.endArray().name("locked_secrets").startArray();
             summary.lockedSecrets().forEach(json::text);
             json.endArray().name("dropped").startArray();
             summary.dropped()

@@ -58,6 +58,12 @@ paths:
           in: query
           schema: {type: string}
           description: restore secrets even if a server lacks their key, instead of 409 missing-key
+        - name: suspended
+          in: query
+          schema: {type: string}
+          description: >-
+            suspend all jobs and hold all notifications until that suspension is ended. A server that does not list the
+            feature suspended-restore ignores this
         - $ref: '#/components/parameters/DryRun'
       requestBody:
         required: true
@@ -88,6 +94,14 @@ paths:
                       properties:
                         source: {type: string, description: 'backup, or cluster for the data that are replaced'}
                         kind: {type: string, description: 'queued-run, backfill or open-chain-run'}
+                        job: {type: string, description: empty for the sum of the jobs beyond the first 100}
+                        count: {type: integer, format: int64}
+                  held_tasks:
+                    type: array
+                    description: unfinished tasks, which wait until they are retried or cancelled, by job
+                    items:
+                      type: object
+                      properties:
                         job: {type: string, description: empty for the sum of the jobs beyond the first 100}
                         count: {type: integer, format: int64}
                   locked_secrets: {type: array, description: secrets whose key a server lacks, items: {type: string}}

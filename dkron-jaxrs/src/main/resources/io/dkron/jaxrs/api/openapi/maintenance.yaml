@@ -151,6 +151,9 @@ components:
         automatic: {type: boolean, description: Whether suspend_after caused it.}
         job_count: {type: integer, description: 'The jobs that it covers now, of those that the caller may see.'}
         may_resume: {type: boolean}
+        holds_notifications:
+          type: boolean
+          description: Only in the suspension of a restore. All notifications and the heartbeat wait for its end.
         by_operator:
           type: boolean
           description: Whether it was made with a grant for all jobs, so that lifting it needs one.
