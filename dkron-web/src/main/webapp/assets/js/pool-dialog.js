@@ -14,7 +14,7 @@ import { say } from './words.js';
  * @property {string[]} jobs its scopes
  * @property {number} used
  * @property {number} waiting
- * @property {{job: string}[]} running
+ * @property {{job: string, job_deleted?: boolean}[]} running
  * @property {number} hidden_running
  * @property {string[]} used_by
  */

@@ -52,7 +52,9 @@ function row(columns, words, cells) {
 function holders({ running, hidden_running: hidden }) {
     const jobs = [...new Set(running.map(({ job }) => job))];
     const others = hidden + Math.max(0, jobs.length - MAX_HOLDERS_IN_ROW);
-    return el('span', { class: 'pool-holders' }, jobs.slice(0, MAX_HOLDERS_IN_ROW).map(jobLink),
+    const existing = new Set(running.filter((run) => !run.job_deleted).map(({ job }) => job));
+    return el('span', { class: 'pool-holders' },
+        jobs.slice(0, MAX_HOLDERS_IN_ROW).map((job) => existing.has(job) ? jobLink(job) : bdi(say('pools.holders.deleted', job))),
         others > 0 ? el('span', { class: 'muted' }, say('pools.holders.more', number(others))) : null);
 }
 

@@ -252,7 +252,8 @@ public final class Server {
         placement = new PlacementService(
                 membership::outlook,
                 () -> new NodeFilter(cluster.region(), records.all(StoredKinds.CORDONS)),
-                copy.model());
+                copy.model(),
+                records);
         metrics.add(out -> placement.writeMetrics(out, clocks.engine().instant()));
         ServerGauges.register(metrics, jobs, records, copy.model(), readiness, cluster, leading);
         ServerGauges.registerMaintenance(metrics, records);

@@ -40,6 +40,7 @@ import io.dkron.core.maintenance.Cordon;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeJson;
+import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.report.ClosedDays;
@@ -311,6 +312,14 @@ public final class StoredKinds {
                     .ifDamaged("this quarantine is lifted")
                     .readAtTakeover()
                     .cached());
+
+    /** An older leader ignores these and frees their slots, as it always did. So they need no feature. */
+    public static final StoredKind<OrphanedRun> ORPHANED_RUNS = register(StoredKind.of(
+                    "orphaned-run", "_dkron/orphans/", LEADER_STATE, Codec.of(OrphanedRun::write, OrphanedRun::read))
+            .namedBy(run -> run.name())
+            .ifDamaged("the slots of this run are free")
+            .readAtTakeover()
+            .cached());
 
     public static final StoredKind<Notice> OUTBOX = register(StoredKind.of(
             "notification", "_dkron/outbox/", LEADER_STATE, Codec.of(NoticeJson::write, NoticeJson::read)));

@@ -1,7 +1,6 @@
 package io.dkron.core.engine;
 
 import io.dkron.core.execution.Execution;
-import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
@@ -54,10 +53,8 @@ public record WorkFault(WorkOwner owner, String jobVersion, int failures, String
 
     /** A frozen job keeps slots only for what may still run, since other jobs wait for them. */
     public boolean holdsSlots(Execution run) {
-        boolean started = run.state() != ExecutionState.WAITING
-                && (!WorkerClaim.isForWorker(run) || WorkerClaim.of(run).isPresent());
         return failures < FROZEN
-                || (started
+                || (WorkerClaim.mayHaveStarted(run)
                         && !run.state().settled()
                         && !ended.contains(run.id().toString()));
     }

@@ -1,5 +1,6 @@
 package io.dkron.core.execution;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,9 @@ import java.util.Optional;
 public record WorkerClaim(String worker, String token) {
     /** The journal of an execution that no worker has claimed. Ids of real journals have no colon. */
     public static final String UNCLAIMED = "worker:";
+
+    /** Unlike a node, a worker that was killed never comes back, so nothing may wait for it forever. */
+    public static final Duration DEFAULT_LOST_AFTER = Duration.ofMinutes(10);
 
     private static final String NODE_PREFIX = "app:";
 
@@ -27,6 +31,12 @@ public record WorkerClaim(String worker, String token) {
                 ? Optional.empty()
                 : Optional.of(
                         new WorkerClaim(journal.substring(UNCLAIMED.length(), slash), journal.substring(slash + 1)));
+    }
+
+    /** False while the execution waits, or is for a worker and unclaimed. */
+    public static boolean mayHaveStarted(Execution execution) {
+        return execution.state() != ExecutionState.WAITING
+                && (!isForWorker(execution) || of(execution).isPresent());
     }
 
     /** The node that executions of this application have. */

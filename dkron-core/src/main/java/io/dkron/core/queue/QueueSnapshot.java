@@ -3,6 +3,7 @@ package io.dkron.core.queue;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.WorkerTarget;
@@ -32,6 +33,7 @@ import java.util.stream.Stream;
 public record QueueSnapshot(
         Collection<QueuedRun> runs,
         Collection<Execution> unsettled,
+        Collection<OrphanedRun> orphans,
         Map<String, Pool> pools,
         Function<JobName, Optional<Job>> jobs) {
     /**
@@ -42,8 +44,12 @@ public record QueueSnapshot(
      */
     public record Item(int position, QueuedRun run, Job job, List<String> waitsFor) {}
 
-    /** A run group that holds slots of a pool. */
-    public record Holder(JobName job, long group, int slots) {}
+    /**
+     * A run group that holds slots of a pool.
+     *
+     * @param deleted what is left of its job, if that was deleted
+     */
+    public record Holder(JobName job, long group, int slots, Optional<JobDefinition> deleted) {}
 
     private record Ranked(QueuedRun.Rank rank, QueuedRun run, Job job) {}
 
@@ -55,7 +61,16 @@ public record QueueSnapshot(
                     .ticket()
                     .pools()
                     .forEach((pool, slots) -> byPool.computeIfAbsent(pool, any -> new HashSet<>())
-                            .add(new Holder(each.job(), each.group(), slots)));
+                            .add(new Holder(each.job(), each.group(), slots, Optional.empty())));
+        }
+        Set<List<Object>> groups = new HashSet<>();
+        for (OrphanedRun run : orphans) {
+            Execution each = run.execution();
+            if (groups.add(List.of(each.job(), each.group()))) {
+                run.pools()
+                        .forEach((pool, slots) -> byPool.computeIfAbsent(pool, any -> new HashSet<>())
+                                .add(new Holder(each.job(), each.group(), slots, Optional.of(run.job()))));
+            }
         }
         Map<String, List<Holder>> sorted = new HashMap<>();
         byPool.forEach((pool, all) -> sorted.put(

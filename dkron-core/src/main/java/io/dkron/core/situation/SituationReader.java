@@ -41,6 +41,7 @@ public final class SituationReader {
     private final ScheduleExplainer schedules;
     private final BackfillExplainer backfills;
     private final TaskExplainer tasks;
+    private final OrphanExplainer orphans;
     private final JobArchive archive;
 
     public SituationReader(
@@ -59,13 +60,18 @@ public final class SituationReader {
         backfills = new BackfillExplainer(facts, times);
         next = new NextRunExplainer(facts, times);
         tasks = new TaskExplainer(facts, times, taskSource, waits::fullPool);
+        orphans = new OrphanExplainer(facts, queue.orphans());
     }
 
     public Situation of(Job job) {
         Optional<Instant> nextRun = upcoming(job, 1).stream().findFirst();
         return new Situation(
                 job.name(),
-                reasons(job).stream().map(reason -> withChain(job, reason)).toList(),
+                orphans.addedTo(
+                        reasons(job).stream()
+                                .map(reason -> withChain(job, reason))
+                                .toList(),
+                        job.definition()),
                 times.zone(job),
                 nextRun,
                 next.message(job, nextRun),

@@ -145,11 +145,15 @@ final class WaitExplainer {
     private SituationReason ofPool(String head, Job job, String pool) {
         int slots = pools.containsKey(pool) ? pools.get(pool).slots() : 0;
         int needed = job.definition().get(JobFields.POOLS).get(pool);
-        List<JobName> holding = holders.getOrDefault(pool, List.of()).stream()
+        List<QueueSnapshot.Holder> all = holders.getOrDefault(pool, List.of());
+        List<JobName> holding = all.stream()
+                .filter(holder -> holder.deleted().isEmpty())
                 .map(QueueSnapshot.Holder::job)
                 .distinct()
                 .toList();
-        String busy = holding.isEmpty() ? "is reserved for runs ahead of it" : "is held by " + facts.names(holding);
+        String busy = all.isEmpty()
+                ? "is reserved for runs ahead of it"
+                : "is held by " + (holding.isEmpty() ? "a deleted job" : facts.names(holding));
         String cause =
                 needed > slots ? "has " + MessageText.count(slots, "slot") + ", and the job needs " + needed : busy;
         return new SituationReason(QUEUED, "pool", head + ": pool " + pool + " " + cause + ".")

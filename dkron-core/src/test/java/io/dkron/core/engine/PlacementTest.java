@@ -35,7 +35,7 @@ class PlacementTest {
         assertThat(loads()).containsExactly(1, 2);
 
         bench.delete("b", false);
-        assertThat(loads()).containsExactly(1, 1);
+        assertThat(loads()).containsExactly(1, 2);
 
         bench.finishAll(ExecutionState.SUCCESS);
         assertThat(loads()).containsExactly(0, 0);

@@ -84,13 +84,14 @@ class PoolTest {
     }
 
     @Test
-    void deletingAJobFreesItsSlots() {
+    void aDeletedJobFreesItsSlotsWhenItsRunEnds() {
         bench.run("a");
         queue.enqueue("b");
 
         bench.delete("a", false);
-
-        assertThat(queue.running()).contains("b");
+        assertThat(queue.running()).containsExactly("a");
+        queue.finish("a");
+        assertThat(queue.running()).containsExactly("b");
     }
 
     @Test

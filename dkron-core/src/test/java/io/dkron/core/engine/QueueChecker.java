@@ -10,6 +10,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
@@ -40,6 +41,7 @@ final class QueueChecker implements Checker {
     private final Map<String, Pool> pools = new HashMap<>();
     private final Map<String, Long> groupByRun = new HashMap<>(); // by job uid and cause
     private final Map<String, JobName> requested = new HashMap<>(); // by id in the queue
+    private final Map<String, OrphanedRun> orphans = new HashMap<>();
     private final Set<String> forced = new HashSet<>();
     private final Map<JobName, Long> balance = new HashMap<>();
 
@@ -71,6 +73,8 @@ final class QueueChecker implements Checker {
     @Override
     public void applied(ObservedCommit commit) {
         balance.clear();
+        orphans.putAll(commit.written(StoredKinds.ORPHANED_RUNS));
+        commit.deleted(StoredKinds.ORPHANED_RUNS).forEach(orphans::remove);
         Map<String, Pool> poolsBefore = Map.copyOf(pools);
         Map<String, Execution> starts = starts(commit);
         Map<String, QueuedRun> left = new HashMap<>();
@@ -167,7 +171,8 @@ final class QueueChecker implements Checker {
                 .filter(job -> !job.get(JobFields.POOLS).equals(taken))
                 .ifPresent(job -> history.violation("P28 bypassed its pools: " + first));
         for (String pool : taken.keySet()) {
-            long used = unsettled(commit)
+            long used = Stream.concat(
+                            unsettled(commit), orphans.values().stream().map(OrphanedRun::execution))
                     .filter(each -> !isForced(each)
                             || starts.stream()
                                     .noneMatch(start -> start.key()
@@ -261,6 +266,7 @@ final class QueueChecker implements Checker {
 
     @Override
     public void finish() {
+        orphans.values().forEach(run -> history.violation("P44 never released: " + run.execution()));
         waiting().forEach(run -> history.violation("P28 the queue does not drain: " + run));
     }
 }

@@ -3,6 +3,7 @@ package io.dkron.jaxrs.access;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Profile;
 import io.dkron.jaxrs.message.Call;
@@ -33,7 +34,12 @@ public final class JobVisibility {
     }
 
     public boolean has(Job job) {
-        return all || caller.may(Role.READ, job.definition());
+        return allows(job.definition());
+    }
+
+    /** Also for a job that was deleted. */
+    public boolean allows(JobDefinition job) {
+        return all || caller.may(Role.READ, job);
     }
 
     /** Whether the job exists, and may be seen. */

@@ -1,10 +1,11 @@
 package io.dkron.core.engine.admission;
 
-import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.execution.Execution;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.Pool;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -38,16 +39,14 @@ final class PoolUsage {
         return byJob.containsKey(job);
     }
 
-    /** Counts the slots of these groups in place of those that the job had, and returns the pools that it had. */
-    Set<String> recount(JobName job, Collection<RunGroup> groups) {
+    /** Counts the slots of these executions' groups in place of those that the job had, and returns the pools that it had. */
+    Set<String> recount(JobName job, Collection<Execution> holding) {
         Map<String, Long> now = new HashMap<>();
-        for (RunGroup group : groups) {
-            group.executions().stream()
-                    .findFirst()
-                    .ifPresent(any -> any.input()
-                            .ticket()
-                            .pools()
-                            .forEach((pool, slots) -> now.merge(pool, (long) slots, Long::sum)));
+        Set<Long> groups = new HashSet<>();
+        for (Execution each : holding) {
+            if (groups.add(each.group())) {
+                each.input().ticket().pools().forEach((pool, slots) -> now.merge(pool, (long) slots, Long::sum));
+            }
         }
         Map<String, Long> before =
                 Objects.requireNonNullElse(now.isEmpty() ? byJob.remove(job) : byJob.put(job, now), Map.of());

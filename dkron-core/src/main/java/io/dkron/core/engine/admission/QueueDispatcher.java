@@ -22,6 +22,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Overlap;
 import io.dkron.core.queue.DropReason;
+import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
@@ -96,11 +97,13 @@ public final class QueueDispatcher implements LeaderTask {
         locks = new ChainLocks(jobs, this::jobChanged);
         scheduler = new SlotScheduler(usage, runs.placement());
         runs.placement().onRoom(scheduler::nodeFreed);
+        runs.orphans().onRelease(this::jobChanged);
     }
 
     /** Takes over the slots in use and the queue. Call it once jobs and executions are in memory, before any decision. */
     public void load(Collection<QueuedRun> stored, Instant now) {
         jobs.all().stream().filter(entry -> !entry.groups().isEmpty()).forEach(entry -> recount(entry.name()));
+        runs.orphans().all().stream().map(run -> run.job().name()).distinct().forEach(this::recount);
         orphans.addAll(queue.load(stored, jobs, now));
         queue.jobs().stream()
                 .map(JobQueue::entry)
@@ -202,10 +205,12 @@ public final class QueueDispatcher implements LeaderTask {
     }
 
     private void recount(JobName job) {
-        Collection<RunGroup> groups = jobs.find(job).map(entry -> entry.groups().values()).orElse(List.of()).stream()
-                .filter(group -> group.executions().stream().anyMatch(jobs.quarantine()::holdsSlots))
-                .toList();
-        usage.recount(job, groups).forEach(scheduler::freed);
+        Stream<Execution> own = jobs.find(job).map(entry -> entry.groups().values()).orElse(List.of()).stream()
+                .flatMap(group -> group.executions().stream()
+                        .filter(jobs.quarantine()::holdsSlots)
+                        .limit(1));
+        Stream<Execution> orphaned = runs.orphans().of(job).stream().map(OrphanedRun::execution);
+        usage.recount(job, Stream.concat(own, orphaned).toList()).forEach(scheduler::freed);
     }
 
     /** Has the job's queued runs judged again, if it has any. */

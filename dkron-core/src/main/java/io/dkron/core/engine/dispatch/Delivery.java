@@ -29,7 +29,7 @@ import java.util.function.Predicate;
  */
 public final class Delivery {
     private static final Duration AGAIN = Duration.ofSeconds(1);
-    private static final Duration CLOCKS = Duration.ofSeconds(5); // an agent's clock may be behind by as much
+    public static final Duration CLOCKS = Duration.ofSeconds(5); // an agent's clock may be behind by as much
 
     private final LeaderContext context;
     private final Jobs jobs;

@@ -64,7 +64,7 @@ public final class OpenOrders {
     }
 
     /** The run has ended, or its result is no longer needed. */
-    void forget(Execution execution) {
+    public void forget(Execution execution) {
         orders.remove(execution.key());
         cancellations.forget(execution.key());
         runs.remove(execution);
@@ -101,7 +101,7 @@ public final class OpenOrders {
     }
 
     /** Asks the agent for all runs that it knows, unless it owes an answer already. */
-    void ask(String node) {
+    public void ask(String node) {
         if (asked.add(node)) {
             writes.afterCommit(new Effect.AskAgent(fence, node, questions));
         }

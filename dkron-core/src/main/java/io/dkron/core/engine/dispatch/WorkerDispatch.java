@@ -16,4 +16,9 @@ public interface WorkerDispatch extends WorkerCapacity {
 
     /** The execution has ended, or its job is gone. */
     void forget(Execution execution);
+
+    /** A claimed execution of a deleted job takes a slot of its worker. */
+    void addOrphan(Execution execution);
+
+    void removeOrphan(Execution execution);
 }

@@ -7,12 +7,11 @@ import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.admission.PendingRuns;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
-import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.notice.Outbox;
 import io.dkron.core.engine.run.Retention;
-import io.dkron.core.engine.run.RunLifecycle;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
+import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.ManagedRecords;
@@ -46,10 +45,9 @@ public final class Removal implements RunListener {
     private final ManagedRecords records;
     private final Writes writes;
     private final SizeLimits sizes;
-    private final Delivery delivery;
+    private final Runs runs;
     private final PendingRuns pending;
     private final RunAdmission admission;
-    private final RunLifecycle lifecycle;
     private final Outbox outbox;
     private final Retention retention;
     private final ChangeLog changes;
@@ -64,10 +62,9 @@ public final class Removal implements RunListener {
             ManagedRecords records,
             Writes writes,
             SizeLimits sizes,
-            Delivery delivery,
+            Runs runs,
             PendingRuns pending,
             RunAdmission admission,
-            RunLifecycle lifecycle,
             Outbox outbox,
             Retention retention,
             ChangeLog changes,
@@ -77,10 +74,9 @@ public final class Removal implements RunListener {
         this.records = records;
         this.writes = writes;
         this.sizes = sizes;
-        this.delivery = delivery;
+        this.runs = runs;
         this.pending = pending;
         this.admission = admission;
-        this.lifecycle = lifecycle;
         this.outbox = outbox;
         this.retention = retention;
         this.changes = changes;
@@ -129,6 +125,7 @@ public final class Removal implements RunListener {
         int[] left = {family.size()};
         for (JobEntry entry : family) {
             writes.part(() -> rest);
+            abandonRuns(entry, rest, now);
             endSuspensions(entry, rest, origin, now);
             recorder.changes(Optional.of(entry.job()), Optional.empty());
             remove(entry, () -> {
@@ -136,6 +133,17 @@ public final class Removal implements RunListener {
                     gone.run();
                 }
             });
+        }
+    }
+
+    private void abandonRuns(JobEntry entry, RemainingWork rest, Instant now) {
+        for (Execution execution : entry.unsettled()) {
+            if (runs.abandon(entry, execution, now)) {
+                writes.guard(entry.name());
+                writes.part(() -> rest);
+            } else if (execution.state() == ExecutionState.WAITING) {
+                writes.info("retry dropped, the job was deleted job=" + entry.name() + " execution=" + execution.id());
+            }
         }
     }
 
@@ -164,14 +172,8 @@ public final class Removal implements RunListener {
     /** Removes the job in the present step; {@code gone} is called when its executions are removed too. */
     void remove(JobEntry entry, Runnable gone) {
 
-        for (Execution execution : entry.unsettled()) {
-            delivery.forget(execution);
-            if (execution.state() == ExecutionState.WAITING) {
-                writes.info("retry dropped, the job was deleted job=" + entry.name() + " execution=" + execution.id());
-            }
-        }
         pending.remove(entry.name());
-        lifecycle.jobDeleted(entry);
+        runs.lifecycle().jobDeleted(entry);
         jobs.remove(entry);
         writes.delete(entry.name());
         if (entry.kept().known() && entry.stored().size() <= sizes.deletes() && !purges.containsKey(entry.name())) {

@@ -71,6 +71,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.Job;
+import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Stored;
 import java.util.List;
@@ -197,10 +198,9 @@ final class LeaderParts {
                 records,
                 commits,
                 sizes,
-                runs.delivery(),
+                runs,
                 pending,
                 admission,
-                lifecycle,
                 outbox,
                 retention,
                 changes,
@@ -224,7 +224,7 @@ final class LeaderParts {
                 changes,
                 List.of(
                         new SecretHooks(members),
-                        new PoolHooks(jobs, queue),
+                        new PoolHooks(jobs, queue, runs.orphans()),
                         new CordonHooks(maintenance),
                         new CalendarHooks(commits, jobs, firing)));
         requests = requests(
@@ -335,6 +335,11 @@ final class LeaderParts {
         takeover.broken().forEach(commits::known); // a job saved under this name replaces the record
         for (Execution execution : takeover.executions()) {
             jobs.find(execution.job()).ifPresent(entry -> entry.add(execution));
+        }
+        for (OrphanedRun run : takeover.records(StoredKinds.ORPHANED_RUNS).values()) {
+            if (!jobs.owns(run.execution())) {
+                runs.orphans().load(run, context.electedAt());
+            }
         }
         queue.load(takeover.records(StoredKinds.QUEUED_RUNS).values(), context.electedAt());
     }

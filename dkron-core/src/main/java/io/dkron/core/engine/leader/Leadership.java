@@ -123,8 +123,10 @@ final class Leadership {
             parts.runs.delivery().dispatched(dispatched);
         } else if (event instanceof Event.AgentListed listed) {
             parts.runs.reconciliation().listed(listed);
+            parts.runs.orphans().listed(listed);
         } else if (event instanceof Event.AgentUnreachable away) {
             parts.runs.lostNodes().unreachable(away.node(), event.now());
+            parts.runs.orphans().doubt(away.node());
         } else if (event instanceof Event.Processed processed) {
             parts.runs.reports().processed(processed);
         } else if (event instanceof Event.Notified notified) {
@@ -139,6 +141,7 @@ final class Leadership {
             parts.retention.failed(failed);
         } else if (event instanceof Event.MemberRemoved removed) {
             parts.runs.lostNodes().removed(removed.node(), event.now());
+            parts.runs.orphans().nodeRemoved(removed.node());
         } else if (event instanceof Event.AgentAhead ahead) {
             agentAhead(ahead);
         } else if (event instanceof Event.Forget forget) {

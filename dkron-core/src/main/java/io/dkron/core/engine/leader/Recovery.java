@@ -1,6 +1,7 @@
 package io.dkron.core.engine.leader;
 
 import io.dkron.core.engine.RemainingWork;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.commit.CommitQueue;
@@ -19,6 +20,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.JobState;
+import io.dkron.core.queue.OrphanedRun;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -78,6 +80,14 @@ final class Recovery {
             commits.prove(); // commits even if nothing is left to do, which deletes the record of the remaining work
             finish(takeover.remaining(), now);
             commits.endStep();
+        }
+        for (OrphanedRun run : takeover.records(StoredKinds.ORPHANED_RUNS).values()) {
+            if (runs.orphans()
+                    .find(run.job().name(), run.execution().id())
+                    .isEmpty()) { // its job's deletion did not complete
+                commits.delete(StoredKinds.ORPHANED_RUNS, run.name());
+                commits.endStep();
+            }
         }
         ClockStepHandler steps = new ClockStepHandler(clock, jobs, commits);
         for (JobEntry entry : jobs.all().stream()

@@ -28,11 +28,22 @@ public final class RunsByNode {
 
     /** The execution takes its slots, unless it has them. It gives back as many, even if its job changes meanwhile. */
     public void add(Execution execution) {
+        add(execution, weight(execution));
+    }
+
+    /** The slots that the execution has taken, or would take. */
+    public int weight(Execution execution) {
+        Run known = byNode.getOrDefault(execution.node(), Map.of()).get(execution.key());
+        return known != null
+                ? known.weight()
+                : jobs.find(execution.job())
+                        .map(entry -> entry.definition().get(JobFields.WEIGHT))
+                        .orElse(1);
+    }
+
+    public void add(Execution execution, int weight) {
         Map<RunKey, Run> runs = byNode.computeIfAbsent(execution.node(), n -> new LinkedHashMap<>());
         if (!runs.containsKey(execution.key())) {
-            int weight = jobs.find(execution.job())
-                    .map(entry -> entry.definition().get(JobFields.WEIGHT))
-                    .orElse(1);
             runs.put(execution.key(), new Run(execution.job(), execution.id(), execution.key(), weight));
             slots.take(execution.node(), weight);
         }

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.request;
 
+import io.dkron.core.access.Role;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.RequestRecord;
@@ -18,6 +19,8 @@ import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.history.Change;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.Job;
+import io.dkron.core.queue.OrphanedRun;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +40,13 @@ public record CancelRequests(
 
     Outcome cancel(Event.CancelExecutions event) {
         Optional<JobEntry> found = jobs.find(event.job());
+        List<OrphanedRun> orphans = runs.orphans().of(event.job()).stream()
+                .filter(run -> event.id().map(run.execution().id()::equals).orElse(found.isEmpty()))
+                .filter(run -> event.request().caller().may(Role.READ, run.job()))
+                .toList();
+        if (!orphans.isEmpty()) {
+            return cancelOrphans(event, orphans);
+        }
         if (found.isEmpty()) {
             return new Outcome.JobNotFound(event.job());
         }
@@ -92,25 +102,58 @@ public record CancelRequests(
                 settles(event, each)
                         ? canceller.settle(entry, each, caller, event.now())
                         : canceller.cancel(entry, each, caller, event.now()))));
+        perform(event, wanted, queued.size(), steps);
+        return done(event, entry.job(), cancelled, queued.size());
+    }
+
+    /** The runs of a deleted job are judged by its last name and metadata. */
+    private Outcome cancelOrphans(Event.CancelExecutions event, List<OrphanedRun> orphans) {
+        if (!orphans.stream().allMatch(run -> event.request().caller().may(Role.RUN, run.job()))) {
+            return new Outcome.Forbidden(Role.RUN, Optional.of(event.job()));
+        }
+        List<Execution> cancelled = new ArrayList<>();
+        perform(
+                event,
+                orphans.stream().map(OrphanedRun::execution).toList(),
+                0,
+                orphans.stream()
+                        .<Runnable>map(run -> () -> cancelled.add(cancelOrphan(event, run)))
+                        .toList());
+        return done(event, orphans.get(0).asJob(), cancelled, 0);
+    }
+
+    private Execution cancelOrphan(Event.CancelExecutions event, OrphanedRun run) {
+        String caller = RunRequests.callerOf(event);
+        if (!settles(event, run.execution())) {
+            return runs.orphans().cancel(run, caller);
+        }
+        runs.orphans().release(run, "it was settled on request");
+        return ExecutionCanceller.asSettled(run.execution(), caller, event.now());
+    }
+
+    private void perform(Event.CancelExecutions event, List<Execution> wanted, int queued, List<Runnable> steps) {
         changes.note(
                 event,
                 new Change.Subject(Change.Subject.RUN, event.job().value()),
                 "cancelled",
-                describe(event, wanted, queued.size()));
+                describe(event, wanted, queued));
         for (int i = 0; i < steps.size(); i++) {
             if (i > 0) {
                 writes.endStep();
             }
             steps.get(i).run();
         }
+    }
+
+    private Outcome done(Event.CancelExecutions event, Job job, List<Execution> cancelled, int dequeued) {
         List<ExecutionId> ids =
-                wanted.stream().map(Execution::id).limit(MAX_TOLD).toList();
+                cancelled.stream().map(Execution::id).limit(MAX_TOLD).toList();
         replies.done(
                 event,
-                Optional.of(entry.job()),
+                Optional.of(job),
                 OptionalLong.empty(),
                 new RequestRecord.Told(Optional.empty(), List.of(), ids));
-        return new Outcome.Cancelling(entry.job(), cancelled, queued.size());
+        return new Outcome.Cancelling(job, cancelled, dequeued);
     }
 
     /** Not if its result has come, and only waits for the job's processors. */

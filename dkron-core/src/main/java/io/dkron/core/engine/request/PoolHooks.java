@@ -5,6 +5,7 @@ import io.dkron.core.access.Role;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.admission.QueueDispatcher;
+import io.dkron.core.engine.run.OrphanTracker;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.JobDefinition;
@@ -21,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Keeps jobs within the size and the scopes of their pools, and lets runs start when a pool grows. */
-public record PoolHooks(Jobs jobs, QueueDispatcher queue) implements RecordHooks<Pool> {
+public record PoolHooks(Jobs jobs, QueueDispatcher queue, OrphanTracker orphans) implements RecordHooks<Pool> {
     @Override
     public StoredKind<Pool> kind() {
         return StoredKinds.POOLS;
@@ -39,7 +40,13 @@ public record PoolHooks(Jobs jobs, QueueDispatcher queue) implements RecordHooks
                     .toList();
             return users.isEmpty() && !holders.isEmpty()
                     ? Optional.of(new Outcome.RecordInUse(kind().name(), change.name(), RecordRequests.names(holders)))
-                    : Optional.empty();
+                    : orphans.all().stream()
+                            .filter(run -> users.isEmpty() && run.pools().containsKey(change.name()))
+                            .findFirst()
+                            .map(run -> new Outcome.RecordInUse(
+                                    kind().name(),
+                                    change.name(),
+                                    "a run of the deleted job " + run.job().name()));
         }
         List<JobEntry> outside = users.stream()
                 .filter(entry -> !change.value().get().serves(entry.definition()))

@@ -26,11 +26,7 @@ public record ExecutionCanceller(Writes writes, Results results, Cancellations c
             results.finish(entry, ended, false, now);
             return ended;
         }
-        Execution asked = execution
-                .with()
-                .cancelAsked(true)
-                .cancelledBy(execution.cancelAsked() ? execution.cancelledBy() : caller)
-                .build();
+        Execution asked = asCancelled(execution, caller);
         entry.update(asked);
         writes.put(asked);
         writes.put(entry.job()); // so the commit fails if somebody else changed the job
@@ -38,10 +34,24 @@ public record ExecutionCanceller(Writes writes, Results results, Cancellations c
         return asked;
     }
 
+    static Execution asCancelled(Execution execution, String caller) {
+        return execution
+                .with()
+                .cancelAsked(true)
+                .cancelledBy(execution.cancelAsked() ? execution.cancelledBy() : caller)
+                .build();
+    }
+
     /** Ends a lost execution whose process the caller knows to be dead. It is not retried, and no later result counts. */
     public Execution settle(JobEntry entry, Execution lost, String caller, Instant now) {
+        Execution ended = asSettled(lost, caller, now);
+        results.finish(entry, ended, false, now);
+        return ended;
+    }
+
+    public static Execution asSettled(Execution lost, String caller, Instant now) {
         Instant start = lost.startedAt().isAfter(now) ? now : lost.startedAt();
-        Execution ended = lost.ended(
+        return lost.ended(
                         ExecutionState.FAILED,
                         start,
                         now,
@@ -50,7 +60,5 @@ public record ExecutionCanceller(Writes writes, Results results, Cancellations c
                 .with()
                 .cancelledBy(lost.cancelAsked() ? lost.cancelledBy() : caller)
                 .build();
-        results.finish(entry, ended, false, now);
-        return ended;
     }
 }

@@ -50,6 +50,7 @@ public final class Reports {
     private final Delivery delivery;
     private final RunsByNode runs;
     private final Results results;
+    private final OrphanTracker orphans;
     private final Map<RunKey, Processing> processing = new HashMap<>();
 
     /**
@@ -65,7 +66,8 @@ public final class Reports {
             Writes writes,
             Delivery delivery,
             RunsByNode runs,
-            Results results) {
+            Results results,
+            OrphanTracker orphans) {
         this.processFor = processFor;
         this.outputLimit = outputLimit;
         this.sizes = sizes;
@@ -75,6 +77,7 @@ public final class Reports {
         this.delivery = delivery;
         this.runs = runs;
         this.results = results;
+        this.orphans = orphans;
     }
 
     /** As {@link #reported}. A worker gets no acknowledgement: it repeats its report until the execution has ended. */
@@ -90,6 +93,7 @@ public final class Reports {
                 .filter(e -> !e.state().settled()) // a lost one takes the late result
                 .filter(e -> e.key().equals(report.key()) || Unreadable.maybe(e.key(), report.key()));
         if (execution.isEmpty()) {
+            orphans.reported(report);
             acknowledgement(node, report.key()).ifPresent(writes::afterLeadershipConfirmed);
             return;
         }

@@ -24,7 +24,9 @@ import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.maintenance.Cordon;
+import io.dkron.core.queue.OrphanedRun;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
@@ -44,6 +46,8 @@ public final class Runs {
     private final Reports reports;
     private final Reconciliation reconciliation;
     private final LostNodes lostNodes;
+    private final OrphanTracker orphans;
+    private final Jobs jobs;
 
     public Runs(
             LeaderContext context,
@@ -58,6 +62,7 @@ public final class Runs {
             WorkerDispatch workers,
             RunLifecycle lifecycle,
             FeatureSwitch feature) {
+        this.jobs = jobs;
         ExecutionFinisher finisher = this::end; // whoever starts a run may have to end it, and an end may start a retry
         RunNumbers numbers = new RunNumbers();
         NodeSlots slots = new NodeSlots(members);
@@ -65,6 +70,7 @@ public final class Runs {
         placement = new Placement(context, members, runs, slots, cordons, workers);
         cancellations = new Cancellations(context.fence(), writes, workers);
         OpenOrders orders = new OpenOrders(context.fence(), jobs, members, writes, runs, cancellations);
+        orphans = new OrphanTracker(context, members, timers, writes, runs, workers, orders, cancellations);
         SubstitutionHandler substitutes = new SubstitutionHandler(placement, slots, writes, numbers, finisher);
         delivery = new Delivery(
                 context,
@@ -97,7 +103,8 @@ public final class Runs {
                 writes,
                 delivery,
                 runs,
-                results);
+                results,
+                orphans);
         reconciliation = new Reconciliation(
                 context, jobs, members, timers, writes, orders, delivery, reports::processing, finisher);
         lostNodes = new LostNodes(
@@ -140,6 +147,27 @@ public final class Runs {
         runs.add(execution);
     }
 
+    /**
+     * The job of this unsettled execution is about to be deleted. If its process may run, it keeps its slots.
+     *
+     * @return whether that was written in the present step
+     */
+    public boolean abandon(JobEntry entry, Execution execution, Instant now) {
+        int weight = runs.weight(execution);
+        boolean mayRun = WorkerClaim.mayHaveStarted(execution)
+                && jobs.quarantine().holdsSlots(execution)
+                && !reports.processing(execution.key());
+        delivery.forget(execution);
+        if (mayRun) {
+            orphans.adopt(OrphanedRun.of(execution, entry.definition(), weight), now);
+        }
+        return mayRun;
+    }
+
+    public OrphanTracker orphans() {
+        return orphans;
+    }
+
     /** Takes over a waiting execution of an earlier leader. */
     public void resume(JobEntry entry, Execution waiting) {
         waves.review(entry, waiting);
@@ -151,6 +179,7 @@ public final class Runs {
     /** Call whenever gossip reports a change; {@code nodes} came, went, or have another journal. */
     public void membersChanged(Set<String> nodes, Instant now) {
         lostNodes.changed(nodes, now);
+        nodes.forEach(orphans::doubt);
         deferred.membersChanged();
     }
 

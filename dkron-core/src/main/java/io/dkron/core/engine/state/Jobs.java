@@ -5,6 +5,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -95,6 +96,13 @@ public final class Jobs {
     /** The job of this step; empty if it was deleted since. */
     public Optional<JobEntry> find(ChainStep step) {
         return find(step.job()).filter(entry -> entry.state().uid().equals(step.uid()));
+    }
+
+    /** Whether the job of this execution exists, and not just another one of its name. */
+    public boolean owns(Execution execution) {
+        return find(execution.job())
+                .filter(entry -> entry.state().uid().equals(execution.key().jobUid()))
+                .isPresent();
     }
 
     /** The names of the jobs that this one follows directly; empty if there is no such job. */

@@ -40,6 +40,7 @@ final class Application {
     private final Map<String, Set<Worker>> byDeployment = new LinkedHashMap<>();
     private final Map<String, OpenRun> runs = new LinkedHashMap<>();
     private final Map<String, Set<OpenRun>> byWorker = new HashMap<>(); // a claim outlives its worker's registration
+    private final Map<String, Set<String>> orphanedByWorker = new HashMap<>(); // ids of runs whose jobs are deleted
     private final Map<JobName, Integer> unclaimed = new HashMap<>();
 
     Application(String name) {
@@ -47,7 +48,7 @@ final class Application {
     }
 
     boolean isEmpty() {
-        return workers.isEmpty() && runs.isEmpty();
+        return workers.isEmpty() && runs.isEmpty() && orphanedByWorker.isEmpty();
     }
 
     Collection<Worker> workers() {
@@ -109,7 +110,21 @@ final class Application {
     }
 
     int freeSlots(Worker worker) {
-        return worker.slots - worker.offered - claimedBy(worker.id).size();
+        return worker.slots
+                - worker.offered
+                - claimedBy(worker.id).size()
+                - orphanedByWorker.getOrDefault(worker.id, Set.of()).size();
+    }
+
+    void addOrphan(String worker, String run) {
+        orphanedByWorker.computeIfAbsent(worker, any -> new HashSet<>()).add(run);
+    }
+
+    void removeOrphan(String worker, String run) {
+        orphanedByWorker.computeIfPresent(worker, (any, own) -> {
+            own.remove(run);
+            return own.isEmpty() ? null : own;
+        });
     }
 
     void add(OpenRun run) {

@@ -182,6 +182,22 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
                 }));
     }
 
+    @Override
+    public void addOrphan(Execution execution) {
+        WorkerClaim.of(execution)
+                .ifPresent(
+                        claim -> open(WorkerClaim.app(execution)).addOrphan(claim.worker(), WorkerRunId.of(execution)));
+    }
+
+    @Override
+    public void removeOrphan(Execution execution) {
+        WorkerClaim.of(execution).ifPresent(claim -> {
+            Application app = open(WorkerClaim.app(execution));
+            app.removeOrphan(claim.worker(), WorkerRunId.of(execution));
+            changed.add(app);
+        });
+    }
+
     /** Keeps as much of the end of this output as the memory for all runs allows. */
     void keepOutput(OpenRun run, OutputTail output) {
         outputBytes -= run.output.bytes().length;

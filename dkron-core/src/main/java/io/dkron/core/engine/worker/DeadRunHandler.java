@@ -18,8 +18,6 @@ import java.util.List;
 
 /** Ends the runs that no worker will report: those that nobody claims, and those whose worker is silent (protocol P34). */
 final class DeadRunHandler {
-    /** Unlike a node, a worker that was killed never comes back, so nothing may wait for it forever. */
-    private static final Duration DEFAULT_LOST_AFTER = Duration.ofMinutes(10);
 
     private final LeaderContext context;
     private final ApplicationRegistry applications;
@@ -116,7 +114,9 @@ final class DeadRunHandler {
 
     private static Duration lostAfter(JobEntry entry) {
         String own = entry.definition().lostAfter();
-        return own.isEmpty() ? DEFAULT_LOST_AFTER : GoDuration.parse(own).orElse(DEFAULT_LOST_AFTER);
+        return own.isEmpty()
+                ? WorkerClaim.DEFAULT_LOST_AFTER
+                : GoDuration.parse(own).orElse(WorkerClaim.DEFAULT_LOST_AFTER);
     }
 
     /** The worker has left without reporting these runs. Its process may live on for a while. */

@@ -27,13 +27,20 @@ final class OfferHandler {
     private static final int POLLS_UNTIL_SILENT = 3;
 
     private final ApplicationRegistry applications;
+    private final OrphanedClaims orphans;
     private final Timers timers;
     private final Writes writes;
     private final Duration maxWait;
 
     /** @param lostAfter how long a worker may be silent */
-    OfferHandler(ApplicationRegistry applications, Timers timers, Writes writes, Duration lostAfter) {
+    OfferHandler(
+            ApplicationRegistry applications,
+            OrphanedClaims orphans,
+            Timers timers,
+            Writes writes,
+            Duration lostAfter) {
         this.applications = applications;
+        this.orphans = orphans;
         this.timers = timers;
         this.writes = writes;
         this.maxWait = lostAfter.dividedBy(POLLS_UNTIL_SILENT);
@@ -45,7 +52,7 @@ final class OfferHandler {
         worker.heard = applications.second();
         worker.poll = Optional.of(requestId);
         app.polling.add(worker);
-        List<String> cancel = new ArrayList<>();
+        List<String> cancel = new ArrayList<>(orphans.polled(app.name, worker.id, poll));
         for (OpenRun run : app.claimedBy(worker.id)) {
             boolean named = poll.running().contains(run.id);
             if (named) {

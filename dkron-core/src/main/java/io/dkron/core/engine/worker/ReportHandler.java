@@ -21,11 +21,13 @@ import java.util.Optional;
 final class ReportHandler {
     private final ApplicationRegistry applications;
     private final Reports reports;
+    private final OrphanedClaims orphans;
     private final Writes writes;
 
-    ReportHandler(ApplicationRegistry applications, Reports reports, Writes writes) {
+    ReportHandler(ApplicationRegistry applications, Reports reports, OrphanedClaims orphans, Writes writes) {
         this.applications = applications;
         this.reports = reports;
+        this.orphans = orphans;
         this.writes = writes;
     }
 
@@ -36,6 +38,9 @@ final class ReportHandler {
             own(app, worker, update.id())
                     .ifPresent(
                             execution -> WorkOwner.of(execution.job()).run(() -> apply(app, execution, update, now)));
+            if (update.state().ended()) {
+                orphans.ended(app, worker, update.id());
+            }
             writes.endStep();
             if (update.state().ended() && own(app, worker, update.id()).isEmpty()) {
                 done.add(update.id());

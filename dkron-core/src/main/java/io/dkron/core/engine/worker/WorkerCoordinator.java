@@ -46,6 +46,7 @@ public final class WorkerCoordinator implements LeaderTask {
     private final Writes writes;
     private final JobDeclarer declarer;
     private final DeploymentHandler deployments;
+    private final OrphanedClaims orphans;
     private final OfferHandler offers;
     private final ClaimHandler claims;
     private final ReportHandler reports;
@@ -79,10 +80,11 @@ public final class WorkerCoordinator implements LeaderTask {
         RetirementDelay retirements =
                 new RetirementDelay(applications, jobs, context.settings().lostAfter());
         deployments = new DeploymentHandler(context, writes, changes, declarer, retirements);
+        orphans = new OrphanedClaims(runs.orphans());
         offers = new OfferHandler(
-                applications, timers, writes, context.settings().lostAfter());
+                applications, orphans, timers, writes, context.settings().lostAfter());
         claims = new ClaimHandler(applications, jobs, writes, runs.results(), admission);
-        reports = new ReportHandler(applications, runs.reports(), writes);
+        reports = new ReportHandler(applications, runs.reports(), orphans, writes);
         refills = new RefillHandler(context, applications, claims, refilling);
         deadRuns = new DeadRunHandler(context, applications, jobs, writes, runs.results());
         viewer = new ApplicationViewer(applications, deployments, declarer, jobs);
@@ -238,7 +240,12 @@ public final class WorkerCoordinator implements LeaderTask {
             return false;
         }
         if (!applications.cancelled.isEmpty()) {
-            next(applications.cancelled.poll()).ifPresent(execution -> cancel(execution, now));
+            Execution asked = applications.cancelled.remove();
+            if (orphans.contains(asked)) {
+                wakeWorker(asked);
+            } else {
+                next(asked).ifPresent(execution -> cancel(execution, now));
+            }
 
             return true;
         }
@@ -254,6 +261,15 @@ public final class WorkerCoordinator implements LeaderTask {
             timers.at(now.plusSeconds(1), this::countSecond);
         }
         return false;
+    }
+
+    /** Its next poll gets the cancellation. */
+    private void wakeWorker(Execution claimed) {
+        applications
+                .find(WorkerClaim.app(claimed))
+                .ifPresent(app -> WorkerClaim.of(claimed)
+                        .flatMap(claim -> app.worker(claim.worker()))
+                        .ifPresent(worker -> offers.endPoll(app, worker)));
     }
 
     /** The execution as it is now; empty for none, and if it has ended. */

@@ -8,6 +8,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.json.Json;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.maintenance.Cordon;
+import io.dkron.core.queue.OrphanedRun;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.api.cluster.MembersResource;
 import io.dkron.jaxrs.message.Bodies;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Nodes on which nothing new starts. {@link MembersResource} routes the changes here. */
 @Path("v1/cordons")
@@ -98,7 +100,11 @@ public class CordonsResource {
 
     /** Counts the executions of all jobs, whoever asks: a part of them would make a busy node look idle. */
     private Map<String, Long> running() {
-        return executions.busy().stream().collect(Collectors.groupingBy(Execution::node, Collectors.counting()));
+        Stream<Execution> orphaned = records.all(StoredKinds.ORPHANED_RUNS).values().stream()
+                .filter(run -> !run.isLost())
+                .map(OrphanedRun::execution);
+        return Stream.concat(executions.busy().stream(), orphaned)
+                .collect(Collectors.groupingBy(Execution::node, Collectors.counting()));
     }
 
     private static Map<String, Object> shown(Cordon cordon, Map<String, Long> running) {

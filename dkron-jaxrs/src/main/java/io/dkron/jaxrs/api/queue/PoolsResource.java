@@ -74,8 +74,9 @@ public class PoolsResource {
             JobVisibility visible) {
         Map<String, Object> of(Pool pool) {
             List<Holder> all = holders.getOrDefault(pool.name(), List.of());
-            List<Holder> seen =
-                    all.stream().filter(holder -> visible.has(holder.job())).toList();
+            List<Holder> seen = all.stream()
+                    .filter(holder -> holder.deleted().map(visible::allows).orElseGet(() -> visible.has(holder.job())))
+                    .toList();
             long used = all.stream().mapToLong(Holder::slots).sum();
             Map<String, Object> fields = pool.fields();
             fields.put("used", used);
@@ -92,8 +93,10 @@ public class PoolsResource {
         }
 
         private static Map<String, Object> shown(Holder holder) {
-            return new TreeMap<>(
+            Map<String, Object> fields = new TreeMap<>(
                     Map.of("job", holder.job().value(), "group", holder.group(), "slots", (long) holder.slots()));
+            holder.deleted().ifPresent(any -> fields.put("job_deleted", true));
+            return fields;
         }
     }
 

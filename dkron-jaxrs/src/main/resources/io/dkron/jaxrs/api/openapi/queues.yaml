@@ -138,6 +138,7 @@ components:
               job: {type: string}
               group: {type: integer, format: int64}
               slots: {type: integer}
+              job_deleted: {type: boolean, description: only if the job was deleted while the run went on}
           description: the run groups that hold slots
           readOnly: true
         hidden_running:

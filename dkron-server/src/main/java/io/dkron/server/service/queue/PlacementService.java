@@ -6,13 +6,16 @@ import io.dkron.agent.metrics.MetricSet;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.Exclusion;
 import io.dkron.core.engine.NodeFilter;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.ExecutionWait;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
+import io.dkron.server.service.job.RecordService;
 import io.dkron.server.service.model.ReadModel;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,15 +38,18 @@ public final class PlacementService {
     private final Supplier<List<Member>> members;
     private final Supplier<NodeFilter> filters;
     private final ReadModel model;
+    private final RecordService records;
 
     /**
      * @param members as the engine gets them, ordered by name
      * @param filters the filter that the leader applies now
      */
-    public PlacementService(Supplier<List<Member>> members, Supplier<NodeFilter> filters, ReadModel model) {
+    public PlacementService(
+            Supplier<List<Member>> members, Supplier<NodeFilter> filters, ReadModel model, RecordService records) {
         this.members = members;
         this.filters = filters;
         this.model = model;
+        this.records = records;
     }
 
     /** A verdict for each member. Counts in tags are ignored. */
@@ -64,9 +70,13 @@ public final class PlacementService {
     }
 
     private Map<String, Long> loads() {
-        return model.unendedInAnyOrder()
+        Map<String, Long> loads = model.unendedInAnyOrder()
                 .filter(execution -> execution.state() == ExecutionState.RUNNING)
-                .collect(Collectors.groupingBy(Execution::node, Collectors.summingLong(this::weight)));
+                .collect(Collectors.groupingBy(Execution::node, HashMap::new, Collectors.summingLong(this::weight)));
+        records.all(StoredKinds.ORPHANED_RUNS)
+                .values()
+                .forEach(run -> loads.merge(run.execution().node(), (long) run.weight(), Long::sum));
+        return loads;
     }
 
     private long weight(Execution execution) {

@@ -97,6 +97,7 @@ public final class QueueService {
                                 .map(fault -> fault.holdsSlots(run))
                                 .orElse(true))
                         .toList(),
+                records.all(StoredKinds.ORPHANED_RUNS).values(),
                 records.all(StoredKinds.POOLS),
                 this::job);
     }
