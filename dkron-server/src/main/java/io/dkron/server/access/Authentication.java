@@ -7,21 +7,14 @@ import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
 import io.dkron.server.oidc.OidcLogin;
 import io.dkron.server.oidc.OidcUser;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 
 /** Finds out who sent a request. Answers from memory; only a password that it does not know yet takes long. Safe for many threads. */
 public final class Authentication {
-    private static final int CHECKED_AT_ONCE = 2; // so that guesses do not take all threads and processors
     private static final String COMPANY = "oidc:"; // no account has a colon in its name
     private static final String LOG_IN = "this server requires a login";
 
@@ -30,12 +23,9 @@ public final class Authentication {
     private final Optional<OidcLogin> company;
     private final boolean required;
     private final InstantSource clock;
-    private final GuessDelays delays;
+    private final PasswordChecker passwords;
     private final TokenUses uses = new TokenUses();
-    private final Semaphore checking = new Semaphore(CHECKED_AT_ONCE);
-    private final byte[] salt;
     private final String nobody;
-    private final Map<String, byte[]> checked = new ConcurrentHashMap<>(); // by stored hash, the password that matched
 
     /**
      * @param fixed the admin of this server's settings; it is in no store
@@ -55,8 +45,7 @@ public final class Authentication {
         this.company = company;
         this.required = required || fixed.isPresent() || company.isPresent();
         this.clock = clock;
-        this.delays = new GuessDelays(nanoTime);
-        this.salt = secrets.bytes(32);
+        this.passwords = new PasswordChecker(Secrets::matches, secrets.bytes(32), nanoTime);
         this.nobody = secrets.ofNobody();
     }
 
@@ -167,45 +156,15 @@ public final class Authentication {
         Optional<Account> account = find(id);
         String stored =
                 account.map(Account::secret).orElse(nobody); // an unknown name takes as long as a wrong password
-        byte[] digest = digest(shown.password());
-        boolean right = MessageDigest.isEqual(checked.getOrDefault(stored, new byte[0]), digest);
-        if (!right) {
-            Duration wait = delays.left(address, shown.name());
-            if (!wait.isZero()) {
-                return new Identification.Later(wait);
-            } else if (!checking.tryAcquire()) {
-                return new Identification.Later(Duration.ofSeconds(1));
-            }
-            try {
-                right = Secrets.matches(shown.password(), stored);
-            } finally {
-                checking.release();
-            }
+        PasswordChecker.Result result = passwords.check(shown, stored, address);
+        if (result instanceof PasswordChecker.Later later) {
+            return new Identification.Later(later.pause());
         }
-        Optional<Caller> caller = right && account.isPresent() ? known(id) : Optional.empty();
-        if (caller.isEmpty()) {
-            delays.wrong(address, shown.name());
-            return new Identification.Unknown("name or password is wrong");
-        }
-        delays.right(address, shown.name());
-        remember(stored, digest);
-        return new Identification.Known(caller.get(), id);
-    }
-
-    /** Programs send their password with each request. */
-    private void remember(String stored, byte[] digest) {
-        if (checked.size() > 1_000) {
-            checked.clear(); // of passwords that were changed since
-        }
-        checked.put(stored, digest);
-    }
-
-    private byte[] digest(String password) {
-        byte[] text = password.getBytes(StandardCharsets.UTF_8);
-        byte[] salted = new byte[salt.length + text.length];
-        System.arraycopy(salt, 0, salted, 0, salt.length);
-        System.arraycopy(text, 0, salted, salt.length, text.length);
-        return Secrets.sha256(salted);
+        Optional<Caller> caller =
+                result instanceof PasswordChecker.Right && account.isPresent() ? known(id) : Optional.empty();
+        return caller.isPresent()
+                ? new Identification.Known(caller.get(), id)
+                : new Identification.Unknown("name or password is wrong");
     }
 
     /** The admin that the settings name. */

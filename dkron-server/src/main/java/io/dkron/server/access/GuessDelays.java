@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Slows down who guesses passwords: after some wrong ones each further attempt from the same address for the same name has to
- * wait, twice as long as before, at most half a minute. Others are not held up, and nobody is locked out for good. Safe for
- * many threads.
+ * wait, twice as long as before, at most half a minute. Others are not held up, and nobody is locked out for good. Keys are
+ * those of {@link AttemptKey}. Not thread-safe.
  */
 final class GuessDelays {
     static final Duration LONGEST = Duration.ofSeconds(30);
@@ -27,8 +27,8 @@ final class GuessDelays {
     }
 
     /** How long this address has to wait before it may try this name again; zero where it need not. */
-    synchronized Duration left(String address, String name) {
-        Wrong before = wrong.get(AttemptKey.of(address, name));
+    Duration left(String key) {
+        Wrong before = wrong.get(key);
         if (before == null || before.count() < FREE) {
             return Duration.ZERO;
         }
@@ -39,7 +39,7 @@ final class GuessDelays {
         return left <= 0 ? Duration.ZERO : Duration.ofNanos(left);
     }
 
-    synchronized void wrong(String address, String name) {
+    void wrong(String key) {
         long now = nanoTime.getAsLong();
         if (wrong.size() >= MOST) {
             wrong.values().removeIf(each -> now - each.last() > FORGOTTEN);
@@ -48,10 +48,15 @@ final class GuessDelays {
             long oldest = wrong.values().stream().mapToLong(Wrong::last).min().orElse(now);
             wrong.values().removeIf(each -> each.last() == oldest);
         }
-        wrong.merge(AttemptKey.of(address, name), new Wrong(1, now), (old, one) -> new Wrong(old.count() + 1, now));
+        wrong.merge(key, new Wrong(1, now), (old, one) -> new Wrong(old.count() + 1, now));
     }
 
-    synchronized void right(String address, String name) {
-        wrong.remove(AttemptKey.of(address, name));
+    /** Starts the current wait again, without counting an attempt. */
+    void restart(String key) {
+        wrong.computeIfPresent(key, (same, old) -> new Wrong(old.count(), nanoTime.getAsLong()));
+    }
+
+    void right(String key) {
+        wrong.remove(key);
     }
 }

@@ -112,6 +112,7 @@ class AuthenticationTest {
         }
         assertThat(identify(ANNA)).isEqualTo(new Identification.Later(Duration.ofSeconds(1)));
         assertThat(authentication.identify(ANNA, "192.0.2.2")).isInstanceOf(Identification.Known.class);
+        assertThat(identify(ANNA)).as("now cached").isEqualTo(new Identification.Later(Duration.ofSeconds(1)));
         nanos += Duration.ofSeconds(1).toNanos();
         assertThat(identify(ANNA)).isInstanceOf(Identification.Known.class);
     }
