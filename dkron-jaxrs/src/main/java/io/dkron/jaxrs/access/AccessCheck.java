@@ -88,10 +88,7 @@ public class AccessCheck implements ContainerRequestFilter {
         if (found instanceof Identification.Known known) {
             return known;
         } else if (found instanceof Identification.Later later) {
-            throw ApiProblem.of(
-                    ProblemType.TOO_MANY_ATTEMPTS,
-                    "Too many wrong passwords came from there, or too many are checked at once. Try again in "
-                            + Math.max(1, later.pause().toSeconds() + 1) + " s.");
+            throw tooManyAttempts(later);
         }
         if (found instanceof Identification.Refused refused) {
             throw ApiProblem.of(ProblemType.NO_GRANT, sentence(refused.reason()));
@@ -112,6 +109,13 @@ public class AccessCheck implements ContainerRequestFilter {
                     ? forbidden(caller, needed, " for job " + job)
                     : ApiProblem.jobNotFound(job);
         }
+    }
+
+    static ApiProblem tooManyAttempts(Identification.Later later) {
+        return ApiProblem.of(
+                ProblemType.TOO_MANY_ATTEMPTS,
+                "Too many wrong passwords came from there, or too many are checked at once. Try again in "
+                        + Math.max(1, later.pause().toSeconds() + 1) + " s.");
     }
 
     static ApiProblem forbidden(Caller caller, Role needed, String what) {

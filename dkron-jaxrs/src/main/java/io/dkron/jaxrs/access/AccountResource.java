@@ -175,11 +175,13 @@ public class AccountResource {
         if (access.find(Account.Kind.USER, name).isEmpty()) {
             throw ApiProblem.of(ProblemType.ACCESS_REFUSED, "Only users that are stored have a password to change.");
         }
-        Credentials shown = new Credentials.Password(name, old);
+        Credentials.Password shown = new Credentials.Password(name, old);
         Identification found =
-                access.authentication().identify(shown, call.origin().address());
+                access.authentication().checkPassword(shown, call.origin().address());
         logins.check(call, shown, found);
-        if (!(found instanceof Identification.Known)) {
+        if (found instanceof Identification.Later later) {
+            throw AccessCheck.tooManyAttempts(later);
+        } else if (!(found instanceof Identification.Known)) {
             throw ApiProblem.of(ProblemType.ACCESS_REFUSED, "The old password is wrong.");
         }
         AccessJson.checkPassword(wanted, problems);

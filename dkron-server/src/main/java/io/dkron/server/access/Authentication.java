@@ -82,7 +82,7 @@ public final class Authentication {
         } else if (credentials instanceof Credentials.Password password) {
             return AccessService.looksLikeToken(password.password())
                     ? token(password.password(), false)
-                    : password(password, address);
+                    : checkPassword(password, address);
         }
         return new Identification.Unknown(
                 credentials instanceof Credentials.None ? LOG_IN : "the Authorization header cannot be read");
@@ -151,7 +151,8 @@ public final class Authentication {
         return fixed.filter(admin -> admin.id().equals(id)).or(() -> directory.find(id));
     }
 
-    private Identification password(Credentials.Password shown, String address) {
+    /** Checks a user's password. Unlike {@link #identify}, it accepts no token in its place. */
+    public Identification checkPassword(Credentials.Password shown, String address) {
         Account.Owner id = new Account.Owner(Kind.USER, shown.name());
         Optional<Account> account = find(id);
         String stored =

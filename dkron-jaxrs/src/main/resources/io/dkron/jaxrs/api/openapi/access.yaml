@@ -33,6 +33,7 @@ paths:
     put:
       operationId: changePassword
       summary: Change the caller's password
+      description: A wrong `old` counts as a failed login. While the address has to wait, the response is 429.
       x-role: read
       requestBody:
         required: true
