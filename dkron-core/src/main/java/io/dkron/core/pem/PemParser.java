@@ -1,5 +1,6 @@
 package io.dkron.core.pem;
 
+import io.dkron.core.text.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -26,13 +28,20 @@ import java.util.stream.Stream;
 public final class PemParser {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
+    private static final Pattern KEY_BLOCK =
+            Pattern.compile("(?s)-----BEGIN ([A-Z ]*PRIVATE KEY|EC PARAMETERS)-----.*?-----END \\1-----");
     private static final String PKCS8 = "PRIVATE KEY";
 
     private PemParser() {}
 
     /** The certificates in their order; empty if there are none. */
     public static List<X509Certificate> certificates(byte[] pem) throws CertificateException {
-        return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem)).stream()
+        String text = text(pem);
+        // The JDK also reads DER, but fails at a key, and takes a text that begins with "0" for DER.
+        byte[] input = text.contains("-----BEGIN ")
+                ? ("\n" + KEY_BLOCK.matcher(text).replaceAll("")).getBytes(StandardCharsets.ISO_8859_1)
+                : pem;
+        return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(input)).stream()
                 .map(X509Certificate.class::cast)
                 .toList();
     }
@@ -93,7 +102,18 @@ public final class PemParser {
     }
 
     private static Stream<MatchResult> blocks(byte[] pem) {
-        return BLOCK.matcher(new String(pem, StandardCharsets.ISO_8859_1)).results();
+        return BLOCK.matcher(text(pem)).results();
+    }
+
+    /** Undoes what editors and {@code cat} do to PEM files. The JDK would refuse them. */
+    private static String text(byte[] pem) {
+        String text = SavedText.decode(pem)
+                .match(decoded -> decoded, problems -> new String(pem, StandardCharsets.ISO_8859_1));
+        return text.replace("\uFEFF", "")
+                .replace("----------BEGIN ", "-----\n-----BEGIN ")
+                .lines()
+                .map(String::stripTrailing)
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 
     private static byte[] content(MatchResult block) throws InvalidKeySpecException {

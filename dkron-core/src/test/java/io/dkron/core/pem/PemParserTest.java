@@ -1,14 +1,25 @@
 package io.dkron.core.pem;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dkron.core.store.TestCa;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -50,6 +61,35 @@ class PemParserTest {
                 .isInstanceOf(InvalidKeySpecException.class)
                 .hasMessageContaining("not valid base64");
         assertThatThrownBy(() -> PemParser.pkcs8Key(pem)).isInstanceOf(InvalidKeySpecException.class);
+    }
+
+    @Test
+    void certificatesAreReadAsPeopleSaveThem(@TempDir Path folder) throws Exception {
+        TestCa ca = new TestCa(folder, "first");
+        TestCa.Issued issued = ca.issue("second");
+        String first = Files.readString(ca.certificate());
+        String second = Files.readString(issued.certificate());
+        String key = Files.readString(issued.key());
+        String both = first + second;
+        List<X509Certificate> expected = PemParser.certificates(both.getBytes(US_ASCII));
+        Map<String, byte[]> files = Map.of(
+                "byte-order marks", ("\uFEFF" + first + "\uFEFF" + second).getBytes(UTF_8),
+                "PowerShell", ("\uFEFF" + both.replace("\n", "\r\n")).getBytes(UTF_16LE),
+                "no final line breaks", (first.strip() + second.strip()).getBytes(UTF_8),
+                "trailing blanks", both.replace("\n", " \n").getBytes(UTF_8),
+                "comments", ("0 s:CN=Büro\n" + both + "# end\n").getBytes(ISO_8859_1),
+                "with a key", (first + key + second).getBytes(UTF_8));
+
+        for (Map.Entry<String, byte[]> file : files.entrySet()) {
+            assertThat(PemParser.certificates(file.getValue()))
+                    .as(file.getKey())
+                    .hasSize(2)
+                    .isEqualTo(expected);
+        }
+        assertThat(PemParser.certificates(expected.get(0).getEncoded())).containsExactly(expected.get(0));
+        assertThat(PemParser.pkcs8Key(key.getBytes(UTF_16LE))).isPresent();
+        assertThatThrownBy(() -> PemParser.certificates((first + second.substring(0, 200)).getBytes(UTF_8)))
+                .isInstanceOf(CertificateException.class);
     }
 
     private static String block(String label, String content) {
