@@ -3,13 +3,16 @@ package io.dkron.agent.processor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -17,6 +20,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProcessorsTest {
     @TempDir
@@ -43,6 +48,50 @@ class ProcessorsTest {
                                 new byte[1], Map.of("log_dir", file.resolve("x").toString()))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("17-n1.log");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0600, 600, 2700", "640, 640, 2750", "0666, 666, 2755", "0400, 400, 2700"})
+    void filesGivesItsModeToTheFileAndToNewDirectories(String given, String file, String created) throws IOException {
+        Files.setAttribute(directory, "unix:mode", 02711);
+        Path logs = directory.resolve("a/b");
+        Map<String, String> config = Map.of("log_dir", logs.toString(), "file_mode", given);
+
+        new FilesProcessor().process(Contexts.of(new byte[1], config));
+        new FilesProcessor().process(Contexts.of(new byte[2], config)); // as after a change of leader
+
+        assertThat(logs.resolve("17-n1.log")).hasSize(2);
+        assertThat(mode(logs.resolve("17-n1.log"))).isEqualTo(file);
+        assertThat(List.of(mode(logs), mode(directory.resolve("a")))).containsOnly(created);
+        assertThat(mode(directory)).isEqualTo("2711");
+    }
+
+    @Test
+    void filesKeepsAnUnfinishedFilePrivate() throws IOException {
+        Path unfinished = Files.writeString(directory.resolve("17-n1.log.new"), "left by a crash");
+        List<String> modes = new ArrayList<>();
+        InputStream output = new ByteArrayInputStream(new byte[1]) {
+            @Override
+            public void close() throws IOException {
+                modes.add(mode(unfinished));
+            }
+        };
+
+        new FilesProcessor().process(Contexts.of(output, Map.of("log_dir", directory.toString(), "file_mode", "640")));
+
+        assertThat(modes).containsOnly("600");
+    }
+
+    @Test
+    void filesWritesNothingWithAnInvalidMode() {
+        Map<String, String> config = Map.of("log_dir", directory + "/a", "file_mode", "private");
+        assertThatThrownBy(() -> new FilesProcessor().process(Contexts.of(new byte[1], config)))
+                .hasMessageStartingWith("files: file_mode must be an octal mode");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    private static String mode(Path path) throws IOException {
+        return Integer.toOctalString((int) Files.getAttribute(path, "unix:mode") & 07777);
     }
 
     private static String logged(String output) throws IOException {

@@ -36,7 +36,8 @@ public enum Feature {
     HOOK_OPTIONS("dedupe, accept_skipped and conditions on headers in a webhook"),
     TASKS("tasks"),
     WORKER_REFILLS("reports of workers that claim their next runs"),
-    SUSPENDED_RESTORE("restoring a backup with all jobs and notifications suspended");
+    SUSPENDED_RESTORE("restoring a backup with all jobs and notifications suspended"),
+    FILE_MODES("file_mode in the processor files");
 
     private final String description;
 

@@ -56,9 +56,9 @@ public final class JobRules {
     }
 
     /**
-     * Values that should be true or false, but are neither, which nodes treat as the default, and mail addresses with a
-     * line break, which get no mail. Stored jobs keep them, since they already run like this; in new or
-     * changed jobs they are errors.
+     * Values that should be true or false, but are neither, which nodes treat as the default, mail addresses with a
+     * line break, which get no mail, and invalid file modes. Stored jobs keep them, since older versions accepted them;
+     * in new or changed jobs they are errors.
      */
     static List<Problem> unclear(JobDefinition job) {
         Problems problems = new Problems();
@@ -77,6 +77,9 @@ public final class JobRules {
                 truth(config, "ack", true, path, problems);
             }
         });
+        LogFileMode.of(job)
+                .filter(text -> LogFileMode.parse(text).isEmpty())
+                .ifPresent(text -> problems.add("processors.files." + LogFileMode.KEY, LogFileMode.RULE));
         return problems.list();
     }
 

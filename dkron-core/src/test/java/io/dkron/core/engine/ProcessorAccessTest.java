@@ -24,6 +24,7 @@ class ProcessorAccessTest {
         "files, log_dir, dkron.data",
         "files, log_dir, /var/log/dkron/../../lib/dkron",
         "files, log_dir, ' '",
+        "files, file_mode, 0666",
         "syslog, address, unix:///run/other.sock",
         "syslog, ca_file, dkron.data/ca.pem",
         "fluent, host, logs.example",
