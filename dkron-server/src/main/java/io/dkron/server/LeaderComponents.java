@@ -5,6 +5,7 @@ import io.dkron.agent.gossip.LeaderClaim;
 import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.LifeCycle;
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.cluster.Fence;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Trust;
@@ -146,6 +147,7 @@ final class LeaderComponents {
                 node,
                 parts.agent()::processor,
                 new WholeOutputs(outputs, parts.settings().bytes(Setting.OUTPUT_MAX)),
+                OutboundTls.of(parts.settings()),
                 parts.later(),
                 clock,
                 loop::tell,

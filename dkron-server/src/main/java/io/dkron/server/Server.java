@@ -3,6 +3,7 @@ package io.dkron.server;
 import io.dkron.agent.gossip.Peers;
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.LifeCycle;
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.process.ProcessBridge;
 import io.dkron.agent.process.RepeatedTask;
 import io.dkron.agent.time.ClockService;
@@ -338,7 +339,8 @@ public final class Server {
         every("uses of tokens", AccessService.USES_EACH, access::saveUses, () -> {});
         Optional.of(settings().string(Setting.HEARTBEAT_URL))
                 .filter(url -> !url.isEmpty())
-                .map(url -> new Heartbeat(URI.create(url), this::canRecord, System::nanoTime))
+                .map(url ->
+                        new Heartbeat(URI.create(url), OutboundTls.of(settings()), this::canRecord, System::nanoTime))
                 .ifPresent(beat -> every("heartbeat", Heartbeat.LOOK_EACH, beat, beat::close));
         every("memory", MEMORY_EACH, leading::watchMemory, () -> {});
         parts.cluster()

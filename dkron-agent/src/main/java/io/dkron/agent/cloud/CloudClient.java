@@ -35,6 +35,10 @@ public final class CloudClient {
         this(environment, HttpClient.newBuilder());
     }
 
+    CloudClient(Map<String, String> environment, SSLContext tls) {
+        this(environment, HttpClient.newBuilder().sslContext(tls));
+    }
+
     private CloudClient(Map<String, String> environment, HttpClient.Builder client) {
         this.environment = Map.copyOf(environment);
         proxies = new EnvironmentProxies(environment);
@@ -45,7 +49,7 @@ public final class CloudClient {
     }
 
     CloudClient securedBy(SSLContext tls) {
-        return new CloudClient(environment, HttpClient.newBuilder().sslContext(tls));
+        return new CloudClient(environment, tls);
     }
 
     Optional<String> variable(String name) {

@@ -1,5 +1,6 @@
 package io.dkron.agent.cloud;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.JoinQuery;
 import io.dkron.core.config.Settings;
@@ -12,10 +13,12 @@ import java.util.Optional;
 /** Answers queries for members. It creates nothing before the first one. For one thread at a time. */
 public final class Discovery {
     private final Map<String, String> environment;
+    private final OutboundTls tls;
     private Optional<CloudClient> client = Optional.empty();
 
-    public Discovery(Map<String, String> environment) {
+    public Discovery(Map<String, String> environment, OutboundTls tls) {
         this.environment = Map.copyOf(environment);
+        this.tls = tls;
     }
 
     /**
@@ -37,8 +40,10 @@ public final class Discovery {
         }
     }
 
-    private CloudClient client() {
-        client = client.or(() -> Optional.of(new CloudClient(environment)));
+    private CloudClient client() throws IOException {
+        if (client.isEmpty()) {
+            client = Optional.of(new CloudClient(environment, tls.context()));
+        }
         return client.get();
     }
 

@@ -1,5 +1,6 @@
 package io.dkron.agent.gossip;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.JoinQuery;
 import io.dkron.core.config.Setting;
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param join {@code host:port} or {@code host} each; tried at once, every {@code retryInterval}, and more often
  *     before the second time, while this node is alone
  * @param queries find further addresses to join, at each try
+ * @param tls for the queries
  * @param retryMax tries after which a node that never joined gives up; 0 = no limit
  * @param reconnectTimeout how long a failed member is remembered
  * @param memory file in which the members stand for the next start; empty for a node that need not know them then
@@ -28,6 +30,7 @@ public record GossipConfig(
         int bindPort,
         List<HostPort> join,
         List<JoinQuery> queries,
+        OutboundTls tls,
         Duration retryInterval,
         int retryMax,
         GossipTiming timing,
@@ -57,6 +60,7 @@ public record GossipConfig(
                 bind.port(),
                 settings.joinAddresses(),
                 settings.joinQueries(),
+                OutboundTls.of(settings),
                 settings.duration(Setting.RETRY_INTERVAL),
                 settings.integer(Setting.RETRY_MAX),
                 GossipTiming.of(
@@ -73,6 +77,7 @@ public record GossipConfig(
                 bindPort,
                 join,
                 queries,
+                tls,
                 retryInterval,
                 retryMax,
                 timing,

@@ -38,7 +38,7 @@ final class Joining implements AutoCloseable {
     private final GossipConfig config;
     private final IpAddress self;
     private final Door door;
-    private final Discovery discovery = new Discovery(System.getenv());
+    private final Discovery discovery;
     private final Map<IpAddress, String> failures = new ConcurrentHashMap<>();
     private final Set<IpAddress> own = ConcurrentHashMap.newKeySet();
     private final ScheduledExecutorService thread =
@@ -61,6 +61,7 @@ final class Joining implements AutoCloseable {
         this.config = config;
         this.self = self;
         this.door = door;
+        discovery = new Discovery(System.getenv(), config.tls());
         own.add(self);
         joined = !config.joins();
     }

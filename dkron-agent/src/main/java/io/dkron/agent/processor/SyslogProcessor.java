@@ -1,5 +1,6 @@
 package io.dkron.agent.processor;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.rpc.TlsFiles;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.processor.Processor;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Sends outputs to syslog, a message for each line, at level INFO: to the machine's own, or over the network.
@@ -58,7 +58,7 @@ public final class SyslogProcessor implements Processor {
                         "unix:///dev/log unless set; udp://host:514, tcp://host:514 or tls://host:6514 by network."),
                 new ConfigKey("facility", false, false, "cron unless set; user, daemon, local0 to local7, …"),
                 new ConfigKey("tag", false, false, "[dkron] unless set; printable ASCII without blanks, 48 at most."),
-                new ConfigKey("ca_file", false, false, "PEM file of what tls:// trusts instead of Java's own list."),
+                new ConfigKey("ca_file", false, false, "PEM file of what tls:// trusts instead of the server's CAs."),
                 new ConfigKey("max_lines", false, false, "Most messages for one output; 10000 unless set."));
     }
 
@@ -91,7 +91,11 @@ public final class SyslogProcessor implements Processor {
         String ca = given(config, "ca_file", "");
         NetworkSyslog network = new NetworkSyslog(
                 address,
-                () -> ca.isEmpty() ? (SSLSocketFactory) SSLSocketFactory.getDefault() : TlsFiles.trusting(Path.of(ca)));
+                () -> ca.isEmpty()
+                        ? OutboundTls.trusting(context.caCertificates())
+                                .context()
+                                .getSocketFactory()
+                        : TlsFiles.trusting(Path.of(ca)));
         String head = head(context, FACILITIES.get(facility), tag);
         return lines -> network.send(() -> lines.next().map(text -> head + " " + text));
     }

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import io.dkron.agent.pem.OutboundTls;
+import io.dkron.agent.pem.Pem;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.JoinQuery;
 import io.dkron.core.json.Json;
@@ -27,6 +31,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,7 +87,7 @@ class DiscoveryTest {
         String url = "http://" + host;
         Map<String, String> environment = Map.of(
                 "GCE_METADATA_HOST", host, "AZURE_AUTHORITY_HOST", url, "AZURE_POD_IDENTITY_AUTHORITY_HOST", url);
-        return new Discovery(environment)
+        return new Discovery(environment, OutboundTls.JDK)
                         .find(JoinQuery.parse(
                                 query + (query.matches("provider=(k8s|srv).*") ? "" : " endpoint=" + url)))
                         .stream()
@@ -106,6 +112,30 @@ class DiscoveryTest {
                         "Name=tag%3Arole",
                         "Value.1=a%20b%26c");
         assertThat(found(aws + "tag_key=a tag_value=b addr_type=public_v4")).containsExactly("192.0.2.1:8946");
+    }
+
+    @Test
+    void anEndpointMayHaveAPrivateCa() throws Exception {
+        TestCa ca = new TestCa(folder, "company");
+        TestCa.Issued issued = ca.issue("ec2");
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(new KeyManager[] {Pem.identity(issued.certificate(), issued.key())}, null, null);
+        HttpsServer secure = HttpsServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        secure.setHttpsConfigurator(new HttpsConfigurator(tls));
+        secure.createContext("/", this::answer);
+        secure.start();
+        try {
+            answers.put("POST /", INSTANCES);
+            JoinQuery query = JoinQuery.parse("provider=aws region=eu-west-1 access_key_id=ID secret_access_key=s"
+                    + " tag_key=a tag_value=b endpoint=https://127.0.0.1:"
+                    + secure.getAddress().getPort());
+            assertThat(new Discovery(Map.of(), OutboundTls.trusting(Pem.certificates(ca.certificate()))).find(query))
+                    .hasSize(2);
+            assertThatThrownBy(() -> new Discovery(Map.of(), OutboundTls.JDK).find(query))
+                    .isInstanceOf(IOException.class);
+        } finally {
+            secure.stop(0);
+        }
     }
 
     @Test
@@ -211,7 +241,7 @@ class DiscoveryTest {
 
     static final class Lookup {
         public static void main(String[] query) throws IOException {
-            System.out.println(new Discovery(System.getenv()).find(JoinQuery.parse(query[0])));
+            System.out.println(new Discovery(System.getenv(), OutboundTls.JDK).find(JoinQuery.parse(query[0])));
         }
     }
 

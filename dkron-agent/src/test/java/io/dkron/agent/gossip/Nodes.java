@@ -1,5 +1,6 @@
 package io.dkron.agent.gossip;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.config.HostPort;
@@ -139,6 +140,7 @@ final class Nodes implements AutoCloseable {
                         port,
                         join,
                         List.of(),
+                        OutboundTls.JDK,
                         retry,
                         retryMax,
                         timing,

@@ -1,5 +1,6 @@
 package io.dkron.cli.launch;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.config.HttpCertificate;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
@@ -15,6 +16,7 @@ final class NamedFiles {
             Setting.KEY_FILE,
             Setting.TRUSTED_CA_FILE,
             Setting.MAIL_CA_FILE,
+            Setting.OUTBOUND_CA_FILE,
             Setting.HTTP_CERT_FILE,
             Setting.HTTP_KEY_FILE,
             Setting.HTTP_CLIENT_CA_FILE);
@@ -32,6 +34,11 @@ final class NamedFiles {
         if (mistakes.isEmpty()) {
             HttpCertificate.of(settings).flatMap(HttpsFiles::mistake).ifPresent(mistakes::add);
             HttpsClients.mistake(settings).ifPresent(mistakes::add);
+            try {
+                OutboundTls.of(settings);
+            } catch (IllegalStateException e) {
+                mistakes.add(String.valueOf(e.getMessage()));
+            }
         }
         settings.path(Setting.PLUGINS_DIR)
                 .filter(folder -> !Files.isDirectory(folder))

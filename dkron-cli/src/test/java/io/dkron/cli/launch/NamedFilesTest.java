@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.agent.gossip.Interfaces;
 import io.dkron.core.config.SettingSource;
 import io.dkron.core.config.Settings;
+import io.dkron.core.store.TestCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,5 +45,20 @@ class NamedFilesTest {
     @Test
     void whatNobodyNamesNeedNotBeThere() {
         assertThat(mistakes(Map.of())).isEmpty();
+    }
+
+    @Test
+    void theOutboundCaFileMustHoldCertificates() throws IOException {
+        Path file = folder.resolve("company-ca.pem");
+        Map<String, String> environment = Map.of("DKRON_OUTBOUND_CA_FILE", file.toString());
+        String start = "outbound-ca-file: " + file + ": ";
+
+        assertThat(mistakes(environment)).containsExactly(start + "there is no such file");
+        Files.createFile(file);
+        assertThat(mistakes(environment)).containsExactly(start + "holds no certificate");
+        Files.writeString(file, "<html>Please log in</html>");
+        assertThat(mistakes(environment)).singleElement().asString().startsWith(start + "is not a PEM file");
+        Files.write(file, Files.readAllBytes(new TestCa(folder, "root").certificate()));
+        assertThat(mistakes(environment)).isEmpty();
     }
 }

@@ -374,6 +374,12 @@ public enum Setting {
             "",
             "URL that gets a GET each minute while the leader can record firings",
             Trait.SECRET),
+    OUTBOUND_CA_FILE(
+            "outbound-ca-file",
+            SettingType.PATH,
+            "",
+            "CA certificates trusted besides the JDK's for notifications, heartbeats, processors, audit-syslog"
+                    + " and cloud discovery; PEM"),
 
     // Metric sinks and traces.
     STATSD_ADDR("statsd-addr", SettingType.ADDRESS, "", "address of statsd"),

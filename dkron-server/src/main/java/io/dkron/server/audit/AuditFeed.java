@@ -2,6 +2,7 @@ package io.dkron.server.audit;
 
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.log.RateLimitedLog;
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.process.RepeatedTask;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
@@ -58,7 +59,7 @@ public final class AuditFeed {
         });
         String syslog = settings.string(Setting.AUDIT_SYSLOG);
         if (!syslog.isEmpty()) {
-            ChangeSink sink = new SyslogSink(URI.create(syslog), SelfMember.name(settings));
+            ChangeSink sink = new SyslogSink(URI.create(syslog), OutboundTls.of(settings), SelfMember.name(settings));
             feeds.add(new AuditFeed(syslog, sink, data.resolve("audit-syslog.position"), keys, store, threads));
         }
         return feeds;

@@ -1,5 +1,6 @@
 package io.dkron.server.audit;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.processor.NetworkSyslog;
 import io.dkron.core.history.Change;
 import java.io.IOException;
@@ -8,7 +9,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.SSLSocketFactory;
 
 /** A syslog in the network that gets each change as a message of RFC 5424, at the time of the change. */
 final class SyslogSink implements ChangeSink {
@@ -19,8 +19,8 @@ final class SyslogSink implements ChangeSink {
     private final String node;
 
     /** @param node name of this one */
-    SyslogSink(URI address, String node) {
-        this.syslog = new NetworkSyslog(address, () -> (SSLSocketFactory) SSLSocketFactory.getDefault());
+    SyslogSink(URI address, OutboundTls tls, String node) {
+        this.syslog = new NetworkSyslog(address, () -> tls.context().getSocketFactory());
         this.node = NetworkSyslog.name(node, 255);
     }
 

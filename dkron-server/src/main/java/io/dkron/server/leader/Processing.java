@@ -1,5 +1,6 @@
 package io.dkron.server.leader;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
 import io.dkron.core.execution.Execution;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -53,6 +55,7 @@ public final class Processing {
     private final String node;
     private final Function<String, Optional<Processor>> processors;
     private final WholeOutput outputs;
+    private final OutboundTls tls;
     private final ScheduledExecutorService workers;
     private final InstantSource clock;
     private final Consumer<Function<Instant, Event>> engine;
@@ -68,6 +71,7 @@ public final class Processing {
             String node,
             Function<String, Optional<Processor>> processors,
             WholeOutput outputs,
+            OutboundTls tls,
             ScheduledExecutorService workers,
             InstantSource clock,
             Consumer<Function<Instant, Event>> engine,
@@ -75,6 +79,7 @@ public final class Processing {
         this.node = Objects.requireNonNull(node, "node");
         this.processors = Objects.requireNonNull(processors, "processors");
         this.outputs = Objects.requireNonNull(outputs, "outputs");
+        this.tls = Objects.requireNonNull(tls, "tls");
         this.workers = Objects.requireNonNull(workers, "workers");
         this.clock = Objects.requireNonNull(clock, "clock");
         this.engine = Objects.requireNonNull(engine, "engine");
@@ -230,6 +235,11 @@ public final class Processing {
         @Override
         public InputStream output() throws IOException {
             return outputs.open(execution);
+        }
+
+        @Override
+        public List<X509Certificate> caCertificates() {
+            return tls.certificates();
         }
     }
 }

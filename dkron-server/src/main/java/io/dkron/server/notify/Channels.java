@@ -1,5 +1,6 @@
 package io.dkron.server.notify;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.execution.Notification.Channel;
@@ -80,11 +81,12 @@ public final class Channels {
     }
 
     /** A sender for each configured channel. */
-    static Map<Channel, Sender> senders(Settings settings, Http http, ScheduledExecutorService later, Duration limit) {
+    static Map<Channel, Sender> senders(
+            Settings settings, Http http, OutboundTls tls, ScheduledExecutorService later, Duration limit) {
         Map<Channel, Sender> senders = new EnumMap<>(Channel.class);
         Set<Channel> on = of(settings);
         if (on.contains(Channel.MAIL)) {
-            senders.put(Channel.MAIL, new Mail(mail(settings), later, limit));
+            senders.put(Channel.MAIL, new Mail(mail(settings), tls, later, limit));
         }
         List<NoticeRoute> routed =
                 routes(settings).stream().filter(route -> !route.isMail()).toList();

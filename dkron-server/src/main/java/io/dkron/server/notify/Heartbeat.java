@@ -2,6 +2,7 @@ package io.dkron.server.notify;
 
 import io.dkron.agent.executor.http.EnvironmentProxies;
 import io.dkron.agent.log.VisibleText;
+import io.dkron.agent.pem.OutboundTls;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.URI;
@@ -24,11 +25,11 @@ public final class Heartbeat implements Runnable, AutoCloseable {
     private long next;
 
     /** @param records whether this server leads, its store takes writes, and no firing is held up */
-    public Heartbeat(URI address, BooleanSupplier records, LongSupplier nanoTime) {
+    public Heartbeat(URI address, OutboundTls tls, BooleanSupplier records, LongSupplier nanoTime) {
         this.address = address;
         this.records = records;
         this.nanoTime = nanoTime;
-        http = new Http(new EnvironmentProxies(System.getenv()), Channels.LIMIT);
+        http = new Http(new EnvironmentProxies(System.getenv()), tls, Channels.LIMIT);
         next = nanoTime.getAsLong();
     }
 

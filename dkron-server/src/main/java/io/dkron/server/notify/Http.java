@@ -5,6 +5,7 @@ import io.dkron.agent.executor.http.BlockingHttpClient;
 import io.dkron.agent.executor.http.BlockingHttpClient.Request;
 import io.dkron.agent.executor.http.BlockingHttpClient.Response;
 import io.dkron.agent.executor.http.EnvironmentProxies;
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.job.HeaderLines.Header;
 import io.dkron.core.notification.DeliveryFailure;
 import java.io.IOException;
@@ -27,8 +28,8 @@ final class Http implements AutoCloseable {
     private final EnvironmentProxies proxies;
     private final Duration limit;
 
-    Http(EnvironmentProxies proxies, Duration limit) {
-        this.client = new BlockingHttpClient(proxies);
+    Http(EnvironmentProxies proxies, OutboundTls tls, Duration limit) {
+        this.client = new BlockingHttpClient(proxies, tls);
         this.proxies = proxies;
         this.limit = limit;
     }
@@ -84,7 +85,11 @@ final class Http implements AutoCloseable {
         } else if (fault instanceof ConnectException) {
             return "connection to " + place + " refused";
         } else if (fault instanceof SSLException) {
-            return "TLS with " + place + " failed: " + detail;
+            boolean unknownAuthority = detail.contains("PKIX path building failed");
+            return "TLS with " + place + " failed: "
+                    + (unknownAuthority
+                            ? "the certificate is not trusted; put its authority into outbound-ca-file"
+                            : detail);
         }
         return "connection to " + place + " broke: " + detail;
     }

@@ -1,5 +1,6 @@
 package io.dkron.server.notify;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.notification.DeliveryFailure;
 import io.dkron.core.notification.NoticeText;
 import io.dkron.core.template.Template;
@@ -76,14 +77,16 @@ final class Mail implements Sender {
     }
 
     private final Config config;
+    private final OutboundTls outbound;
     private final ScheduledExecutorService later;
     private final Duration limit;
     private final Reached reached = new Reached();
     private final Redactor redactor;
 
     /** @param later closes connections that take too long */
-    Mail(Config config, ScheduledExecutorService later, Duration limit) {
+    Mail(Config config, OutboundTls outbound, ScheduledExecutorService later, Duration limit) {
         this.config = Objects.requireNonNull(config, "config");
+        this.outbound = Objects.requireNonNull(outbound, "outbound");
         this.later = Objects.requireNonNull(later, "later");
         this.limit = Objects.requireNonNull(limit, "limit");
         redactor = Redactor.ofLogin(config.user(), config.password());
@@ -100,7 +103,7 @@ final class Mail implements Sender {
             throw new NotDeliveredException(
                     "mail-tls is none, but a password goes to another machine only through TLS");
         }
-        SSLSocketFactory tls = config.tls().sockets();
+        SSLSocketFactory tls = config.tls().sockets(outbound);
         CuttableSockets sockets =
                 new CuttableSockets(config.tls().mode() == Mode.IMPLICIT ? tls : SocketFactory.getDefault());
         ScheduledFuture<?> cut = later.schedule(sockets::cut, limit.toMillis(), TimeUnit.MILLISECONDS);

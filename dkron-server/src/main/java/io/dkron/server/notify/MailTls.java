@@ -1,5 +1,6 @@
 package io.dkron.server.notify;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.pem.Pem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ import javax.net.ssl.TrustManager;
 /**
  * How the connection to the mail server is encrypted. The certificate and its name are always checked.
  *
- * @param authorities trusted instead of the JDK's authorities
+ * @param authorities trusted instead of those of {@link OutboundTls}
  */
 record MailTls(Mode mode, Optional<Path> authorities) {
     private static final int SUBMISSIONS_PORT = 465; // RFC 8314
@@ -34,10 +35,10 @@ record MailTls(Mode mode, Optional<Path> authorities) {
     }
 
     /** Reads the file each time, so a renewed certificate needs no restart. */
-    SSLSocketFactory sockets() throws NotDeliveredException {
+    SSLSocketFactory sockets(OutboundTls outbound) throws NotDeliveredException {
         try {
             if (authorities.isEmpty()) {
-                return SSLContext.getDefault().getSocketFactory();
+                return outbound.context().getSocketFactory();
             }
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, new TrustManager[] {Pem.trust(authorities.get())}, null);

@@ -1,6 +1,7 @@
 package io.dkron.server.notify;
 
 import io.dkron.agent.executor.http.EnvironmentProxies;
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.telemetry.Span;
 import io.dkron.agent.telemetry.Traces;
 import io.dkron.core.config.Settings;
@@ -98,8 +99,9 @@ public final class Notifier {
 
     Notifier(Parts parts, Duration limit) {
         this.parts = parts;
-        http = new Http(parts.proxies(), limit);
-        senders = Channels.senders(parts.settings(), http, parts.later(), limit);
+        OutboundTls tls = OutboundTls.of(parts.settings());
+        http = new Http(parts.proxies(), tls, limit);
+        senders = Channels.senders(parts.settings(), http, tls, parts.later(), limit);
         for (Channel channel : Channel.values()) {
             addPool(Endpoint.of(channel, ""));
         }

@@ -3,6 +3,7 @@ package io.dkron.server.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
 import io.dkron.core.execution.Execution;
@@ -54,6 +55,7 @@ class ProcessingTest {
             "n0",
             name -> Optional.ofNullable(installed.get(name)),
             execution -> new ByteArrayInputStream("original".getBytes(StandardCharsets.UTF_8)),
+            OutboundTls.JDK,
             workers,
             InstantSource.system(),
             event -> events.add((Event.Processed) event.apply(Instant.now())),

@@ -3,6 +3,7 @@ package io.dkron.server.notify;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.dkron.agent.pem.OutboundTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -26,6 +27,7 @@ class HeartbeatTest {
         outside.start();
         try (Heartbeat heart = new Heartbeat(
                 URI.create("http://127.0.0.1:" + outside.getAddress().getPort()),
+                OutboundTls.JDK,
                 () -> second.get() / 100 != 1,
                 () -> TimeUnit.SECONDS.toNanos(second.get()))) {
             for (; second.get() < 250; second.addAndGet(2)) {

@@ -587,6 +587,45 @@ class NotifierTest {
     }
 
     @Test
+    void mailTrustsTheOutboundCaUnlessItHasItsOwn(@TempDir Path folder) throws Exception {
+        TestCa ca = new TestCa(folder, "company");
+        String file = ca.certificate().toString();
+        String other = new TestCa(folder, "other").certificate().toString();
+        try (ScriptedMailServer mail = mailServer(ca)) {
+            assertThat(mail(mailing(mail, "127.0.0.1", "outbound-ca-file", file, "mail-ca-file", other)))
+                    .contains("certificate is not trusted");
+            assertThat(mail.secured).isEmpty();
+            assertThat(mail(mailing(mail, "127.0.0.1", "outbound-ca-file", file)))
+                    .isEmpty();
+            assertThat(mail.secured).contains(".");
+        }
+    }
+
+    @Test
+    void aWebhookTrustsTheOutboundCaAndChecksTheName(@TempDir Path folder) throws Exception {
+        TestCa ca = new TestCa(folder, "company");
+        try (Receiver chat = Receiver.secured(ca.issue("chat"));
+                Receiver misnamed = Receiver.secured(ca.issue("wiki", "/CN=wiki", "DNS:wiki.example", 2))) {
+            assertThat(post(chat, new TestCa(folder, "other"))).contains("not trusted", "outbound-ca-file");
+            assertThat(post(misnamed, ca)).startsWith("TLS with").doesNotContain("outbound-ca-file");
+            assertThat(post(chat, ca)).isEmpty();
+            assertThat(chat.got).hasSize(1);
+            assertThat(misnamed.got).isEmpty();
+        }
+    }
+
+    private String post(Receiver to, TestCa trusted) throws InterruptedException {
+        Notifier notifier = notifier(
+                "webhook-endpoint",
+                "https://" + to.address(),
+                "webhook-format",
+                "slack",
+                "outbound-ca-file",
+                trusted.certificate().toString());
+        return tell(notifier, notice(Channel.WEBHOOK, Moment.END, ""));
+    }
+
+    @Test
     void port465MeansImplicitTls() {
         assertThat(MailTls.of("auto", 465, Optional.empty()).mode()).isEqualTo(MailTls.Mode.IMPLICIT);
         assertThat(MailTls.of("auto", 587, Optional.empty()).mode()).isEqualTo(MailTls.Mode.AUTO);

@@ -2,6 +2,7 @@ package io.dkron.agent.executor.http;
 
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallTls;
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.core.job.HeaderLines.Header;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -57,10 +58,12 @@ public final class BlockingHttpClient implements AutoCloseable {
     }
 
     private final EnvironmentProxies proxies;
+    private final OutboundTls tls;
     private Optional<HttpTransport> transport = Optional.empty();
 
-    public BlockingHttpClient(EnvironmentProxies proxies) {
+    public BlockingHttpClient(EnvironmentProxies proxies, OutboundTls tls) {
         this.proxies = proxies;
+        this.tls = tls;
     }
 
     /**
@@ -86,7 +89,7 @@ public final class BlockingHttpClient implements AutoCloseable {
 
     private synchronized HttpTransport transport() {
         if (transport.isEmpty()) {
-            transport = Optional.of(new HttpTransport(proxies));
+            transport = Optional.of(new HttpTransport(proxies, tls));
         }
         return transport.get();
     }

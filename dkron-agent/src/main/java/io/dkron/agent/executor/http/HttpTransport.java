@@ -2,6 +2,7 @@ package io.dkron.agent.executor.http;
 
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallTls;
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.process.DaemonThreads;
 import io.dkron.core.job.HeaderLines.Header;
 import java.net.URI;
@@ -56,12 +57,17 @@ final class HttpTransport implements AutoCloseable {
     };
 
     private final EnvironmentProxies proxies;
-    private final TlsContexts tlsContexts = new TlsContexts();
+    private final TlsContexts tlsContexts;
     private final ThreadPoolExecutor workers = DaemonThreads.pool(DaemonThreads.numbered("dkron-http"), WORKERS);
     private final CloseableHttpAsyncClient client;
 
     HttpTransport(EnvironmentProxies proxies) {
+        this(proxies, OutboundTls.JDK);
+    }
+
+    HttpTransport(EnvironmentProxies proxies, OutboundTls defaultTls) {
         this.proxies = proxies;
+        tlsContexts = new TlsContexts(defaultTls);
         client = HttpAsyncClients.custom()
                 .setConnectionManager(new SingleUseConnection.Manager())
                 .setRoutePlanner((target, context) -> (HttpRoute) context.getAttribute(ROUTE))

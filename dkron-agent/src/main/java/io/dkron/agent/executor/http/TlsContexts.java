@@ -2,7 +2,8 @@ package io.dkron.agent.executor.http;
 
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallTls;
-import java.security.NoSuchAlgorithmException;
+import io.dkron.agent.pem.OutboundTls;
+import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
@@ -12,12 +13,18 @@ final class TlsContexts {
     static final int MAX_SIZE = 8;
 
     private final Map<CallTls, SSLContext> contexts = new LinkedHashMap<>(16, 0.75f, true);
+    private final OutboundTls defaultTls;
+
+    /** @param defaultTls for calls without TLS keys of their own */
+    TlsContexts(OutboundTls defaultTls) {
+        this.defaultTls = defaultTls;
+    }
 
     /** @throws BadConfigException if a file that it names cannot be used */
     synchronized SSLContext of(CallTls tls) throws BadConfigException {
         SSLContext context = contexts.get(tls);
         if (context == null) {
-            context = tls.isDefault() ? systemDefault() : tls.context();
+            context = tls.isDefault() ? defaultContext() : tls.context();
             contexts.put(tls, context);
             if (contexts.size() > MAX_SIZE) {
                 contexts.remove(contexts.keySet().iterator().next());
@@ -26,10 +33,10 @@ final class TlsContexts {
         return context;
     }
 
-    private static SSLContext systemDefault() throws BadConfigException {
+    private SSLContext defaultContext() throws BadConfigException {
         try {
-            return SSLContext.getDefault();
-        } catch (NoSuchAlgorithmException e) {
+            return defaultTls.context();
+        } catch (IOException e) {
             throw new BadConfigException("TLS: " + e.getMessage());
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dkron.agent.executor.http.BlockingHttpClient.Request;
+import io.dkron.agent.pem.OutboundTls;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class BlockingHttpClientTest {
     @AutoClose
-    private final BlockingHttpClient client = new BlockingHttpClient(new EnvironmentProxies(Map.of()));
+    private final BlockingHttpClient client = new BlockingHttpClient(new EnvironmentProxies(Map.of()), OutboundTls.JDK);
 
     private static Request post(String url) {
         return new Request("POST", url, List.of(), "hello".getBytes(UTF_8));

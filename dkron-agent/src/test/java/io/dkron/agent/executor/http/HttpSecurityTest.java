@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.agent.executor.call.CallTls;
+import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.pem.Pem;
 import io.dkron.agent.run.TestNode;
 import io.dkron.core.execution.ExecutionState;
@@ -164,7 +165,7 @@ class HttpSecurityTest {
 
     @Test
     void tlsContextsAreSharedBoundedAndMadeAnewWhenAFileChanged() throws Exception {
-        TlsContexts contexts = new TlsContexts();
+        TlsContexts contexts = new TlsContexts(OutboundTls.JDK);
         Path roots = Files.copy(ours.certificate(), directory.resolve("roots.pem"));
         Map<String, String> config = Map.of("tlsRootCAsFile", roots.toString());
         var first = contexts.of(CallTls.of(config));
