@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 /**
  * Slows down who guesses passwords: after some wrong ones each further attempt from the same address for the same name has to
  * wait, twice as long as before, at most half a minute. Others are not held up, and nobody is locked out for good. Keys are
- * those of {@link AttemptKey}. Not thread-safe.
+ * those of {@link AttemptKey}, or addresses. Not thread-safe.
  */
 final class GuessDelays {
     static final Duration LONGEST = Duration.ofSeconds(30);
@@ -37,6 +37,11 @@ final class GuessDelays {
                 Duration.ofSeconds(1L << Math.min(before.count() - FREE, 10)).toNanos());
         long left = pause - (nanoTime.getAsLong() - before.last());
         return left <= 0 ? Duration.ZERO : Duration.ofNanos(left);
+    }
+
+    boolean isGuessing(String key) {
+        Wrong before = wrong.get(key);
+        return before != null && before.count() >= FREE && nanoTime.getAsLong() - before.last() <= FORGOTTEN;
     }
 
     void wrong(String key) {

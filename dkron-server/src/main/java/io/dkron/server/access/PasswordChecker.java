@@ -29,6 +29,8 @@ final class PasswordChecker {
     private final BiPredicate<String, String> matches;
     private final byte[] salt;
     private final GuessDelays delays;
+    private final GuessDelays byAddress; // for any name
+
     private final Map<String, byte[]> cache = new HashMap<>(); // by stored hash, the digest of its password
     private int hashing;
 
@@ -37,13 +39,14 @@ final class PasswordChecker {
         this.matches = matches;
         this.salt = salt.clone();
         this.delays = new GuessDelays(nanoTime);
+        this.byAddress = new GuessDelays(nanoTime);
     }
 
     /** @param stored the hash of the right password */
     Result check(Credentials.Password shown, String stored, String address) {
         String key = AttemptKey.of(address, shown.name());
         byte[] digest = digest(shown.password());
-        Optional<Result> immediate = begin(key, stored, digest);
+        Optional<Result> immediate = begin(address, key, stored, digest);
         if (immediate.isPresent()) {
             return immediate.get();
         }
@@ -52,13 +55,13 @@ final class PasswordChecker {
             // Also if the cache says that it is wrong: a quick refusal would show which names exist.
             right = matches.test(shown.password(), stored);
         } finally {
-            finish(key, stored, digest, right);
+            finish(address, key, stored, digest, right);
         }
         return right ? new Right() : new Wrong();
     }
 
     /** Empty if the caller must hash the password and then call {@link #finish}. */
-    private synchronized Optional<Result> begin(String key, String stored, byte[] digest) {
+    private synchronized Optional<Result> begin(String address, String key, String stored, byte[] digest) {
         Duration wait = delays.left(key);
         if (!wait.isZero()) {
             return Optional.of(new Later(wait));
@@ -68,7 +71,8 @@ final class PasswordChecker {
             delays.right(key);
             return Optional.of(new Right());
         }
-        if (hashing == MAX_HASHING) {
+        // Guesses at ever new names are not delayed, so one more slot is kept for addresses that do not guess.
+        if (hashing >= (byAddress.isGuessing(address) ? MAX_HASHING : MAX_HASHING + 1)) {
             if (cached != null) {
                 delays.wrong(key); // the right password would have passed, so "busy" means "wrong"
             }
@@ -79,10 +83,11 @@ final class PasswordChecker {
         return Optional.empty();
     }
 
-    private synchronized void finish(String key, String stored, byte[] digest, boolean right) {
+    private synchronized void finish(String address, String key, String stored, byte[] digest, boolean right) {
         hashing--;
         if (!right) {
             delays.restart(key);
+            byAddress.wrong(address);
             return;
         }
         delays.right(key);

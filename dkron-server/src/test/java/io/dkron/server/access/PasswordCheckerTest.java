@@ -40,7 +40,8 @@ class PasswordCheckerTest {
     }
 
     private void whileBusy(Runnable meanwhile) {
-        whileAGuessIsHashed("first", () -> whileAGuessIsHashed("second", meanwhile));
+        whileAGuessIsHashed(
+                "first", () -> whileAGuessIsHashed("second", () -> whileAGuessIsHashed("third", meanwhile)));
     }
 
     @Test
@@ -92,5 +93,18 @@ class PasswordCheckerTest {
         assertThat(check("desk", PASSWORD)).isEqualTo(new Right());
         whileBusy(() -> assertThat(IntStream.range(0, 1_000).parallel().mapToObj(i -> check("desk", PASSWORD)))
                 .containsOnly(new Right()));
+    }
+
+    @Test
+    void guessesAtManyNamesLeaveRoomForAFirstLoginFromElsewhere() {
+        for (int i = 0; i < 5; i++) {
+            checker.check(new Credentials.Password("user" + i, "guess"), PASSWORD, "guesser");
+        }
+        whileAGuessIsHashed(
+                "guesser",
+                () -> whileAGuessIsHashed("guesser", () -> {
+                    assertThat(check("guesser", "guess")).isEqualTo(ONE_SECOND);
+                    assertThat(check("desk", PASSWORD)).isEqualTo(new Right());
+                }));
     }
 }
