@@ -26,6 +26,9 @@ import java.util.stream.Collectors;
  * format adds its data to the resources, under the format's number.
  */
 final class ReleasedData {
+    /** The tasks of the job {@code remind} that are due in 2035. */
+    static final int SCHEDULED_TASKS = 29;
+
     /** What a job keeps when it has run since. */
     private static final Set<String> OF_THE_DEFINITION =
             JobFields.all().stream().map(JobField::jsonName).collect(Collectors.toUnmodifiableSet());
@@ -56,6 +59,10 @@ final class ReleasedData {
         try (InputStream in = ReleasedData.class.getResourceAsStream(format + "/" + name + ".json")) {
             return Api.JSON.readTree(in);
         }
+    }
+
+    static boolean hasTasks(JsonNode answers) {
+        return answers.path("executions").has("remind");
     }
 
     /** @param executionsOf the executions that a job of that name has now */

@@ -47,8 +47,8 @@ class ReleasedDataIT {
 
     static List<String> formatsOfASingleServer() {
         return Distribution.longRuns()
-                ? List.of("format-1", "format-5", "format-5-features")
-                : List.of("format-5-features");
+                ? List.of("format-1", "format-5", "format-5-features", "format-5-tasks")
+                : List.of("format-5-tasks");
     }
 
     @ParameterizedTest
@@ -67,12 +67,13 @@ class ReleasedDataIT {
             assertThat(client.get("/v1/jobs/new").path("name").asText()).isEqualTo("new");
             assertSecretOpens(client, expected);
             assertWorkGoesOn(client, expected);
+            assertTasksGoOn(client, expected);
         }
     }
 
     @WholeRun
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-5", "format-5-features"})
+    @ValueSource(strings = {"format-1", "format-5", "format-5-features", "format-5-tasks"})
     void ofThreeServers(String format) throws IOException {
         JsonNode expected = answers(format, "cluster");
         try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty(), flags(format))) {
@@ -87,6 +88,7 @@ class ReleasedDataIT {
             Client client = new Client(cluster.servers().get(0).api(), expected);
             assertSecretOpens(client, expected);
             assertWorkGoesOn(client, expected);
+            assertTasksGoOn(client, expected);
         }
     }
 
@@ -158,6 +160,28 @@ class ReleasedDataIT {
         client.post("/v1/chain-runs/" + failed + "/resume", "");
         Client.successful(client.api().post("/v1/hooks/extract", "{}", "X-Gitlab-Token", HOOK_TOKEN));
         awaitOutputs(client, "load", "exit status 3\n7\n", "exit status 3\n7\n", "exit status 3\n5\n");
+    }
+
+    /** Ended tasks expire, so only the scheduled ones are listed here. One of them is run, at the head of its partition. */
+    private static void assertTasksGoOn(Client client, JsonNode expected) {
+        if (!ReleasedData.hasTasks(expected)) {
+            return;
+        }
+        JsonNode list = client.get("/v1/jobs/remind/tasks?limit=100");
+        assertThat(list.at("/counts/scheduled").asInt()).isEqualTo(ReleasedData.SCHEDULED_TASKS);
+        assertThat(list.path("tasks")).hasSize(ReleasedData.SCHEDULED_TASKS);
+
+        client.post("/v1/jobs/remind/tasks?replace", """
+                [{"key": "order-0", "partition": "p0", "payload": ["now"]}]""");
+
+        await("the task to run").atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            assertThat(client.get("/v1/jobs/remind/executions").findValuesAsText("output"))
+                    .containsOnlyOnce("[\"now\"]");
+            assertThat(client.get("/v1/jobs/remind/tasks")
+                            .at("/counts/scheduled")
+                            .asInt())
+                    .isEqualTo(ReleasedData.SCHEDULED_TASKS - 1);
+        });
     }
 
     /** These jobs have no tags, so they run on every node. */

@@ -11,6 +11,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dkron.connectors.embedded.EmbeddedStore;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
@@ -31,6 +33,9 @@ import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.queue.Pool;
+import io.dkron.core.task.Task;
+import io.dkron.core.task.TaskJson;
+import io.dkron.core.task.TaskState;
 import io.dkron.core.testing.Claims;
 import io.dkron.core.worker.WorkerRequest;
 import io.dkron.server.Server;
@@ -41,6 +46,7 @@ import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.model.JobQuery;
 import io.dkron.server.service.pipeline.ChainRunService;
+import io.dkron.server.service.task.TaskService;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.InProcessServer;
@@ -97,7 +103,7 @@ class ReleasedDataInProcessIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-5-features"})
+    @ValueSource(strings = {"format-1", "format-5-features", "format-5-tasks"})
     void ofThreeServers(String format) throws IOException {
         JsonNode expected = answers(format, "cluster");
         List<String> flags = ReleasedData.flags(format);
@@ -119,6 +125,48 @@ class ReleasedDataInProcessIT {
             running.forEach(server -> assertHoldsChainRuns(server.ready(), expected.path("more")));
             List<String> before = expected.at("/executions/month-end").findValuesAsText("output");
             assertPrints(running.get(0).ready(), "month-end", before.get(0));
+        }
+        if (ReleasedData.hasTasks(expected)) {
+            running.forEach(server -> assertHoldsTasks(server.ready(), expected.path("more")));
+        }
+    }
+
+    private static void assertHoldsTasks(Server server, JsonNode more) {
+        TaskService tasks = server.tasks();
+        Job job = job(server, "remind").job();
+        assertThat(tasks.totals(job).count(TaskState.SCHEDULED)).isEqualTo(ReleasedData.SCHEDULED_TASKS);
+        assertThat(tasks.totals(job).held()).isZero();
+        assertThat(tasks.list(job, TaskState.SCHEDULED, "", 100).tasks())
+                .hasSize(ReleasedData.SCHEDULED_TASKS)
+                .allSatisfy(task -> {
+                    int order = Integer.parseInt(task.key().substring("order-".length()));
+                    assertThat(task.work().partition()).isEqualTo("p" + order % 3);
+                    assertThat(task.time())
+                            .isEqualTo(more.path("/v1/jobs/remind/tasks/order-0")
+                                    .path("due_at")
+                                    .asText());
+                    assertThat(Api.parse(tasks.payload(job, task).orElseThrow().json()))
+                            .isEqualTo(Api.JSON
+                                    .createObjectNode()
+                                    .put("order", order)
+                                    .put("text", "Füll ✓"));
+                });
+    }
+
+    /** Read without a server, which would delete them once they have expired. */
+    @ParameterizedTest
+    @ValueSource(strings = {"one", "s1"})
+    void endedTasksAreKept(String name) throws IOException {
+        unpack("format-5-tasks", name, base.resolve(name));
+        try (EmbeddedStore store = EmbeddedStore.open(base.resolve(name + "/store"), false, TIMEOUT)) {
+            assertThat(store.list("dkron/_dkron/tasks/", "", 100).entries())
+                    .map(entry -> TaskJson.TASK.read(entry.value()))
+                    .filteredOn(task -> task.state().ended())
+                    .extracting(Task::key, Task::state, task -> task.attempts().count())
+                    .containsExactlyInAnyOrder(
+                            tuple("done", TaskState.SUCCESS, 1),
+                            tuple("fails", TaskState.FAILED, 1),
+                            tuple("order-7", TaskState.CANCELLED, 0));
         }
     }
 
@@ -146,7 +194,10 @@ class ReleasedDataInProcessIT {
         List<?> backfills = server.backfills().of(job(server, "extract").job()).stream()
                 .map(BackfillJson::shown)
                 .toList();
-        assertContains("backfills", more.path("/v1/jobs/extract/backfills"), json(Json.write(backfills)));
+        JsonNode stored = more.path("/v1/jobs/extract/backfills").deepCopy();
+        // The REST layer derives these two, and ReleasedDataIT compares them.
+        stored.forEach(backfill -> ((ObjectNode) backfill).remove(List.of("made_up", "waits_for")));
+        assertContains("backfills", stored, json(Json.write(backfills)));
         assertThat(server.records().all(StoredKinds.POOLS).values())
                 .extracting(Pool::name, Pool::slots)
                 .containsExactly(tuple("db", 2), tuple("tight", 1));
