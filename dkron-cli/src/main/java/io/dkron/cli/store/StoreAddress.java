@@ -57,10 +57,10 @@ public record StoreAddress(StoreRequest request) {
         }
         if (request.backend().equals("embedded")
                 && request.machines().isEmpty()
-                && !Files.isDirectory(Path.of(request.dataDir(), "store"))) {
+                && !Files.isRegularFile(Path.of(request.dataDir(), "store", "dkron.store"))) {
             throw new IllegalArgumentException("embedded:" + request.dataDir()
-                    + ": there is no store in it; use the data directory of a server, which contains a directory"
-                    + " named store");
+                    + ": there is no store in it; use the data directory of a server, which contains the file"
+                    + " store/dkron.store");
         }
         return this;
     }

@@ -73,6 +73,9 @@ class StoreAddressTest {
                     .hasMessageContaining("there is no");
         }
         Files.createDirectory(folder.resolve("store"));
+        assertThatThrownBy(StoreAddress.parse("embedded:" + folder, "")::existing)
+                .hasMessageContaining("there is no store");
+        Files.createFile(folder.resolve("store/dkron.store"));
         Files.createFile(folder.resolve("dkron.db"));
         for (String there : List.of("boltdb:" + folder + "/dkron.db", "embedded:" + folder, "etcd://a:2379/k")) {
             assertThat(StoreAddress.parse(there, "").existing()).isNotNull();
