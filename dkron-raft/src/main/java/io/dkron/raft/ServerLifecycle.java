@@ -39,6 +39,7 @@ final class ServerLifecycle {
     private final Snapshots snapshots;
     private final MemberCallbacks callbacks;
     private final LogOpener logOpener;
+    private final RunningMarker runningMarker;
     private final GroupOperations operations;
     private final GroupRequestHandler requestHandler;
     private final String incarnation = UUID.randomUUID().toString();
@@ -60,6 +61,7 @@ final class ServerLifecycle {
         SnapshotFetcher fetcher = new SnapshotFetcher(parts, serverState, calls, snapshots, () -> closing);
         callbacks = new MemberCallbacks(serverState, appliedIndexes, fetcher, this::signal);
         logOpener = new LogOpener(parts, serverState, fetcher, this::waits);
+        runningMarker = new RunningMarker(parts.settings().folder());
         operations = new GroupOperations(serverState, parts, calls);
         requestHandler = new GroupRequestHandler(
                 parts, serverState, appliedIndexes, () -> joining, operations, snapshots, incarnation);
@@ -86,6 +88,7 @@ final class ServerLifecycle {
 
     void close() {
         end(RaftMember::close);
+        runningMarker.stoppedNormally();
     }
 
     void kill() {
@@ -296,6 +299,9 @@ final class ServerLifecycle {
         }
         now.wake();
         maintenance.orElseThrow().observe();
+        if (now.leads() || now.leader().isPresent()) {
+            runningMarker.leaderKnown();
+        }
         if (!now.leads()) {
             serverState.quiet(false);
             notifier.tell(new Role.Follower(now.leader()));

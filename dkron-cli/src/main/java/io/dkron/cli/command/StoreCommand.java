@@ -6,6 +6,7 @@ import io.dkron.agent.rpc.proto.OperatorGrpc;
 import io.dkron.cli.store.OpenedStore;
 import io.dkron.cli.store.StoreAddress;
 import io.dkron.core.store.Layout;
+import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.StoreRequest;
 import io.dkron.core.upkeep.StoreCheck;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine.Command;
@@ -63,6 +65,10 @@ final class StoreCommand implements Callable<Integer> {
                 request, Path.of(System.getProperty("dkron.home", "."), "usr/servers/dkron/apps/dkron.ear/store.rar"));
     }
 
+    private static Consumer<String> notices(CommandSpec spec) {
+        return notice -> spec.commandLine().getErr().println("dkron: " + notice);
+    }
+
     /** {@code dkron store check}. */
     @Command(
             name = "check",
@@ -83,7 +89,7 @@ final class StoreCommand implements Callable<Integer> {
             StoreRequest request = address(spec, store, "DKRON_STORE_PASSWORD", true);
             try (OpenedStore opened = open(request)) {
                 StoreCheck.Summary summary =
-                        StoreCheck.run(opened.store(), Layout.json(request.keyspace()), out::println);
+                        StoreCheck.run(opened.content(notices(spec)), Layout.json(request.keyspace()), out::println);
                 out.println(summary.jobs() + " jobs, " + summary.executions() + " executions, " + summary.findings()
                         + " findings");
                 return summary.findings() == 0 ? 0 : 1;
@@ -100,6 +106,7 @@ final class StoreCommand implements Callable<Integer> {
             description = {
                 "Copy a keyspace to an empty one, between any two backends.",
                 "Stop all servers of both first. To continue an interrupted copy, run the same command again.",
+                "In a cluster with the embedded store, stop the leader last and copy from it.",
                 "At the end both are read and compared."
             })
     static final class Migrate implements Callable<Integer> {
@@ -128,15 +135,8 @@ final class StoreCommand implements Callable<Integer> {
         public Integer call() {
             StoreRequest source = address(spec, from, "DKRON_FROM_PASSWORD", true);
             StoreRequest target = address(spec, to, "DKRON_TO_PASSWORD", false);
-            try (OpenedStore opened = open(source);
-                    OpenedStore filled = open(target)) {
-                StoreCopy.Result result = StoreCopy.run(
-                        opened.store(),
-                        source.keyspace(),
-                        filled.store(),
-                        target.keyspace(),
-                        Instant.now(),
-                        this::progress);
+            try (OpenedStore opened = open(source)) {
+                StoreCopy.Result result = copy(opened.asSource(notices(spec)), source.keyspace(), target);
                 if (result instanceof StoreCopy.Result.Done done) {
                     spec.commandLine()
                             .getOut()
@@ -149,6 +149,14 @@ final class StoreCommand implements Callable<Integer> {
             } catch (StoreException e) {
                 spec.commandLine().getErr().println("dkron: " + e.getMessage());
                 return 1;
+            }
+        }
+
+        /** Opening a target can create it, so that waits until the source is accepted. */
+        private StoreCopy.Result copy(Store source, String keyspace, StoreRequest target) {
+            try (OpenedStore opened = open(target)) {
+                return StoreCopy.run(
+                        source, keyspace, opened.asTarget(), target.keyspace(), Instant.now(), this::progress);
             }
         }
 

@@ -44,7 +44,7 @@ final class Segments implements AutoCloseable {
     }
 
     void open() throws IOException {
-        List<Path> paths = paths();
+        List<Path> paths = paths(folder);
         for (int i = 0; i < paths.size(); i++) {
             boolean last = i == paths.size() - 1;
             Segment segment = Segment.open(disk, paths.get(i), last);
@@ -173,7 +173,7 @@ final class Segments implements AutoCloseable {
         }
     }
 
-    private List<Path> paths() throws IOException {
+    static List<Path> paths(Path folder) throws IOException {
         try (Stream<Path> names = Files.list(folder)) {
             return new ArrayList<>(
                     names.filter(path -> path.getFileName().toString().matches("\\d{16}\\.log"))

@@ -1,6 +1,8 @@
 package io.dkron.connectors.backends;
 
 import io.dkron.core.store.Connector;
+import io.dkron.core.store.LocalStore;
+import io.dkron.core.store.StoreClient;
 import io.dkron.core.store.StoreException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -135,6 +137,13 @@ public final class Backends {
             throw new StoreException(
                     "backend " + name + ": " + archive + " cannot be unpacked to " + folder + ": " + e.getMessage(), e);
         }
+    }
+
+    /** The embedded store behind a client of one of these connectors; empty for any other store. */
+    public static Optional<LocalStore> local(StoreClient client) {
+        return client instanceof IsolatedConnector.Client isolated && isolated.client() instanceof LocalStore local
+                ? Optional.of(local)
+                : Optional.empty();
     }
 
     private static Optional<Connector> find(InputStream packed, String archive, String name, Path folder)

@@ -40,7 +40,7 @@ record IsolatedConnector(Connector connector, ClassLoader loader) implements Con
         }
     }
 
-    private record Client(StoreClient client, ClassLoader loader) implements StoreClient {
+    record Client(StoreClient client, ClassLoader loader) implements StoreClient {
         @Override
         public Optional<Entry> get(String key) {
             return within(loader, () -> client.get(key));
