@@ -5,6 +5,7 @@ import { doing, about } from './actions.js';
 import { jobApi } from './address.js';
 import { request } from './api.js';
 import { needsLeader, setRefusal } from './cluster.js';
+import { warningsIn } from './definition.js';
 import { confirmAction } from './dialog.js';
 import { bdi, el, longText, timeNode } from './dom.js';
 import { icon } from './icons.js';
@@ -53,8 +54,10 @@ function restoreButton(job, revision, restored) {
             return;
         }
         const url = jobApi(name, 'revisions', revision.id, 'restore');
-        if (await doing(button, 'changes.restore.failed', name, () => request(url, { method: 'POST' }))) {
+        const answer = await doing(button, 'changes.restore.failed', name, () => request(url, { method: 'POST' }));
+        if (answer) {
             note('done', about('changes.restore.done', name));
+            warningsIn(answer.response.headers.get('Warning')).forEach((warning) => note('failed', bdi(warning)));
             restored();
         }
     } } }, icon('edit'), say('changes.restore'));

@@ -21,7 +21,9 @@ final class JobRestoreCommand extends ApiCommand {
 
     @Override
     protected int run(ApiClient api) {
-        api.ask(Call.post(Call.job(name, "/revisions/" + Call.encoded(revision) + "/restore")));
+        api.ask(Call.post(Call.job(name, "/revisions/" + Call.encoded(revision) + "/restore")))
+                .warnings()
+                .forEach(warning -> err().println("warning: " + Safe.text(warning)));
         out().println(Safe.text(name) + " restored");
         return OK;
     }

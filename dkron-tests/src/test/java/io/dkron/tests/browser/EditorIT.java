@@ -467,13 +467,16 @@ class EditorIT {
         jobs.save(Api.shell("form-warned", "@yearly", "true").put("owner_email", "nobody"));
         opened("/ui/jobs/form-warned/edit");
         assertThat(warning("owner_email")).isVisible();
-        assertThat(summary("notifications")).containsText("1 warning");
+        assertThat(summary("notifications")).containsText("2 warnings");
         assertThat(visitor.at(".doubts")).isEmpty();
         visitor.findsItAccessible();
         button("JSON").click();
         assertThat(visitor.at(".doubts")).containsText("mails may not arrive");
         button("Form").click();
         field("Mail to").fill("a@example.com");
+        assertThat(summary("notifications")).containsText("1 warning");
+        assertThat(warning("owner_email")).containsText("no mail server is set");
+        field("Mail to").fill("");
         assertThat(warning("owner_email")).isHidden();
     }
 
@@ -510,7 +513,8 @@ class EditorIT {
             dialog.dismiss();
             throw new AssertionError("a script of the job ran: " + dialog.message());
         });
-        opened("/ui/jobs/form-hostile/edit", "general", "targets");
+        opened("/ui/jobs/form-hostile/edit", "general");
+        assertThat(warning("tags")).containsText(MARKUP);
         assertThat(field("Display name")).hasValue(MARKUP + "\u202e");
         assertThat(summary("general")).containsText("<b>key</b>=" + MARKUP);
         assertThat(field("Command")).hasValue("echo " + MARKUP);

@@ -88,8 +88,8 @@ class LoginIT {
         assertThat(visitor.at(".editor-state")).hasText("Your role requires a name that matches granted-*.");
         name.fill("granted-job");
         visitor.at("[data-field=schedule] input").fill("@manually");
-        assertThat(visitor.at(".field-warning p")).containsText("no command"); // it moves the sections
-        visitor.at("[data-group=targets] > summary").click();
+        assertThat(visitor.at(".field-warning p:has-text('no command')")).isVisible();
+        assertThat(visitor.at("[data-field=tags] .field-warning p")).containsText("no node matches the tags team=shop");
         visitor.page.getByLabel("Value, row 1").fill("billing");
         assertThat(save).isDisabled();
         assertThat(visitor.at("[data-field=tags] .fault")).hasText("Your role requires the tags team=shop.");

@@ -108,7 +108,7 @@ public class RestoreResource {
     private List<String> receive(Call call, InputStream upload, BackupFile file) {
         PortionedBody body = new PortionedBody(
                 upload, settings.bytes(Setting.HTTP_MAX_RESTORE), settings.bytes(Setting.HTTP_MAX_BODY));
-        BackupDoubts doubts = new BackupDoubts(Offers.of(cluster));
+        BackupDoubts doubts = new BackupDoubts(Offers.of(cluster, settings));
         JobJson.readBackup(body, JobJson.Reading.of(call.dialect(), jobs::exists), body::next, parsed -> {
             FeatureCheck.require(cluster, JobFeatures.of(parsed.definition()));
             doubts.look(parsed);

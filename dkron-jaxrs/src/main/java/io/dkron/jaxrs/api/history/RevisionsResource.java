@@ -120,7 +120,7 @@ public class RevisionsResource {
         JobJson.Parsed parsed = Warnings.strict(
                 call,
                 JobJson.parse(JobJson.write(then, List.of(), Profile.V4), JobJson.Reading.of(Profile.V4, jobs::exists)),
-                Offers.of(cluster));
+                Offers.of(cluster, settings));
         JobService.SaveMode mode = new JobService.SaveMode(false, call.query().flag("dry_run"));
         return Failures.answered(
                 call,
@@ -137,7 +137,7 @@ public class RevisionsResource {
     }
 
     private List<Problem> warnings(Call call, JobJson.Parsed parsed, Job job) {
-        List<Problem> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster)));
+        List<Problem> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster, settings)));
         warnings.addAll(pipelines.ofSave(call, job));
         return warnings;
     }

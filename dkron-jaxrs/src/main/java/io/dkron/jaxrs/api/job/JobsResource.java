@@ -361,7 +361,7 @@ public class JobsResource {
     }
 
     private List<Problem> warnings(Call call, JobJson.Parsed parsed, Job job) {
-        List<Problem> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster)));
+        List<Problem> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster, settings)));
         Firings.idleWorkDay(job, records.all(StoredKinds.CALENDARS))
                 .ifPresent(text -> warnings.add(new Problem("schedule", text)));
         warnings.addAll(pipelines.ofSave(call, job));
@@ -369,7 +369,7 @@ public class JobsResource {
     }
 
     private JobJson.Parsed accepted(Call call, JobJson.Parsed parsed) {
-        return Warnings.strict(call, parsed, Offers.of(cluster));
+        return Warnings.strict(call, parsed, Offers.of(cluster, settings));
     }
 
     private static void requireName(String path, JobJson.Parsed parsed) {

@@ -1,5 +1,7 @@
 package io.dkron.jaxrs.api.validation;
 
+import io.dkron.core.config.Settings;
+import io.dkron.core.execution.Notification.Channel;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.ContainerKeys;
 import io.dkron.core.job.ContainerConfig;
@@ -10,6 +12,7 @@ import io.dkron.core.problem.Problem;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.processor.Processor;
 import io.dkron.core.text.NearestName;
+import io.dkron.server.notify.Channels;
 import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.cluster.Installed;
 import java.util.ArrayList;
@@ -23,12 +26,17 @@ import java.util.Set;
  *
  * @param executors of live members
  * @param processors of the server that answers
+ * @param cluster its nodes and its mail server
  */
-public record Offers(List<Installed> executors, List<Installed> processors) {
+public record Offers(List<Installed> executors, List<Installed> processors, ClusterWarnings cluster) {
     private static final List<String> FORWARD = List.of(Processor.FORWARD.name()); // every processor knows this key
 
-    public static Offers of(ClusterService cluster) {
-        return new Offers(cluster.executors(), cluster.processors());
+    public static Offers of(ClusterService cluster, Settings settings) {
+        boolean sendsMail = Channels.of(settings).contains(Channel.MAIL);
+        return new Offers(
+                cluster.executors(),
+                cluster.processors(),
+                new ClusterWarnings(cluster.members(), cluster.region(), sendsMail));
     }
 
     boolean hasExecutor(String name) {

@@ -38,6 +38,7 @@ public final class Warnings {
                 .forEach(slip -> warnings.add(new Problem(slip.problem().field(), slip.warning())));
         warnings.addAll(JobRules.doubts(parsed.definition(), offers::hasExecutor));
         warnings.addAll(offers.doubts(parsed.definition()));
+        warnings.addAll(offers.cluster().of(parsed.definition()));
         return warnings;
     }
 

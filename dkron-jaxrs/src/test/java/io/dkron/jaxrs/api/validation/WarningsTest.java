@@ -3,6 +3,7 @@ package io.dkron.jaxrs.api.validation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
@@ -28,7 +29,8 @@ class WarningsTest {
                     new Installed("shell", List.of(COMMAND, TIMEOUT), List.of("n1"))),
             List.of(
                     new Installed("log", List.of(Processor.FORWARD), List.of("n1")),
-                    new Installed("files", List.of(COMMAND, Processor.FORWARD), List.of("n1"))));
+                    new Installed("files", List.of(COMMAND, Processor.FORWARD), List.of("n1"))),
+            new ClusterWarnings(List.of(ClusterWarningsTest.node(MemberStatus.ALIVE, Map.of())), "", true));
 
     private static List<String> of(JobDefinition definition, String... unknown) {
         Optional<Instant> next =

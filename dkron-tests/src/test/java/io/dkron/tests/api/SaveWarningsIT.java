@@ -1,0 +1,71 @@
+package io.dkron.tests.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Command;
+import io.dkron.tests.support.LoginServer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Each way to save a job says when it cannot work, and succeeds all the same. */
+@ResourceLock(LoginServer.ONE_AT_A_TIME)
+class SaveWarningsIT {
+    private static final String PATH = "/v1/jobs/idle";
+
+    private final String admin = LoginServer.admin();
+
+    @AfterEach
+    void cleanUp() {
+        send(200, "DELETE", PATH, "");
+    }
+
+    /** @param body JSON with single quotes */
+    private Api.Answer send(int status, String method, String path, String body) {
+        byte[] json = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        Api.Answer answer = LoginServer.get().api().send(method, path, json, "Authorization", "Bearer " + admin);
+        assertThat(answer.status()).as(answer.toString()).isEqualTo(status);
+        return answer;
+    }
+
+    private String warnings(int status, String method, String path, String body) {
+        return String.join("\n", send(status, method, path, body).headers().allValues("Warning"));
+    }
+
+    private static String dkron(String input, String line) {
+        Command.Outcome outcome = LoginServer.dkron(input.replace('\'', '"'), line.split(" "));
+        assertThat(outcome.exit()).as(outcome.output()).isZero();
+        return outcome.output();
+    }
+
+    private static String job(String more) {
+        return "{'name':'idle','schedule':'@manually','executor':'shell','executor_config':{'command':'true'}," + more
+                + "}";
+    }
+
+    @Test
+    void noNodeAndNoMailServer() {
+        String job = job("'tags':{'role':'mainframe:1'},'owner_email':'ops@example.com'");
+        String applied = dkron(job, "apply -f -");
+        String revision =
+                send(200, "GET", PATH + "/revisions", "").json().at("/0/id").asText();
+
+        assertThat(List.of(
+                        applied,
+                        send(200, "PUT", PATH + "?dry_run&strict", job)
+                                .json()
+                                .path("warnings")
+                                .toString(),
+                        warnings(201, "PUT", PATH + "?strict", job),
+                        warnings(200, "POST", "/v1/restore?strict", "[" + job + "]"),
+                        dkron("", "job restore idle " + revision)))
+                .allSatisfy(text -> assertThat(text)
+                        .containsOnlyOnce("no node matches the tags role=mainframe")
+                        .containsOnlyOnce("no mail server is set"));
+        assertThat(warnings(200, "PATCH", PATH, "{'tags':null,'owner_email':null}"))
+                .isEmpty();
+    }
+}
