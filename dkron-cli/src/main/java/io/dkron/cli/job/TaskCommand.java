@@ -69,6 +69,7 @@ public final class TaskCommand {
                 return FAILED;
             }
             Answer answer = api.ask(call);
+            answer.warnings().forEach(warning -> err().println("warning: " + Safe.text(warning)));
             if (form == Form.json) {
                 json(answer.body());
             } else {

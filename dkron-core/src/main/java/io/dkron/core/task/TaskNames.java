@@ -3,6 +3,7 @@ package io.dkron.core.task;
 import io.dkron.core.text.Digests;
 import io.dkron.core.time.Nanos;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.HexFormat;
 
 /**
@@ -73,6 +74,11 @@ public record TaskNames(String folder) {
     public static String position(TaskIndexEntry entry) {
         return HexFormat.of().toHexDigits(Nanos.of(entry.time()))
                 + HexFormat.of().toHexDigits(entry.sequence());
+    }
+
+    /** Sorts after the {@link #position} of each entry up to this time, and before all later ones. */
+    public static String positionAfter(Instant time) {
+        return HexFormat.of().toHexDigits(Nanos.of(time) + 1);
     }
 
     private static String hash(String text) {

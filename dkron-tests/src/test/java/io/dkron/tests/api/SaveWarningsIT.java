@@ -6,6 +6,9 @@ import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.LoginServer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -67,5 +70,40 @@ class SaveWarningsIT {
                         .containsOnlyOnce("no mail server is set"));
         assertThat(warnings(200, "PATCH", PATH, "{'tags':null,'owner_email':null}"))
                 .isEmpty();
+    }
+
+    @Test
+    void tasksAfterTheExpiry() {
+        Instant end = Instant.now().plus(Duration.ofDays(2)).truncatedTo(ChronoUnit.SECONDS);
+        String job = job("'tasks':{},'expires_at':'" + end + "'");
+        send(201, "PUT", PATH, job);
+        try {
+            assertThat(warnings(201, "PUT", PATH + "/tasks/a", "{'at':'" + end + "'}"))
+                    .isEmpty();
+            assertThat(expireAt(end.minusSeconds(1))).contains("scheduled tasks will not start");
+            assertThat(expireAt(Instant.parse("1600-01-01T00:00:00Z"))).contains("scheduled tasks will not start");
+            assertThat(warnings(202, "POST", PATH + "/task-changes", "{'change':'retry-failed'}"))
+                    .contains("its tasks will not start");
+            assertThat(expireAt(Instant.parse("9999-01-01T00:00:00Z"))).isEmpty();
+            assertThat(expireAt(end)).isEmpty();
+
+            assertThat(warnings(201, "PUT", PATH + "/tasks/b", "{'in':'3d'}"))
+                    .contains("expires at " + end, "task b will not start");
+            String three = "[{'key':'c','in':'1d'},{'key':'d','in':'3d'},{'key':'e','in':'4d'}]";
+            assertThat(warnings(200, "POST", PATH + "/tasks", three)).contains("task d and 1 more will not start");
+            assertThat(dkron("", "task add idle f --in 3d")).contains("task f will not start", "added task f");
+            assertThat(send(200, "PUT", PATH + "?dry_run", job)
+                            .json()
+                            .at("/field_warnings/0/field")
+                            .asText())
+                    .isEqualTo("expires_at");
+        } finally {
+            List.of("a", "b", "c", "d", "e", "f").forEach(key -> send(200, "DELETE", PATH + "/tasks/" + key, ""));
+        }
+        assertThat(expireAt(end)).isEmpty();
+    }
+
+    private String expireAt(Instant time) {
+        return warnings(200, "PATCH", PATH + "?strict", "{'expires_at':'" + time + "'}");
     }
 }

@@ -21,6 +21,7 @@ import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.api.job.JobAnswers;
 import io.dkron.jaxrs.api.validation.Offers;
 import io.dkron.jaxrs.api.validation.PipelineChecker;
+import io.dkron.jaxrs.api.validation.TaskExpiryChecker;
 import io.dkron.jaxrs.api.validation.ValidationAnswers;
 import io.dkron.jaxrs.api.validation.Warnings;
 import io.dkron.jaxrs.message.Call;
@@ -73,6 +74,9 @@ public class RevisionsResource {
 
     @Inject
     private PipelineChecker pipelines;
+
+    @Inject
+    private TaskExpiryChecker taskExpiry;
 
     @Inject
     private Settings settings;
@@ -139,6 +143,7 @@ public class RevisionsResource {
     private List<Problem> warnings(Call call, JobJson.Parsed parsed, Job job) {
         List<Problem> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster, settings)));
         warnings.addAll(pipelines.ofSave(call, job));
+        warnings.addAll(taskExpiry.ofSave(job));
         return warnings;
     }
 

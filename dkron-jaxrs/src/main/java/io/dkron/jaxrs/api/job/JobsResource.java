@@ -17,6 +17,7 @@ import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.api.schedule.Firings;
 import io.dkron.jaxrs.api.validation.Offers;
 import io.dkron.jaxrs.api.validation.PipelineChecker;
+import io.dkron.jaxrs.api.validation.TaskExpiryChecker;
 import io.dkron.jaxrs.api.validation.ValidationAnswers;
 import io.dkron.jaxrs.api.validation.Warnings;
 import io.dkron.jaxrs.message.Bodies;
@@ -89,6 +90,9 @@ public class JobsResource {
 
     @Inject
     private PipelineChecker pipelines;
+
+    @Inject
+    private TaskExpiryChecker taskExpiry;
 
     @Inject
     private SituationService situations;
@@ -365,6 +369,7 @@ public class JobsResource {
         Firings.idleWorkDay(job, records.all(StoredKinds.CALENDARS))
                 .ifPresent(text -> warnings.add(new Problem("schedule", text)));
         warnings.addAll(pipelines.ofSave(call, job));
+        warnings.addAll(taskExpiry.ofSave(job));
         return warnings;
     }
 

@@ -8,6 +8,7 @@ import io.dkron.core.problem.Problem;
 import io.dkron.core.task.BulkChange;
 import io.dkron.core.task.TaskRequest;
 import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.api.validation.TaskExpiryChecker;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -40,6 +41,9 @@ public class TaskChangesResource {
     @Inject
     private TaskService tasks;
 
+    @Inject
+    private TaskExpiryChecker taskExpiry;
+
     @POST
     @Needs(Role.RUN)
     public CompletionStage<Response> start(
@@ -61,7 +65,15 @@ public class TaskChangesResource {
                 call,
                 tasks.change(Headers.request(call), new JobName(job), new TaskRequest.Bulk(change))
                         .thenApply(outcome -> outcome instanceof Outcome.Reply reply
-                                ? call.answer(202, Json.write(reply.body())).build()
+                                ? begun(call, new JobName(job), change, reply)
                                 : OutcomeMapper.of(call, outcome)));
+    }
+
+    private Response begun(Call call, JobName job, BulkChange change, Outcome.Reply reply) {
+        Response.ResponseBuilder response = call.answer(202, Json.write(reply.body()));
+        if (change.retries()) {
+            Headers.warn(response, taskExpiry.ofRetryAll(job));
+        }
+        return response.build();
     }
 }

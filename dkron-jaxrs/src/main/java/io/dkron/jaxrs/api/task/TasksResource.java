@@ -16,6 +16,7 @@ import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.access.OpenToOwnWorkers;
+import io.dkron.jaxrs.api.validation.TaskExpiryChecker;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
@@ -60,6 +61,9 @@ public class TasksResource {
 
     @Inject
     private TaskService tasks;
+
+    @Inject
+    private TaskExpiryChecker taskExpiry;
 
     @Inject
     private Settings settings;
@@ -138,7 +142,10 @@ public class TasksResource {
                 new TaskRequest.Add(List.of(spec.withKey(key)), call.query().flag("replace")),
                 reply -> {
                     Map<String, Object> task = Json.object(((List<?>) reply.get("tasks")).get(0));
-                    return call.answer(Boolean.TRUE.equals(task.get("created")) ? 201 : 200, Json.write(task))
+                    return warned(
+                                    call.answer(Boolean.TRUE.equals(task.get("created")) ? 201 : 200, Json.write(task)),
+                                    job,
+                                    List.of(task))
                             .header(
                                     "Location",
                                     call.prefix().link(Headers.location(new JobName(job)) + "/tasks/" + key));
@@ -171,7 +178,7 @@ public class TasksResource {
                 call,
                 job,
                 new TaskRequest.Add(specs, call.query().flag("replace")),
-                reply -> call.ok(Json.write(reply.get("tasks"))));
+                reply -> warned(call.ok(Json.write(reply.get("tasks"))), job, (List<?>) reply.get("tasks")));
     }
 
     /** 202 if it runs, since it may still succeed. */
@@ -202,7 +209,13 @@ public class TasksResource {
         Problems problems = new Problems();
         checkKey(http, key, problems);
         requireNone(problems);
-        return change(call, job, new TaskRequest.Retry(key), task -> call.ok(Json.write(task)));
+        return change(
+                call, job, new TaskRequest.Retry(key), task -> warned(call.ok(Json.write(task)), job, List.of(task)));
+    }
+
+    private Response.ResponseBuilder warned(Response.ResponseBuilder response, String job, List<?> scheduled) {
+        Headers.warn(response, taskExpiry.ofTasks(new JobName(job), scheduled));
+        return response;
     }
 
     private CompletionStage<Response> change(

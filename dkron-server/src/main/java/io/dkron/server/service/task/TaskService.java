@@ -21,6 +21,7 @@ import io.dkron.core.task.TaskPayload;
 import io.dkron.core.task.TaskRequest;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
+import io.dkron.core.time.InputLimits;
 import io.dkron.server.service.route.LeaderRoute;
 import java.time.Instant;
 import java.util.List;
@@ -53,6 +54,26 @@ public record TaskService(RecordCache cache, Store store, Keys keys, LeaderRoute
     /** When the job's first task is due that is not held. */
     public Optional<Instant> firstDue(Job job) {
         return backlog(totals(job), 1).firstDue();
+    }
+
+    /** Whether scheduled tasks that are not held cannot start before the job expires. Reads at most one entry. */
+    public boolean hasTasksBeyondExpiry(Job job, Instant now) {
+        Optional<Instant> expiry = job.definition().expiresAt();
+        if (expiry.isEmpty()) {
+            return false;
+        }
+        TaskTotals totals = totals(job);
+        if (totals.count(TaskState.SCHEDULED) == totals.held()) {
+            return false;
+        }
+        if (now.isAfter(expiry.get())) {
+            return true;
+        }
+        String prefix = StoredKinds.TASK_INDEX.prefix(keys) + names(job).due(totals.epoch());
+        return InputLimits.isRunnable(expiry.get()) // no task is due later than that
+                && !store.list(prefix, prefix + TaskNames.positionAfter(expiry.get()), 1)
+                        .entries()
+                        .isEmpty();
     }
 
     /** With the due times of up to {@code limit} tasks. */
