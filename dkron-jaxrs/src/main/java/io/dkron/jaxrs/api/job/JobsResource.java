@@ -350,18 +350,19 @@ public class JobsResource {
         byte[] bytes = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));
         JobJson.Parsed parsed = accepted(call, JobJson.parse(bytes, JobJson.Reading.of(call.dialect(), jobs::exists)));
         Request request = Headers.request(call);
-        JobService.SaveMode dryRun = new JobService.SaveMode(false, true);
+        CompletionStage<Outcome> check = call.query().flag("as_save")
+                ? jobs.save(request, parsed.definition(), List.of(), Condition.NONE, JobService.SaveMode.DRY_RUN)
+                : jobs.validate(request, parsed.definition());
         return Failures.answered(
                 call,
-                jobs.save(request, parsed.definition(), List.of(), Condition.NONE, dryRun)
-                        .thenApply(outcome -> outcome instanceof Outcome.Checked checked
-                                ? ValidationAnswers.valid(
-                                                call,
-                                                checked.job(),
-                                                warnings(call, parsed, checked.job()),
-                                                records.all(StoredKinds.CALENDARS))
-                                        .build()
-                                : OutcomeMapper.of(call, outcome, parsed.definition())));
+                check.thenApply(outcome -> outcome instanceof Outcome.Checked checked
+                        ? ValidationAnswers.valid(
+                                        call,
+                                        checked.job(),
+                                        warnings(call, parsed, checked.job()),
+                                        records.all(StoredKinds.CALENDARS))
+                                .build()
+                        : OutcomeMapper.of(call, outcome, parsed.definition())));
     }
 
     private List<Problem> warnings(Call call, JobJson.Parsed parsed, Job job) {

@@ -17,9 +17,12 @@ import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.CheckAnswers;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.job.RecordService;
 import io.dkron.server.service.model.CatalogJob;
@@ -30,6 +33,7 @@ import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -62,6 +66,9 @@ public class PoolsResource {
 
     @Inject
     private JobService jobs;
+
+    @Inject
+    private ClusterService cluster;
 
     @Inject
     private Settings settings;
@@ -127,10 +134,7 @@ public class PoolsResource {
     public CompletionStage<Response> set(
             @Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
         Call call = Call.of(http);
-        Map<String, Object> sent = Json.object(Json.readSent(Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY))));
-        Pool pool = Pool.parse(name, sent).match(valid -> valid, problems -> {
-            throw ApiProblem.fields(ProblemType.INVALID_POOL, problems);
-        });
+        Pool pool = read(name, body);
         int status = records.find(StoredKinds.POOLS, name).isPresent() ? 200 : 201;
         return change(call, name, Optional.of(pool), () -> {
             Usage usage = usage(call);
@@ -138,6 +142,24 @@ public class PoolsResource {
             Headers.warn(answer, tooLarge(pool, usage));
             return answer.build();
         });
+    }
+
+    /** Checks a pool as a save would, but stores nothing. */
+    @POST
+    @Path("{name}/validate")
+    @Needs(Role.ADMIN)
+    public CompletionStage<Response> validate(
+            @Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
+        Call call = Call.of(http);
+        Pool pool = read(name, body);
+        RecordChange<Pool> change = RecordChange.of(StoredKinds.POOLS, name, Optional.of(pool));
+        FeatureCheck.require(cluster, change.features());
+        Response.ResponseBuilder valid = Response.noContent();
+        Headers.warn(valid, tooLarge(pool, usage(call)));
+        return Failures.answered(
+                call,
+                records.check(Headers.repeatable(call), change)
+                        .thenApply(outcome -> CheckAnswers.of(call, outcome, valid)));
     }
 
     @DELETE
@@ -149,6 +171,13 @@ public class PoolsResource {
                 found(name).name(),
                 Optional.empty(),
                 () -> Response.noContent().build());
+    }
+
+    private Pool read(String name, InputStream body) {
+        Map<String, Object> sent = Json.object(Json.readSent(Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY))));
+        return Pool.parse(name, sent).match(valid -> valid, problems -> {
+            throw ApiProblem.fields(ProblemType.INVALID_POOL, problems);
+        });
     }
 
     private CompletionStage<Response> change(Call call, String name, Optional<Pool> pool, Supplier<Response> done) {

@@ -16,6 +16,7 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.CheckAnswers;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.OutcomeMapper;
@@ -52,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -144,7 +146,8 @@ public class CalendarsResource {
     @POST
     @Path("{name}/validate")
     @Needs(Role.READ)
-    public Response validate(@Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
+    public CompletionStage<Response> validate(
+            @Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
         Call call = Call.of(http);
         int year = requestedYear(call);
         List<String> warnings = new ArrayList<>();
@@ -154,7 +157,15 @@ public class CalendarsResource {
         if (year > 0) {
             checked.put("year", yearFrom(LocalDate.of(year, 1, 1), calendar));
         }
-        return call.ok(Json.write(checked)).build();
+        Response.ResponseBuilder valid = call.ok(Json.write(checked));
+        if (!call.query().flag("as_save")) {
+            return CompletableFuture.completedStage(valid.build());
+        }
+        RecordChange<WorkCalendar> change = RecordChange.of(StoredKinds.CALENDARS, name, Optional.of(calendar));
+        return Failures.answered(
+                call,
+                records.check(Headers.repeatable(call), change)
+                        .thenApply(outcome -> CheckAnswers.of(call, outcome, valid)));
     }
 
     @DELETE

@@ -162,6 +162,7 @@ paths:
       parameters:
         - {name: count, in: query, schema: {type: integer}}
         - $ref: '#/components/parameters/Strict'
+        - $ref: '#/components/parameters/AsSave'
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/Job'}}}
@@ -367,6 +368,23 @@ paths:
         '200':
           description: the situation
           content: {application/json: {schema: {$ref: '#/components/schemas/Situation'}}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/jobs/{job}/validate-deletion:
+    post:
+      operationId: validateJobDeletion
+      summary: Check whether the job could be deleted, and change nothing
+      x-role: edit
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - name: ignore_dependents
+          in: query
+          schema: {type: string}
+          description: assume that the dependents which the caller may see are gone by then
+      responses:
+        '204':
+          description: it would succeed, unless a warning says that it was not checked
+          headers: {Warning: {schema: {type: string}}}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/jobs/{job}/toggle:

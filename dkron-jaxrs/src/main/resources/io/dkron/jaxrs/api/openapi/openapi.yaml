@@ -57,6 +57,7 @@ components:
       in: query
       description: part of the job's name, display name or owner, in any case
       schema: {type: string}
+    AsSave: {name: as_save, in: query, description: refuse all that a save by this caller would, schema: {type: string}}
     DryRun: {name: dry_run, in: query, description: check only, schema: {type: string}}
     Strict:
       name: strict

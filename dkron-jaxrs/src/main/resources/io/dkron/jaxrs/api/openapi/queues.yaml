@@ -49,6 +49,22 @@ paths:
         '204': {description: done}
         default: {$ref: '#/components/responses/Problem'}
 
+  /v1/pools/{name}/validate:
+    post:
+      operationId: validatePool
+      summary: Check a pool as a save would, and store nothing
+      x-role: admin
+      parameters:
+        - $ref: '#/components/parameters/NameInPath'
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/Pool'}}}
+      responses:
+        '204':
+          description: it would succeed, unless a warning says that it was not checked
+          headers: {Warning: {schema: {type: string}}}
+        default: {$ref: '#/components/responses/Problem'}
+
   /v1/queue:
     get:
       operationId: listQueue

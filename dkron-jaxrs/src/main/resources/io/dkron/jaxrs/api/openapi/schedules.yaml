@@ -101,6 +101,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/NameInPath'
         - {name: year, in: query, description: adds the listed days of that year, schema: {type: string}}
+        - $ref: '#/components/parameters/AsSave'
       requestBody:
         content:
           application/json: {schema: {$ref: '#/components/schemas/Calendar'}}

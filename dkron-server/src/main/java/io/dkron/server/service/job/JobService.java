@@ -1,5 +1,7 @@
 package io.dkron.server.service.job;
 
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Role;
 import io.dkron.core.engine.Condition;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
@@ -21,6 +23,7 @@ import io.dkron.server.service.route.LeaderRoute;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -71,8 +74,29 @@ public final class JobService {
 
     // ------------------------------------------------------------------ changing
 
-    /** See {@link Event.Save}. */
+    /** See {@link Event.Save}. A dry run needs the same role as the save. */
     public CompletionStage<Outcome> save(
+            Request request, JobDefinition job, List<Problem> unlessStored, Condition condition, SaveMode mode) {
+        if (mode.dryRun() && !mayEdit(request.caller(), job)) { // the leader checks a job for any reader
+            return CompletableFuture.completedStage(new Outcome.Forbidden(Role.EDIT, Optional.of(job.name())));
+        }
+        return send(request, job, unlessStored, condition, mode);
+    }
+
+    /** Checks a job that somebody else may save, so the role read is enough. */
+    public CompletionStage<Outcome> validate(Request request, JobDefinition job) {
+        return send(request, job, List.of(), Condition.NONE, SaveMode.DRY_RUN);
+    }
+
+    private boolean mayEdit(Caller caller, JobDefinition job) {
+        return caller.mayAlways(Role.EDIT)
+                || (caller.may(Role.EDIT, job)
+                        && find(job.name()).stream()
+                                .allMatch(stored ->
+                                        caller.may(Role.EDIT, stored.job().definition())));
+    }
+
+    private CompletionStage<Outcome> send(
             Request request, JobDefinition job, List<Problem> unlessStored, Condition condition, SaveMode mode) {
         return room.ask(
                 Footprint.of(job),
@@ -90,11 +114,18 @@ public final class JobService {
     public record SaveMode(boolean run, boolean dryRun) {
         /** Store it, nothing else. */
         public static final SaveMode STORE = new SaveMode(false, false);
+
+        public static final SaveMode DRY_RUN = new SaveMode(false, true);
     }
 
     /** See {@link Event.Delete}. */
     public CompletionStage<Outcome> delete(Request request, JobName job, Condition condition, boolean cascade) {
         return leader.ask(request, now -> new Event.Delete(now, request, job, condition, cascade));
+    }
+
+    /** See {@link Event.CheckDeletion}. */
+    public CompletionStage<Outcome> checkDeletion(Request request, JobName job) {
+        return leader.ask(request, now -> new Event.CheckDeletion(now, request, job));
     }
 
     /** See {@link Event.Toggle}. */

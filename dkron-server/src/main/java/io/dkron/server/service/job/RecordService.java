@@ -28,6 +28,11 @@ public record RecordService(RecordCache cache, LeaderRoute leader) {
         return leader.ask(request, now -> new Event.ChangeRecord(now, request, change));
     }
 
+    /** See {@link Event.CheckRecord}. */
+    public CompletionStage<Outcome> check(Request request, RecordChange<?> change) {
+        return leader.ask(request, now -> new Event.CheckRecord(now, request, change));
+    }
+
     public CompletionStage<Outcome> suspend(Request request, Suspension suspension) {
         return leader.ask(request, now -> new Event.Suspend(now, request, suspension));
     }

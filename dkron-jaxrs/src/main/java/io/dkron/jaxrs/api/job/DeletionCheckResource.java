@@ -1,0 +1,53 @@
+package io.dkron.jaxrs.api.job;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.job.JobName;
+import io.dkron.jaxrs.access.JobVisibility;
+import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.problem.CheckAnswers;
+import io.dkron.jaxrs.problem.Failures;
+import io.dkron.server.service.job.JobService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Checks the deletion of a job. It is no {@code DELETE} with {@code ?dry_run}, which an older server would carry out. */
+@Path("v1/jobs/{job}/validate-deletion")
+@ApplicationScoped
+public class DeletionCheckResource {
+    @Inject
+    private JobService jobs;
+
+    @POST
+    @Needs(Role.EDIT)
+    public CompletionStage<Response> check(@Context HttpServletRequest http, @PathParam("job") String job) {
+        Call call = Call.of(http);
+        JobName name = new JobName(job);
+        return Failures.answered(
+                call,
+                jobs.checkDeletion(Headers.repeatable(call), name)
+                        .thenApply(outcome -> outcome instanceof Outcome.HasDependents
+                                        && call.query().flag("ignore_dependents")
+                                ? withoutVisibleDependents(call, name)
+                                : outcome)
+                        .thenApply(outcome -> CheckAnswers.of(call, outcome, Response.noContent())));
+    }
+
+    /** The leader checks dependents last, so nothing else is in the way. The caller cannot remove the hidden ones. */
+    private Outcome withoutVisibleDependents(Call call, JobName name) {
+        boolean allVisible = jobs.find(name).stream()
+                .flatMap(found -> found.dependents().stream())
+                .allMatch(JobVisibility.of(call, jobs)::has);
+        return allVisible ? new Outcome.Done() : new Outcome.HasDependents(name, List.of());
+    }
+}

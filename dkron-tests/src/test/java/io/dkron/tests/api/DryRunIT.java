@@ -1,0 +1,99 @@
+package io.dkron.tests.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.LoginServer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** A dry run refuses what the real run refuses, and changes nothing. All JSON here has single quotes. */
+@ResourceLock(LoginServer.ONE_AT_A_TIME)
+class DryRunIT {
+    private final String admin = LoginServer.admin();
+    private final List<String> created = new ArrayList<>();
+
+    @AfterEach
+    void cleanUp() {
+        created.forEach(path -> send(admin, "DELETE", path, ""));
+    }
+
+    private static Api.Answer send(String token, String method, String path, String body) {
+        byte[] json = body.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        return LoginServer.get().api().send(method, path, json, "Authorization", "Bearer " + token);
+    }
+
+    private static Api.Answer expect(int status, String token, String method, String path, String body) {
+        Api.Answer answer = send(token, method, path, body);
+        assertThat(answer.status()).as(answer.toString()).isEqualTo(status);
+        return answer;
+    }
+
+    private String token(String grants) {
+        created.add("/v1/tokens/dry");
+        return expect(201, admin, "POST", "/v1/tokens", "{'name':'dry','grants':[" + grants + "]}")
+                .json()
+                .path("token")
+                .asText();
+    }
+
+    private void put(String path, String body) {
+        created.add(0, path);
+        expect(201, admin, "PUT", path, body);
+    }
+
+    private void save(String name, String team, String more) {
+        put("/v1/jobs/" + name, job(name, team, more));
+    }
+
+    private static String job(String name, String team, String more) {
+        return "{'name':'" + name + "','schedule':'@yearly','executor':'shell','executor_config':{'command':'true'},"
+                + "'metadata':{'team':'" + team + "'}" + (more.isEmpty() ? "" : "," + more) + "}";
+    }
+
+    private static void bothRefuse(int status, String token, String method, String path, String body) {
+        assertThat(expect(status, token, method, path + "?dry_run", body).json().path("detail"))
+                .isEqualTo(expect(status, token, method, path, body).json().path("detail"));
+    }
+
+    @Test
+    void aSaveNeedsTheGrantForTheOldAndTheNewJob() {
+        String team = token("'read','edit:team=dry'");
+        save("dry-a", "other", "");
+        String revision = expect(200, admin, "GET", "/v1/jobs/dry-a/revisions", "")
+                .json()
+                .at("/0/id")
+                .asText();
+
+        bothRefuse(403, team, "POST", "/v1/jobs", job("dry-new", "other", ""));
+        bothRefuse(403, team, "POST", "/v1/jobs", job("dry-a", "dry", ""));
+        save("dry-a", "dry", "");
+        bothRefuse(403, team, "PATCH", "/v1/jobs/dry-a", "{'metadata':{'team':'other'}}");
+        bothRefuse(403, team, "POST", "/v1/jobs/dry-a/revisions/" + revision + "/restore", "");
+        expect(200, team, "PUT", "/v1/jobs/dry-a?dry_run", job("dry-a", "dry", ""));
+        expect(200, team, "POST", "/v1/jobs/validate", job("dry-new", "other", ""));
+        expect(403, team, "POST", "/v1/jobs/validate?as_save", job("dry-new", "other", ""));
+    }
+
+    @Test
+    void checksChangeNothing() {
+        save("dry-a", "dry", "");
+        save("dry-b", "dry", "'parent_job':'dry-a'");
+
+        expect(409, admin, "POST", "/v1/jobs/dry-a/validate-deletion", "");
+        expect(204, admin, "POST", "/v1/jobs/dry-a/validate-deletion?ignore_dependents", "");
+        expect(204, admin, "POST", "/v1/jobs/dry-b/validate-deletion", "");
+        expect(404, admin, "POST", "/v1/jobs/dry-c/validate-deletion", "");
+        expect(204, admin, "POST", "/v1/pools/dry/validate", "{'slots':1}");
+        expect(400, admin, "POST", "/v1/pools/dry/validate", "{'slots':0}");
+        expect(200, admin, "POST", "/v1/calendars/dry/validate?as_save", "{}");
+
+        expect(200, admin, "GET", "/v1/jobs/dry-b", "");
+        expect(404, admin, "GET", "/v1/pools/dry", "");
+        expect(404, admin, "GET", "/v1/calendars/dry", "");
+    }
+}
