@@ -96,4 +96,19 @@ class DryRunIT {
         expect(404, admin, "GET", "/v1/pools/dry", "");
         expect(404, admin, "GET", "/v1/calendars/dry", "");
     }
+
+    @Test
+    void aBackfillNeedsAJobThatCanRun() {
+        String path = "/v1/jobs/dry-a/backfills";
+        String year = "{'from':'2020-01-01','to':'2020-12-31'}";
+        save("dry-a", "dry", "'disabled':true");
+        bothRefuse(404, admin, "POST", path, year);
+        save("dry-a", "dry", "'tags':{'role':'mainframe'}");
+        bothRefuse(404, admin, "POST", path, year);
+
+        save("dry-a", "dry", "");
+        assertThat(expect(200, admin, "POST", path + "?dry_run", year).json().path("instants"))
+                .hasSize(1);
+        assertThat(expect(200, admin, "GET", path, "").json()).isEmpty();
+    }
 }

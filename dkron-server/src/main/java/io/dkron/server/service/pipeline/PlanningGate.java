@@ -14,12 +14,14 @@ import io.dkron.core.engine.Timetable;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.kind.RecordCache;
+import io.dkron.core.problem.Problem;
 import io.dkron.server.service.route.LeaderRoute;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +33,7 @@ import java.util.function.Supplier;
 
 /**
  * Searches schedules for backfills and dry runs, so that the engine's one thread, which also fires all jobs, need not. It
- * answers previews of backfills itself, and passes all other commands on. Thread-safe.
+ * refuses invalid previews of backfills itself, and passes all other commands on. Thread-safe.
  */
 public final class PlanningGate {
     private static final System.Logger LOG = System.getLogger(PlanningGate.class.getName());
@@ -109,16 +111,20 @@ public final class PlanningGate {
     private CompletionStage<Outcome> plan(LeaderRoute engine, Event.StartBackfill start, Job job) {
 
         BackfillDraft draft = BackfillPlanner.draft(job, timetable(job), start.wanted(), clock.instant());
-        if (!start.dryRun()) {
-            return engine.ask(
-                    start.request(),
-                    now -> new Event.StartBackfill(
-                            now, start.request(), start.job(), start.wanted(), false, Optional.of(draft)));
+        if (start.dryRun()) {
+            List<Problem> problems = BackfillHistory.of(
+                            job, source.records().all(StoredKinds.BACKFILLS).values(), source.plans())
+                    .plan(draft, start.wanted(), timetable(job).zone())
+                    .problems();
+            if (!problems.isEmpty()) {
+                return CompletableFuture.completedStage(new Outcome.Invalid(problems));
+            }
         }
-        return CompletableFuture.completedStage(BackfillHistory.of(
-                        job, source.records().all(StoredKinds.BACKFILLS).values(), source.plans())
-                .plan(draft, start.wanted(), timetable(job).zone())
-                .<Outcome>match(Outcome.BackfillPlanned::new, Outcome.Invalid::new));
+        // Only the engine knows whether the job can run, and whether there is room for another backfill.
+        return engine.ask(
+                start.request(),
+                now -> new Event.StartBackfill(
+                        now, start.request(), start.job(), start.wanted(), start.dryRun(), Optional.of(draft)));
     }
 
     private Outcome withNext(Outcome.Checked checked) {

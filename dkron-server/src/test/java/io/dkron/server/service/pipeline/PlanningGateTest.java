@@ -64,16 +64,17 @@ class PlanningGateTest {
     }
 
     @Test
-    void previewsNeverReachTheEngine() {
+    void onlyAValidPreviewReachesTheEngineAndHasItsPlan() {
         List<CompletableFuture<Outcome>> typed = Stream.of("0002", "0202", "2002", "2026")
                 .map(year -> ask("run", year + "-02-01", true))
                 .toList();
         tasks.forEach(Runnable::run);
 
         assertThat(typed.subList(0, 3)).allMatch(answer -> answer.join() instanceof Outcome.Invalid);
-        assertThat(((Outcome.BackfillPlanned) typed.get(3).join()).plan().size())
-                .isEqualTo(24);
-        assertThat(atEngine).isEmpty();
+        assertThat(atEngine).singleElement().isInstanceOfSatisfying(Event.StartBackfill.class, start -> {
+            assertThat(start.dryRun()).isTrue();
+            assertThat(start.draft().orElseThrow().plan().orThrow().size()).isEqualTo(24);
+        });
     }
 
     @Test
