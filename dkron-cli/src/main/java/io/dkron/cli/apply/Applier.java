@@ -117,7 +117,7 @@ public final class Applier {
         return change.etag().map(etag -> call.with("If-Match", etag)).orElse(call);
     }
 
-    private static String where(Change change) {
+    static String where(Change change) {
         return change.wanted()
                 .map(Checked::source)
                 .map(JobSource::place)

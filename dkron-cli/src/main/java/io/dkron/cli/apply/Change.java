@@ -1,6 +1,8 @@
 package io.dkron.cli.apply;
 
 import io.dkron.cli.client.Fields;
+import io.dkron.cli.file.JobParents;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -68,8 +70,13 @@ public record Change(
                 job.source().with(DISABLED, true),
                 job.definition().with(DISABLED, true),
                 job.schedule(),
+                job.zone(),
                 job.warnings());
         return save(disabled, stored, etag);
+    }
+
+    List<String> storedParents() {
+        return stored.map(job -> JobParents.names(job.brief())).orElse(List.of());
     }
 
     static Change delete(String name, Definition stored, Optional<String> etag) {

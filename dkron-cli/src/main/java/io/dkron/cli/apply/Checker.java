@@ -86,8 +86,8 @@ public final class Checker {
         try {
             Map<String, Object> body = api.ask(Call.post("/v1/jobs/validate?count=1&strict", job.json()))
                     .object();
-            return Optional.of(
-                    new Checked(job, Definition.of(Fields.object(body, "job")), "{}", warnings(job, body, true)));
+            return Optional.of(new Checked(
+                    job, Definition.of(Fields.object(body, "job")), "{}", zone(body), warnings(job, body, true)));
         } catch (ApiException e) {
             if (!refuses(e)) {
                 throw e;
@@ -139,7 +139,12 @@ public final class Checker {
                 new String(
                         Json.write(follows || withoutCalendars ? Map.of() : Fields.object(body, "schedule")),
                         StandardCharsets.UTF_8),
+                zone(body),
                 warnings(job, body, follows)));
+    }
+
+    private static String zone(Map<String, Object> body) {
+        return Fields.text(Fields.object(body, "schedule"), "timezone");
     }
 
     /** @param follows it has parents in the files, so only its save can tell whether they declare what it inherits */
@@ -155,7 +160,7 @@ public final class Checker {
                 .toList();
     }
 
-    private boolean namesNewCalendar(Problem problem) {
+    boolean namesNewCalendar(Problem problem) {
         Matcher missing = MISSING_CALENDAR.matcher(problem.message());
         return missing.lookingAt() && newCalendars.contains(missing.group(1));
     }

@@ -14,7 +14,7 @@ final class FollowerFields {
         return job.containsKey("join_period") || inherits(job);
     }
 
-    private static boolean inherits(Map<String, Object> job) {
+    static boolean inherits(Map<String, Object> job) {
         Map<String, Object> params = Fields.object(job, "params");
         return params.keySet().stream().anyMatch(name -> Fields.flag(Fields.object(params, name), "inherit"));
     }

@@ -48,7 +48,7 @@ public record PoolChange(PoolSource source, Optional<Pool> stored, Optional<Stri
         }
     }
 
-    private static String path(Pool pool) {
+    static String path(Pool pool) {
         return "/v1/pools/" + Call.encoded(pool.name());
     }
 

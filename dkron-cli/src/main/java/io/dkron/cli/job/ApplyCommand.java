@@ -7,6 +7,7 @@ import io.dkron.cli.apply.Change;
 import io.dkron.cli.apply.Checked;
 import io.dkron.cli.apply.Checker;
 import io.dkron.cli.apply.DifferenceRenderer;
+import io.dkron.cli.apply.DryRunner;
 import io.dkron.cli.apply.DuplicateFinder;
 import io.dkron.cli.apply.Planner;
 import io.dkron.cli.apply.PoolChange;
@@ -39,7 +40,9 @@ public final class ApplyCommand extends ApiCommand {
     @Mixin
     private FilesOption files;
 
-    @Option(names = "--dry-run", description = "show the changes, field by field, without making them")
+    @Option(
+            names = "--dry-run",
+            description = "show the changes, field by field, without making them; fail if one would be refused")
     private boolean dryRun;
 
     @Option(names = "--prune", description = "delete jobs that have the --label but are in none of the files")
@@ -82,17 +85,7 @@ public final class ApplyCommand extends ApiCommand {
                             "has the schedule and command of job " + duplicate.other()
                                     + "; delete one of them unless both are to run"));
             if (dryRun) {
-                calendars.forEach(this::show);
-                pools.forEach(this::show);
-                plan.forEach(this::show);
-                out().println(summary(
-                        Stream.of(
-                                        calendars.stream().map(CalendarChange::kind),
-                                        pools.stream().map(PoolChange::kind),
-                                        plan.stream().map(Change::kind))
-                                .flatMap(kinds -> kinds),
-                        "to be "));
-                return OK;
+                return preview(api, calendars, pools, plan);
             }
             return agreed(plan) ? apply(api, calendars, pools, plan) : FAILED;
         } catch (JobFileException e) {
@@ -100,6 +93,22 @@ public final class ApplyCommand extends ApiCommand {
             failed("nothing was changed");
             return FAILED;
         }
+    }
+
+    private int preview(ApiClient api, List<CalendarChange> calendars, List<PoolChange> pools, List<Change> plan) {
+        calendars.forEach(this::show);
+        pools.forEach(this::show);
+        plan.forEach(this::show);
+        out().println(summary(
+                Stream.of(
+                                calendars.stream().map(CalendarChange::kind),
+                                pools.stream().map(PoolChange::kind),
+                                plan.stream().map(Change::kind))
+                        .flatMap(kinds -> kinds),
+                "to be "));
+        List<String> refusals = new DryRunner(api, calendars, pools, this::warn).refusals(plan);
+        refusals.forEach(refusal -> failed(Safe.text(refusal)));
+        return refusals.isEmpty() ? OK : FAILED;
     }
 
     private void warn(CalendarChange calendar) {

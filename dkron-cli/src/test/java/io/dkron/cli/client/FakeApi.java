@@ -53,6 +53,7 @@ public final class FakeApi implements AutoCloseable {
     private final Map<String, List<Map<String, Object>>> recent = new ConcurrentHashMap<>();
     private Runnable beforeSave = () -> {};
     private int revision;
+    private boolean checksDeletions = true;
     private volatile String lastBody = "";
 
     /** An answer. */
@@ -153,6 +154,11 @@ public final class FakeApi implements AutoCloseable {
                 status,
                 ProblemJson.MEDIA_TYPE,
                 new String(problem(status, type, detail, List.of()).body(), StandardCharsets.UTF_8));
+    }
+
+    /** As an older server. */
+    public synchronized void withoutDeletionChecks() {
+        checksDeletions = false;
     }
 
     /** Does something just before the next save. */
@@ -290,6 +296,10 @@ public final class FakeApi implements AutoCloseable {
         switch (parts[3]) {
             case "schedule":
                 return json(200, Map.of("description", "in words", "timezone", "UTC", "next", List.of()));
+            case "validate-deletion":
+                return checksDeletions
+                        ? new Reply(204, Map.of(), "application/json", new byte[0])
+                        : problem(404, "not-found", "There is no such route.", List.of());
             case "explain": // as an older server
                 return problem(404, "not-found", "There is no such route.", List.of());
             case "toggle":

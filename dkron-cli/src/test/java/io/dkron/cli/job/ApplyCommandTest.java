@@ -384,4 +384,18 @@ class ApplyCommandTest extends CommandTest {
                         .err())
                 .contains("dkron: no answer from " + url);
     }
+
+    @Test
+    void aDryRunDeletesNothingOnAServerThatCannotCheckADeletion() {
+        server.withoutDeletionChecks();
+        server.store("{\"name\":\"old\",\"schedule\":\"@daily\",\"metadata\":{\"team\":\"a\"}}");
+
+        Result result = dkron(
+                        "apply", "-f", file("a.yaml", "name: a\n" + HOURLY), "--prune", "-l", "team=a", "--dry-run")
+                .ends(0);
+
+        assertThat(result.err()).contains("warning: job old: not checked, since the server has an older version");
+        assertThat(server.writes()).isEmpty();
+        assertThat(server.names()).containsExactly("old");
+    }
 }

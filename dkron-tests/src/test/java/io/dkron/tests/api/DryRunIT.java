@@ -3,6 +3,8 @@ package io.dkron.tests.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Command;
+import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.LoginServer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -110,5 +112,130 @@ class DryRunIT {
         assertThat(expect(200, admin, "POST", path + "?dry_run", year).json().path("instants"))
                 .hasSize(1);
         assertThat(expect(200, admin, "GET", path, "").json()).isEmpty();
+    }
+
+    private static Command.Outcome apply(String token, String flag, String... documents) {
+        return Command.feed(
+                ("[" + String.join(",", documents) + "]").replace('\'', '"'),
+                "env",
+                "DKRON_ADDR=" + LoginServer.get().url(),
+                "DKRON_TOKEN=" + token,
+                Distribution.home().resolve("bin/dkron").toString(),
+                "apply",
+                "-f",
+                "-",
+                "--prune",
+                "--label=team=dry",
+                flag);
+    }
+
+    /** The outputs of the dry run and of the real one, which both have this exit code. */
+    private List<String> applyBoth(int exit, String token, String... documents) {
+        List.of("a", "b", "c", "d").forEach(name -> created.add("/v1/jobs/dry-" + name + "?cascade"));
+        created.addAll(List.of("/v1/pools/dry", "/v1/calendars/dry"));
+        String before = expect(200, admin, "GET", "/v1/jobs?q=dry-", "").text();
+        Command.Outcome dry = apply(token, "--dry-run", documents);
+        assertThat(expect(200, admin, "GET", "/v1/jobs?q=dry-", "").text()).isEqualTo(before);
+        Command.Outcome real = apply(token, "--yes", documents);
+        assertThat(real.exit()).as("real run: " + real.output()).isEqualTo(exit);
+        assertThat(dry.exit()).as("dry run: " + dry.output()).isEqualTo(exit);
+        return List.of(dry.output(), real.output());
+    }
+
+    @Test
+    void pruningIsRefusedForTasksAndHiddenDependents() {
+        save("dry-a", "dry", "'tasks':{}");
+        put("/v1/jobs/dry-a/tasks/t", "{'in':'3d'}");
+        save("dry-b", "dry", "");
+        save("dry-c", "dry", "'parent_job':'dry-b'");
+        save("dry-hidden", "other", "'parent_job':'dry-b'");
+
+        List<String> outputs = applyBoth(1, token("'edit:team=dry'"), job("dry-d", "dry", ""));
+
+        assertThat(outputs).allSatisfy(text -> assertThat(text).contains("Job dry-a has 1 scheduled"));
+        assertThat(outputs.get(0))
+                .contains("Job dry-b has dependents: some that you may not see")
+                .doesNotContain("dry-hidden", "job dry-c:");
+    }
+
+    @Test
+    void applyNeedsTheRoleForEachChangeButNotForWhatIsUnchanged() {
+        save("dry-a", "dry", "");
+        save("dry-b", "dry", "");
+
+        List<String> outputs = applyBoth(
+                1,
+                token("'read','edit:team=other'"),
+                "{'kind':'calendar','name':'dry','weekdays':['SUN']}",
+                "{'kind':'pool','name':'dry','slots':1}",
+                job("dry-a", "dry", ""),
+                job("dry-c", "dry", ""));
+
+        assertThat(outputs.get(0))
+                .contains(
+                        "calendar dry: This needs the role edit",
+                        "pool dry: This needs the role admin",
+                        "job dry-b: This needs the role edit",
+                        "job dry-c: This needs the role edit")
+                .doesNotContain("job dry-a:");
+    }
+
+    @Test
+    void aPoolCannotExcludeAJobThatUsesIt() {
+        put("/v1/pools/dry", "{'slots':1}");
+        save("dry-a", "other", "'pools':{'dry':1}");
+
+        assertThat(applyBoth(
+                        1,
+                        admin,
+                        "{'kind':'pool','name':'dry','slots':1,'jobs':['team=dry']}",
+                        job("dry-b", "dry", "")))
+                .allSatisfy(text -> assertThat(text).contains("is used by other jobs too: dry-a"));
+    }
+
+    @Test
+    void rulesAboutParentsHoldForThoseInTheSameFiles() {
+        save("dry-a", "other", "'timezone':'Pacific/Chatham'");
+
+        assertThat(applyBoth(
+                        1,
+                        admin,
+                        job("dry-b", "dry", ""),
+                        job("dry-c", "dry", "'needs':[{'job':'dry-a'},{'job':'dry-b'}],'join_period':'day'"),
+                        job("dry-d", "dry", "'parent_job':'dry-b','every_weeks':2,'starts_at':'2020-01-01T00:00:00Z'")))
+                .allSatisfy(text -> assertThat(text).contains("different time zones", "every_weeks to the parent"));
+    }
+
+    @Test
+    void hiddenAncestorsCount() {
+        save("dry-a", "dry", "");
+        save("dry-hidden", "other", "'parent_job':'dry-a'");
+        save("dry-b", "dry", "'parent_job':'dry-hidden'");
+
+        assertThat(applyBoth(
+                        1,
+                        token("'edit:team=dry'"),
+                        job("dry-a", "dry", "'parent_job':'dry-b'"),
+                        job("dry-b", "dry", "'parent_job':'dry-hidden'"),
+                        job("dry-c", "dry", "'parent_job':'dry-b'"),
+                        job("dry-d", "dry", "'parent_job':'dry-c','params':{'x':{'inherit':true,'default':'1'}}")))
+                .allSatisfy(text -> assertThat(text).contains("makes a cycle through", "read for all jobs above"));
+    }
+
+    @Test
+    void whatEarlierChangesMakePossibleIsAccepted() {
+        save("dry-old", "dry", "");
+        save("dry-a", "dry", "'parent_job':'dry-old'");
+        save("dry-b", "dry", "'parent_job':'dry-a'");
+
+        applyBoth(
+                0,
+                admin,
+                "{'kind':'calendar','name':'dry','weekdays':['SUN']}",
+                "{'kind':'pool','name':'dry','slots':1}",
+                job("dry-a", "dry", "'parent_job':'dry-b'"),
+                job("dry-b", "dry", ""),
+                job("dry-c", "dry", "'exclude':['dry'],'pools':{'dry':1}"),
+                job("dry-d", "dry", "'needs':[{'job':'dry-a'},{'job':'dry-c'}],'join_period':'day'"));
     }
 }
