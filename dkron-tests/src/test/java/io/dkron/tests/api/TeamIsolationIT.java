@@ -319,4 +319,14 @@ class TeamIsolationIT {
         assertThat(dkron("", "user change iso-anna --all-nodes").output())
                 .contains("warning: jobs of this account can run on a server");
     }
+
+    @Test
+    void aRouteWithoutADryRunRefusesOne() {
+        expect(201, save(admin, "iso-kept", "iso", ""));
+        expect(400, as(admin, "DELETE", "/v1/jobs/iso-kept?dry_run", ""));
+        expect(400, as(admin, "POST", "/v1/jobs/iso-kept/run?dry_run=true", ""));
+        assertThat(expect(200, as(admin, "GET", "/v1/jobs/iso-kept/executions", ""))
+                        .json())
+                .isEmpty();
+    }
 }

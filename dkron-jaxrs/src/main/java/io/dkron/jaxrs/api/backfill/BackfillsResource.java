@@ -17,6 +17,7 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
@@ -108,6 +109,7 @@ public class BackfillsResource {
 
     @POST
     @Needs(Role.RUN)
+    @AcceptsDryRun
     public CompletionStage<Response> start(
             @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
         Call call = Call.of(http);

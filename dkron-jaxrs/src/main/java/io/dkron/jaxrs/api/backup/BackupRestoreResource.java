@@ -9,6 +9,7 @@ import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.server.backup.RestoreService;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -37,6 +38,7 @@ public class BackupRestoreResource {
     @POST
     @Needs(Role.ADMIN)
     @Consumes(MediaType.WILDCARD)
+    @AcceptsDryRun
     public Response restore(@Context HttpServletRequest http, InputStream body) throws IOException {
         Call call = Call.of(http);
         RestoreOptions options = new RestoreOptions(

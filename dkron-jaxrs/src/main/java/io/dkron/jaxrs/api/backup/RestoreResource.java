@@ -13,6 +13,7 @@ import io.dkron.jaxrs.api.validation.Offers;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.PortionedBody;
+import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.FeatureCheck;
@@ -60,6 +61,7 @@ public class RestoreResource {
 
     /** The form field {@code file} holds the backup. */
     @POST
+    @AcceptsDryRun
     @Needs(Role.ADMIN)
     @Consumes(MediaType.MULTIPART_FORM_DATA)
     public CompletionStage<Response> form(@Context HttpServletRequest http, List<EntityPart> parts) {
@@ -72,6 +74,7 @@ public class RestoreResource {
 
     /** The body is the backup. */
     @POST
+    @AcceptsDryRun
     @Needs(Role.ADMIN)
     @Consumes(MediaType.WILDCARD)
     public CompletionStage<Response> plain(@Context HttpServletRequest http, InputStream body) {

@@ -28,6 +28,7 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
@@ -108,6 +109,7 @@ public class RevisionsResource {
     @POST
     @Path("{id}/restore")
     @Needs(Role.EDIT)
+    @AcceptsDryRun
     public CompletionStage<Response> restore(
             @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
         Call call = Call.of(http);

@@ -7,6 +7,7 @@ import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.CheckAnswers;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.server.service.job.JobService;
@@ -30,6 +31,7 @@ public class DeletionCheckResource {
 
     @POST
     @Needs(Role.EDIT)
+    @AcceptsDryRun
     public CompletionStage<Response> check(@Context HttpServletRequest http, @PathParam("job") String job) {
         Call call = Call.of(http);
         JobName name = new JobName(job);

@@ -26,6 +26,7 @@ import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.ListParameters;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
@@ -120,6 +121,7 @@ public class JobsResource {
 
     @POST
     @Needs(Role.EDIT)
+    @AcceptsDryRun
     public CompletionStage<Response> create(@Context HttpServletRequest http, InputStream body) {
         return save(Call.of(http), body, Optional.empty());
     }
@@ -127,6 +129,7 @@ public class JobsResource {
     /** Replaces the job, as in Dkron; it does not merge. */
     @PATCH
     @Needs(Role.EDIT)
+    @AcceptsDryRun
     public CompletionStage<Response> replace(@Context HttpServletRequest http, InputStream body) {
         return save(Call.of(http), body, Optional.empty());
     }
@@ -134,6 +137,7 @@ public class JobsResource {
     @PUT
     @Needs(Role.EDIT)
     @Path("{job}")
+    @AcceptsDryRun
     public CompletionStage<Response> put(
             @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
         return save(Call.of(http), body, Optional.of(job));
@@ -143,6 +147,7 @@ public class JobsResource {
     @PATCH
     @Needs(Role.EDIT)
     @Path("{job}")
+    @AcceptsDryRun
     public CompletionStage<Response> patch(
             @Context HttpServletRequest http, @PathParam("job") String job, InputStream body) {
         Call call = Call.of(http);
@@ -345,6 +350,7 @@ public class JobsResource {
     @POST
     @Needs(Role.READ)
     @Path("validate")
+    @AcceptsDryRun
     public CompletionStage<Response> validate(@Context HttpServletRequest http, InputStream body) {
         Call call = Call.of(http);
         byte[] bytes = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));

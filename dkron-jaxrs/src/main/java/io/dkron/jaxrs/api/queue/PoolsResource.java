@@ -16,6 +16,7 @@ import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.CheckAnswers;
 import io.dkron.jaxrs.problem.Failures;
@@ -148,6 +149,7 @@ public class PoolsResource {
     @POST
     @Path("{name}/validate")
     @Needs(Role.ADMIN)
+    @AcceptsDryRun
     public CompletionStage<Response> validate(
             @Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
         Call call = Call.of(http);

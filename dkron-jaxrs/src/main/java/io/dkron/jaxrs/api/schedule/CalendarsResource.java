@@ -15,6 +15,7 @@ import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Parameters;
+import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.CheckAnswers;
 import io.dkron.jaxrs.problem.Failures;
@@ -146,6 +147,7 @@ public class CalendarsResource {
     @POST
     @Path("{name}/validate")
     @Needs(Role.READ)
+    @AcceptsDryRun
     public CompletionStage<Response> validate(
             @Context HttpServletRequest http, @PathParam("name") String name, InputStream body) {
         Call call = Call.of(http);
