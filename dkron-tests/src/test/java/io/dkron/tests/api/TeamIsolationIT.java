@@ -8,12 +8,15 @@ import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.LoginServer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A team with a limited role reaches neither the jobs, nor the secrets, nor the nodes of another. */
@@ -93,7 +96,8 @@ class TeamIsolationIT {
         assertThat(as(team, "GET", "/v1/suspensions?job=iso-fill", "").json().findValuesAsText("may_resume"))
                 .containsExactly("false");
         expect(403, as(team, "DELETE", suspension, ""));
-        expect(200, as(team, "DELETE", "/v1/jobs/iso-fill", ""));
+        expect(403, as(team, "DELETE", "/v1/jobs/iso-fill", ""));
+        expect(200, as(admin, "DELETE", "/v1/jobs/iso-fill", ""));
         expect(404, as(admin, "DELETE", suspension, ""));
     }
 
@@ -328,5 +332,45 @@ class TeamIsolationIT {
         assertThat(expect(200, as(admin, "GET", "/v1/jobs/iso-kept/executions", ""))
                         .json())
                 .isEmpty();
+    }
+
+    @Test
+    void p44OnlyItsTeamSeesAndCancelsTheRunOfADeletedJobThatHoldsAPool(@TempDir Path folder) {
+        String owner = token("iso-owner", "'grants':['edit:team=gone']");
+        String other = token("iso-waiter", "'grants':['edit:team=iso']");
+        expect(201, as(admin, "PUT", "/v1/pools/iso", "{'slots':1}"));
+        created.add("/v1/pools/iso");
+        Path started = folder.resolve("started");
+        expect(201, save(admin, "iso-gone", "gone", "'pools':{'iso':1},'executor_config':{'command':'sleep 600'}"));
+        expect(
+                201,
+                save(
+                        admin,
+                        "iso-next",
+                        "iso",
+                        "'pools':{'iso':1},'executor_config':{'command':'touch " + started + "'}"));
+        expect(200, as(owner, "POST", "/v1/jobs/iso-gone/run", ""));
+        expect(200, as(owner, "DELETE", "/v1/jobs/iso-gone", ""));
+        expect(202, as(other, "POST", "/v1/jobs/iso-next/run", ""));
+
+        assertThat(as(admin, "GET", "/v1/jobs/iso-next/explain", "").text())
+                .contains("the deleted job iso-gone still holds slots of pool iso", "dkron job cancel iso-gone ");
+        assertThat(as(other, "GET", "/v1/jobs/iso-next/explain", "").text())
+                .contains("a deleted job")
+                .doesNotContain("iso-gone");
+        assertThat(as(owner, "GET", "/v1/pools/iso", "").json().findValuesAsText("job_deleted"))
+                .containsExactly("true");
+        assertThat(as(other, "GET", "/v1/pools/iso", "").text()).doesNotContain("iso-gone");
+        expect(404, as(other, "POST", "/v1/jobs/iso-gone/cancel", ""));
+        assertThat(started).doesNotExist();
+
+        expect(202, as(owner, "POST", "/v1/jobs/iso-gone/cancel", ""));
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> Files.exists(started)
+                        && as(admin, "GET", "/v1/pools/iso", "")
+                                        .json()
+                                        .path("used")
+                                        .asInt()
+                                == 0);
     }
 }
