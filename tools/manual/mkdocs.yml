@@ -111,3 +111,10 @@ nav:
       - Building and testing: docs/development.md
       - Architecture: docs/architecture.md
       - Design decisions: docs/design-decisions.md
+      - Internals:
+          - Protocol rules: docs/internals/protocol.md
+          - Raft: docs/internals/raft.md
+          - Store internals: docs/internals/stores.md
+          - The server process: docs/internals/runtime.md
+          - Fault tests: docs/internals/fault-tests.md
+          - Detailed benchmarks: docs/internals/benchmarks.md

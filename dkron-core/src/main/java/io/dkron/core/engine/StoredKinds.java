@@ -66,7 +66,7 @@ import java.util.Set;
 
 /**
  * The registry of everything that servers keep in a store. To add a kind, declare it here with {@link #register} and
- * describe it in {@code docs/store.md}. Names and paths are stored data, and can never change.
+ * describe it in {@code docs/internals/stores.md}. Names and paths are stored data, and can never change.
  */
 public final class StoredKinds {
     private static final List<StoredKind<?>> REGISTERED = new ArrayList<>();

@@ -88,8 +88,8 @@ class StoredKindsTest {
                 StoredKind.Scope.USER_DATA, "users",
                 StoredKind.Scope.LEADER_STATE, "leader",
                 StoredKind.Scope.STORE_LOCAL, "store");
-        String page = Files.readString(Path.of("../docs/store.md"));
-        String section = page.substring(page.indexOf("## Keys"), page.indexOf("## Limits"));
+        String page = Files.readString(Path.of("../docs/internals/stores.md"));
+        String section = page.substring(page.indexOf("## Keys"), page.indexOf("## Embedded store"));
 
         // Placeholders in keys are written in capitals.
         List<String> rows = Pattern.compile("(?m)^\\| `([^`A-Z]+)[^`]*` \\|.*\\| (\\w+) \\|$")
@@ -99,7 +99,7 @@ class StoredKindsTest {
                 .toList();
 
         assertThat(rows)
-                .as("the table of keys in docs/store.md")
+                .as("the table of keys in docs/internals/stores.md")
                 .containsExactlyInAnyOrderElementsOf(StoredKinds.all().stream()
                         .map(kind -> kind.path() + " " + words.get(kind.scope()))
                         .toList());
