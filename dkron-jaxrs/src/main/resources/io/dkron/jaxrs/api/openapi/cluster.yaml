@@ -37,10 +37,10 @@ paths:
       x-role: read
       responses:
         '200':
-          description: it is
+          description: the string "I am a leader"
           content: {application/json: {schema: {type: string}}}
         '404':
-          description: it is not
+          description: the string "I am a follower"
           content: {application/json: {schema: {type: string}}}
         default: {$ref: '#/components/responses/Problem'}
 
@@ -61,6 +61,7 @@ paths:
     post:
       operationId: leave
       summary: Leave the cluster and end the process
+      description: The node waits for running executions, transfers the leadership, leaves, responds and exits.
       x-role: admin
       responses:
         '200':
@@ -146,9 +147,10 @@ paths:
     delete:
       operationId: removeRaftPeer
       summary: Remove a server from the Raft group
+      description: 404 with an external store.
       x-role: admin
       parameters:
-        - {name: id, in: path, required: true, schema: {type: string}, description: Raft id or node name}
+        - {name: id, in: path, required: true, schema: {type: string}, description: 'Raft id (# is %23 in a URL) or node name'}
         - $ref: '#/components/parameters/Pretty'
       responses:
         '200':
@@ -163,9 +165,10 @@ paths:
     post:
       operationId: promoteRaftPeer
       summary: Transfer the leadership to a server
+      description: 404 with an external store.
       x-role: admin
       parameters:
-        - {name: id, in: path, required: true, schema: {type: string}, description: Raft id or node name}
+        - {name: id, in: path, required: true, schema: {type: string}, description: 'Raft id (# is %23 in a URL) or node name'}
         - $ref: '#/components/parameters/Pretty'
       responses:
         '200':

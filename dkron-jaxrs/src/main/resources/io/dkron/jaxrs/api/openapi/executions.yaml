@@ -3,6 +3,7 @@ paths:
     get:
       operationId: busy
       summary: Running executions
+      description: In the order of their start, with their output so far.
       x-role: read
       parameters:
         - $ref: '#/components/parameters/Pretty'
@@ -150,6 +151,7 @@ paths:
     get:
       operationId: executions
       summary: The job's executions
+      description: Running ones have their output so far.
       x-role: read
       parameters:
         - $ref: '#/components/parameters/JobInPath'
@@ -199,6 +201,7 @@ paths:
     post:
       operationId: cancelExecution
       summary: Cancel an execution
+      description: Its process gets TERM, and then KILL after kill-grace.
       x-role: run
       parameters:
         - name: settle

@@ -125,6 +125,7 @@ paths:
     post:
       operationId: bulk
       summary: Run, enable, disable or delete jobs
+      description: A request can name up to 1,000 jobs.
       x-role: run
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -194,6 +195,7 @@ paths:
     put:
       operationId: putJob
       summary: Create or replace this job
+      description: The body may omit the name.
       x-role: edit
       parameters:
         - $ref: '#/components/parameters/JobInPath'
@@ -215,6 +217,7 @@ paths:
     patch:
       operationId: mergeJob
       summary: Change fields with a JSON merge patch
+      description: As in RFC 7396. A field that is null gets its default.
       x-role: edit
       parameters:
         - $ref: '#/components/parameters/JobInPath'
@@ -234,6 +237,7 @@ paths:
     delete:
       operationId: deleteJob
       summary: Delete the job and its executions
+      description: A job with dependents can only be deleted with cascade=true.
       x-role: edit
       parameters:
         - $ref: '#/components/parameters/JobInPath'

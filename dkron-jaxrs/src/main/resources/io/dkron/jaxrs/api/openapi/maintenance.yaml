@@ -110,6 +110,7 @@ paths:
     post:
       operationId: pause
       summary: 'Pause: refuse new jobs'
+      description: Jobs can be neither saved nor restored. Schedules, runs, toggle and delete still work.
       x-role: admin
       responses:
         '200': {$ref: '#/components/responses/Paused'}

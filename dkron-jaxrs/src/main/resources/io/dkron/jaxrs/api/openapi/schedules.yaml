@@ -18,6 +18,7 @@ paths:
     get:
       operationId: upcoming
       summary: The next firing of each job, soonest first
+      description: Runs that a suspension or quarantine will stop are left out.
       x-role: read
       parameters:
         - $ref: '#/components/parameters/Pretty'
