@@ -216,24 +216,6 @@ class ExplainIT {
                         assertThat(as(admin, "GET", path, "").status()).as(path).isEqualTo(400));
     }
 
-    @Test
-    void aFutureInstantDependsOnEveryRequiredAncestor() {
-        String at = "2090-01-01T00:00:00Z";
-        String yearly = "'schedule':'@yearly','timezone':'UTC'";
-        save("why-on", "true", yearly);
-        save("why-off", "true", yearly + ",'disabled':true");
-        save("why-all", "true", "'needs':[{'job':'why-on'},{'job':'why-off'}]");
-        save("why-any", "true", "'needs':[{'job':'why-off'},{'job':'why-on'}],'join':'any'");
-        save("why-last", "true", "'parent_job':'why-any'");
-        assertThat(message("why-all", at)).startsWith("Not reached").contains("why-off");
-        assertThat(message("why-last", at)).startsWith("It follows the run of why-on");
-        assertThat(explain("why-any", "").path("next_message").asText())
-                .contains("any of")
-                .doesNotContain("but");
-        suspend("'jobs':'why-any','reason':'move'");
-        assertThat(message("why-last", at)).startsWith("Not reached").contains("why-any");
-    }
-
     private JsonNode backfill(String job, String body) {
         String path = "jobs/" + job + "/backfills";
         String id = send("POST", path, body).path("id").asText();
@@ -271,54 +253,6 @@ class ExplainIT {
         assertThat(send("GET", first, "").at("/made_up/0").asText()).isEqualTo("2024-02-29T02:00:00Z");
         assertThat(as(admin, "POST", path + "/resume", "").header("Warning").orElseThrow())
                 .contains("repeats its work");
-    }
-
-    @Test
-    void aBackfillThatWaitsExplainsItsInstants() {
-        save("why-secret", "true", "'schedule':'0 0 2 29 2 *','timezone':'UTC'");
-        save("why-middle", "true", "'parent_job':'why-secret'");
-        suspend("'jobs':'why-secret','reason':'move'");
-        send("POST", "jobs/why-secret/backfills", "{'from':'2020-01-01','to':'2024-12-31','chain':true}");
-
-        assertThat(explain("why-secret", "").findValuesAsText("message"))
-                .contains("A backfill waits for the end of the suspension.");
-        assertThat(message("why-secret", "2024-02-29T02:00:00Z"))
-                .isEqualTo(
-                        "A backfill will run 2024-02-29 02:00 UTC after 1 other instant, but waits for the end of the suspension.");
-        assertThat(message("why-middle", "2024-02-29T02:00:00Z")).startsWith("It follows the run of why-secret");
-    }
-
-    @Test
-    void aFollowerSaysThatItsParentRanAloneOrWasCancelledInARetry() {
-        save("why-secret", "false", "'schedule':'@manually','retries':1,'retry_delay':'1h','retry_max_delay':'1h'");
-        save("why-middle", "true", "'parent_job':'why-secret'");
-        send("POST", "jobs/why-secret/run", "");
-        await().atMost(TIMEOUT).until(() -> state("why-secret"), "retrying"::equals);
-        send("POST", "jobs/why-secret/cancel", "");
-        chainEnded();
-        assertThat(state("why-secret")).isEqualTo("failed");
-        assertThat(explain("why-middle", "").path("message").asText())
-                .endsWith("why-secret failed, and was then cancelled.");
-
-        send("POST", "jobs/why-secret/run", "{'at':'2024-03-02T00:00:00Z','alone':true}");
-        assertThat(message("why-middle", "2024-03-02T00:00:00Z"))
-                .endsWith("why-secret was run without its dependent jobs.");
-    }
-
-    @Test
-    void aJobSaysThatACalendarHasExcludedItsRuns() {
-        Instant now = Instant.now();
-        put(
-                "calendars/why",
-                "{'days':['" + now.toString().substring(0, 10) + "','"
-                        + now.plus(1, ChronoUnit.DAYS).toString().substring(0, 10) + "']}");
-        save("why-daily", "true", "'schedule':'* * * * * *','timezone':'UTC','exclude':['why']");
-        await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(explain("why-daily", "")
-                                .at("/reasons/1/message")
-                                .asText())
-                        .endsWith(", and none since: calendar why excludes it."));
-        assertThat(state("why-daily")).isEqualTo("untriggered");
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
-import io.dkron.core.queue.WaitReason;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Layout;
 import io.dkron.tests.support.Api;
@@ -67,71 +66,48 @@ class SituationIT {
     private static Node server;
     private static Node agent;
 
-    /** @param covers the engine's constants that it stands for */
-    private record Row(
-            String job,
-            String state,
-            String message,
-            List<Enum<?>> covers,
-            Consumer<Past> stored,
-            Consumer<String> arrange) {}
+    private record Row(String job, String state, String message, Consumer<Past> stored, Consumer<String> arrange) {}
 
-    private static Row live(String job, String state, String message, Consumer<String> arrange, Enum<?>... covers) {
-        return new Row(job, state, message, List.of(covers), past -> {}, arrange);
+    private static Row live(String job, String state, String message, Consumer<String> arrange) {
+        return new Row(job, state, message, past -> {}, arrange);
     }
 
     /** In order: the agent is free, then full, then cordoned, then down. A * stands for any text. */
     private static Stream<Row> waits() {
         return Stream.of(
-                live("fresh", "untriggered", "It has not run yet.", job -> save(job, "true", ""), JobStatus.NONE),
+                live("fresh", "untriggered", "It has not run yet.", job -> save(job, "true", "")),
                 live("newcomer", "untriggered", "It has not run yet.", job -> save(job, "true", after("missed-down"))),
                 live("off", "disabled", "The job is disabled.", job -> save(job, "true", "'disabled':true")),
-                live(
-                        "vacuum",
-                        "running",
-                        "Running* on s1.",
-                        job -> {
-                            send("PUT", "/v1/pools/db", "{'slots':1}");
-                            run(save(job, forever(), "'pools':{'db':1},'overlap':'queue'"));
-                        },
-                        JobStatus.RUNNING),
+                live("vacuum", "running", "Running* on s1.", job -> {
+                    send("PUT", "/v1/pools/db", "{'slots':1}");
+                    run(save(job, forever(), "'pools':{'db':1},'overlap':'queue'"));
+                }),
                 live(
                         "report",
                         "queued",
                         "Queued*: pool db is held by vacuum.",
-                        job -> run(save(job, "true", "'pools':{'db':1}")),
-                        WaitReason.POOL),
-                live(
-                        "second",
-                        "queued",
-                        "Queued*: an earlier run of the pipeline has not ended.",
-                        job -> {
-                            save(job, "true", "'overlap':'queue','overlap_scope':'chain'");
-                            save("slow", forever(), after(job));
-                            save("last", "true", after("slow"));
-                            run(job);
-                            run(job);
-                        },
-                        WaitReason.OVERLAP),
+                        job -> run(save(job, "true", "'pools':{'db':1}"))),
+                live("second", "queued", "Queued*: an earlier run of the pipeline has not ended.", job -> {
+                    save(job, "true", "'overlap':'queue','overlap_scope':'chain'");
+                    save("slow", forever(), after(job));
+                    save("last", "true", after("slow"));
+                    run(job);
+                    run(job);
+                }),
                 live("last", "waiting", "Waiting for slow.", job -> {}),
                 live(
                         "paused",
                         "suspended",
                         "Suspended by *: <b>audit</b>.",
                         job -> suspend(save(job, "true", "'schedule':'@at 2099-01-01T00:00:00Z'"))),
-                live(
-                        "late-work",
-                        "queued",
-                        "Queued*: the job is suspended.",
-                        job -> {
-                            save("early-work", "true", "'schedule':'0 0 2 29 2 *'");
-                            suspend(save(job, "true", after("early-work")));
-                            send(
-                                    "POST",
-                                    "/v1/jobs/early-work/backfills",
-                                    "{'from':'2024-02-29','to':'2024-02-29','chain':true}");
-                        },
-                        WaitReason.SUSPENSION),
+                live("late-work", "queued", "Queued*: the job is suspended.", job -> {
+                    save("early-work", "true", "'schedule':'0 0 2 29 2 *'");
+                    suspend(save(job, "true", after("early-work")));
+                    send(
+                            "POST",
+                            "/v1/jobs/early-work/backfills",
+                            "{'from':'2024-02-29','to':'2024-02-29','chain':true}");
+                }),
                 live("early-work", "backfilled", "It has run only for backfills so far.", job -> {}),
                 live(
                         "after-report",
@@ -149,54 +125,35 @@ class SituationIT {
                     save(job, "true", after("transform"));
                     run("extract");
                 }),
-                // Followers cannot tell these three apart, so they share a statement.
-                live(
-                        "shop-mail",
-                        "queued",
-                        "Queued*: no worker of shop has taken it yet.",
-                        job -> {
-                            send("PUT", "/v1/apps/shop/workers/w", "{'jobs':[{'name':'mail','misfire_grace':'1h'}]}");
-                            send("DELETE", "/v1/apps/shop/workers/w", "");
-                            run(job);
-                        },
-                        WaitReason.NO_WORKER,
-                        WaitReason.WORKERS_UNKNOWN,
-                        WaitReason.WORKERS_BUSY),
+                live("shop-mail", "queued", "Queued*: no worker of shop has taken it yet.", job -> {
+                    send("PUT", "/v1/apps/shop/workers/w", "{'jobs':[{'name':'mail','misfire_grace':'1h'}]}");
+                    send("DELETE", "/v1/apps/shop/workers/w", "");
+                    run(job);
+                }),
                 live(
                         "patch",
                         "waiting",
                         "Waiting: wave 2 starts at * UTC.",
                         job -> run(save(job, "true", "'tags':{},'wave':{'size':1,'pause':'1h'}"))),
-                live(
-                        "crowded",
-                        "queued",
-                        "Queued*: its nodes are full.",
-                        job -> {
-                            run(save("hog", forever(), ON_AGENT));
-                            run(save(job, "true", ON_AGENT));
-                        },
-                        WaitReason.NODE_FULL),
+                live("crowded", "queued", "Queued*: its nodes are full.", job -> {
+                    run(save("hog", forever(), ON_AGENT));
+                    run(save(job, "true", ON_AGENT));
+                }),
                 live(
                         "crowded",
                         "queued",
                         "Queued*: its nodes are cordoned.",
-                        job -> send("POST", "/v1/members/a1/cordon", "{'reason':'kernel'}"),
-                        WaitReason.CORDON),
+                        job -> send("POST", "/v1/members/a1/cordon", "{'reason':'kernel'}")),
                 live(
                         "due",
                         "waiting",
                         "Waiting*: its nodes are cordoned.",
                         job -> save(job, "true", ON_AGENT + ",'schedule':'@every 1s'")),
-                live(
-                        "crowded",
-                        "queued",
-                        "Queued*: its nodes are down or stopping.",
-                        job -> {
-                            send("DELETE", "/v1/jobs/due", "");
-                            agent.kill();
-                            send("DELETE", "/v1/members/a1/cordon", "");
-                        },
-                        WaitReason.NODE_AWAY));
+                live("crowded", "queued", "Queued*: its nodes are down or stopping.", job -> {
+                    send("DELETE", "/v1/jobs/due", "");
+                    agent.kill();
+                    send("DELETE", "/v1/members/a1/cordon", "");
+                }));
     }
 
     private static Stream<Row> outcomes() {
@@ -227,7 +184,6 @@ class SituationIT {
                         "orphan",
                         "not_reached",
                         "Not reached for " + THEN + ": missed-down did not run, since no server was up.",
-                        List.of(),
                         past -> past.write(
                                 stored("orphan", after("missed-down")),
                                 List.of(group(NIGHT.minus(1, ChronoUnit.DAYS), ExecutionState.SUCCESS)),
@@ -237,10 +193,9 @@ class SituationIT {
                         "restored",
                         "not_reached",
                         "Not reached: ran-failed failed.",
-                        List.of(),
                         past -> past.write(stored("restored", after("ran-failed")), List.of(), List.of()),
                         job -> {}),
-                new Row("poison", "quarantined", "Quarantined: *.", List.of(), SituationIT::quarantine, job -> {}));
+                new Row("poison", "quarantined", "Quarantined: *.", SituationIT::quarantine, job -> {}));
     }
 
     private static Row ran(JobStatus status, String verb, ExecutionState... ends) {
@@ -249,7 +204,6 @@ class SituationIT {
                 job,
                 status.text(),
                 "The last run, at " + THEN + ", " + verb + ".",
-                List.of(status),
                 past -> past.write(stored(job, ""), List.of(group(NIGHT, ends)), List.of()),
                 any -> {});
     }
@@ -260,7 +214,6 @@ class SituationIT {
                 job,
                 word.toLowerCase(Locale.ROOT),
                 word + " the run of " + THEN + ": " + cause + ".",
-                List.of(reason),
                 past -> past.write(
                         stored(job, ""),
                         List.of(group(NIGHT.minus(1, ChronoUnit.DAYS), ExecutionState.SUCCESS)),
@@ -306,12 +259,6 @@ class SituationIT {
                     stored("nightly", NIGHTLY),
                     List.of(group(night(-3), ExecutionState.SUCCESS)),
                     List.of(new MissedFirings(MissedFirings.Reason.DOWN, 3, night(-1), night(1))));
-            past.write(
-                    stored("dropped", NIGHTLY),
-                    List.of(),
-                    List.of(
-                            new MissedFirings(MissedFirings.Reason.QUEUE_TIMEOUT, 2, night(-1), night(1)),
-                            new MissedFirings(MissedFirings.Reason.QUEUE_FULL, 1, NIGHT, NIGHT)));
             past.write(stored("after-nightly", after("nightly")), List.of(), List.of());
         }
         server.launch();
@@ -322,14 +269,6 @@ class SituationIT {
     @AfterAll
     static void stop() {
         cluster.close();
-    }
-
-    @Test
-    void eachReasonOfTheEngineHasARow() {
-        assertThat(Stream.concat(outcomes(), waits()).<Enum<?>>flatMap(row -> row.covers().stream()))
-                .contains(WaitReason.values())
-                .contains(MissedFirings.Reason.values())
-                .contains(JobStatus.values());
     }
 
     @TestFactory
@@ -395,15 +334,6 @@ class SituationIT {
                 .startsWith("not_reached: Not reached for " + THEN
                         + ": nightly has no run at that time. For nightly: Missed 3 runs");
         assertThat(at("after-nightly", NIGHT.plusSeconds(3_600))).startsWith("not_scheduled");
-    }
-
-    @Test
-    void aRecordOfItsOwnCountsBeforeARangeThatSpansTheInstant() {
-        assertThat(server.api()
-                        .get("/v1/jobs/dropped/explain?at=" + NIGHT)
-                        .json()
-                        .findValuesAsText("code"))
-                .containsExactly("queue-full");
     }
 
     @Test

@@ -1,0 +1,170 @@
+package io.dkron.core.engine;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillHistory;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.cluster.Member;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.history.Revision;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.kind.RecordSet;
+import io.dkron.core.kind.StoredKind;
+import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.queue.QueueSnapshot;
+import io.dkron.core.situation.JobArchive;
+import io.dkron.core.situation.JobFacts;
+import io.dkron.core.situation.SituationReader;
+import io.dkron.core.situation.TaskBacklog;
+import io.dkron.core.situation.TaskSource;
+import io.dkron.core.store.StoreException;
+import io.dkron.core.task.TaskNames;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads the store of a {@link Bench} for the explainers, as a server's services do. Of the audit log it reads nothing. */
+record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive, TaskSource {
+    JobFacts facts(Caller caller) {
+        return new JobFacts(
+                bench.now,
+                caller,
+                this::find,
+                name -> jobs().filter(job -> job.definition().parents().contains(name))
+                        .map(Job::name)
+                        .toList(),
+                all(StoredKinds.SUSPENSIONS).values(),
+                all(StoredKinds.CALENDARS),
+                all(StoredKinds.QUARANTINE),
+                this::exclusions,
+                this::backfills,
+                () -> true);
+    }
+
+    SituationReader situations(Caller caller) {
+        QueueSnapshot queue = new QueueSnapshot(
+                all(StoredKinds.QUEUED_RUNS).values(),
+                jobs().flatMap(job -> executions(job.name()).stream())
+                        .filter(run -> !run.state().settled())
+                        .toList(),
+                all(StoredKinds.ORPHANED_RUNS).values(),
+                all(StoredKinds.POOLS),
+                this::find);
+        List<QueueSnapshot.Item> items = queue.items(
+                job -> Suspension.isSuspended(job, all(StoredKinds.SUSPENSIONS).values()),
+                job -> all(StoredKinds.QUARANTINE)
+                        .containsKey(WorkOwner.of(job.name()).key()),
+                (run, job) -> job.definition().isSet(JobFields.OVERLAP_SCOPE)
+                        && chainRuns(job).anyMatch(chain -> chain.finishedAt().isEmpty()));
+        return new SituationReader(facts(caller), queue, items, this, this);
+    }
+
+    private <T> Map<String, T> all(StoredKind<T> kind) {
+        return RecordSet.read(bench.store, bench.layout.keys(), List.of(kind)).of(kind);
+    }
+
+    private Optional<Job> find(JobName name) {
+        return bench.find(name.value());
+    }
+
+    private Stream<Job> jobs() {
+        List<Job> jobs = new ArrayList<>();
+        bench.layout.jobs(bench.store).forEach(stored -> jobs.add(stored.value()));
+        return jobs.stream();
+    }
+
+    private NodeFilter filter() {
+        return new NodeFilter("", all(StoredKinds.CORDONS));
+    }
+
+    private Map<String, Optional<Exclusion>> exclusions(JobDefinition job) {
+        return bench.members.stream().collect(Collectors.toMap(Member::name, member -> filter().check(member, job)));
+    }
+
+    private BackfillHistory backfills(String uid) {
+        return new BackfillHistory(
+                all(StoredKinds.BACKFILLS).values().stream()
+                        .filter(backfill -> backfill.jobUid().equals(uid))
+                        .sorted(Comparator.comparing(Backfill::createdAt).reversed())
+                        .toList(),
+                id -> StoredKinds.BACKFILL_PLANS.find(bench.store, bench.layout.keys(), id));
+    }
+
+    @Override
+    public List<Execution> executions(JobName job) {
+        return bench.executions(job.value());
+    }
+
+    @Override
+    public Stream<ChainRun> chainRuns(Job root) {
+        return chains.list(ChainRunIds.prefixOf(root.state().uid()), Integer.MAX_VALUE);
+    }
+
+    @Override
+    public ChainRunSteps withSteps(ChainRun run) {
+        return new ChainRunSteps(run, chains.steps(run).collect(Collectors.toMap(ChainStep::job, step -> step)));
+    }
+
+    @Override
+    public Optional<ChainRunSteps> currentChainRun(Job root) {
+        return chainRuns(root).max(ChainRunSteps.CURRENT_LAST).map(this::withSteps);
+    }
+
+    @Override
+    public Optional<Revision> revision(JobName job, Instant at) {
+        return Revision.of(List.of(), find(job)).stream().findFirst();
+    }
+
+    @Override
+    public boolean calendarChangedSince(String name, Instant at) {
+        return false;
+    }
+
+    @Override
+    public Optional<Suspension> suspension(Job job, Instant at) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void unavailable(StoreException failure) {
+        throw failure;
+    }
+
+    @Override
+    public Optional<TaskBacklog> backlog(Job job) {
+        TaskNames names = TaskNames.of(job.state().uid());
+        return StoredKinds.TASK_TOTALS
+                .find(bench.store, bench.layout.keys(), names.totals())
+                .map(totals -> {
+                    List<Instant> due = all(StoredKinds.TASK_INDEX).entrySet().stream()
+                            .filter(entry -> entry.getKey().startsWith(names.due(totals.epoch())))
+                            .map(entry -> entry.getValue().time())
+                            .toList();
+                    return new TaskBacklog(totals, Optional.of(due), false);
+                });
+    }
+
+    @Override
+    public TaskSource.Nodes nodes(JobDefinition job) {
+        List<Member> available = bench.members.stream()
+                .filter(member -> filter().check(member, job).isEmpty())
+                .toList();
+        if (available.isEmpty()) {
+            return TaskSource.Nodes.NONE;
+        }
+        boolean full = available.stream()
+                .allMatch(member -> member.slots() > 0 && bench.load(member.name()) >= member.slots());
+        return full ? TaskSource.Nodes.FULL : TaskSource.Nodes.READY;
+    }
+}
