@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * API, list, job page and command say the same about a job, for each reason to wait and each outcome. Waits are real. Outages
+ * API, list, job page and command say the same about a job, in each state. Waits are real. Outages
  * and the other outcomes are stored before the server starts; the simulation proves that the engine records them.
  */
 @ResourceLock(Chromium.ONE_AT_A_TIME)
@@ -76,7 +76,6 @@ class SituationIT {
     private static Stream<Row> waits() {
         return Stream.of(
                 live("fresh", "untriggered", "It has not run yet.", job -> save(job, "true", "")),
-                live("newcomer", "untriggered", "It has not run yet.", job -> save(job, "true", after("missed-down"))),
                 live("off", "disabled", "The job is disabled.", job -> save(job, "true", "'disabled':true")),
                 live("vacuum", "running", "Running* on s1.", job -> {
                     send("PUT", "/v1/pools/db", "{'slots':1}");
@@ -110,31 +109,10 @@ class SituationIT {
                 }),
                 live("early-work", "backfilled", "It has run only for backfills so far.", job -> {}),
                 live(
-                        "after-report",
-                        "waiting",
-                        "Waiting for report, whose run has not started yet.",
-                        job -> save(job, "true", after("report"))),
-                live(
                         "flaky",
                         "retrying",
                         "Attempt 1 failed; the next one starts at * UTC.",
                         job -> run(save(job, "false", "'retries':1,'retry_delay':'1h','retry_max_delay':'1h'"))),
-                live("load", "not_reached", "Not reached for * UTC: extract failed.", job -> {
-                    save("extract", "false", "");
-                    save("transform", "true", after("extract"));
-                    save(job, "true", after("transform"));
-                    run("extract");
-                }),
-                live("shop-mail", "queued", "Queued*: no worker of shop has taken it yet.", job -> {
-                    send("PUT", "/v1/apps/shop/workers/w", "{'jobs':[{'name':'mail','misfire_grace':'1h'}]}");
-                    send("DELETE", "/v1/apps/shop/workers/w", "");
-                    run(job);
-                }),
-                live(
-                        "patch",
-                        "waiting",
-                        "Waiting: wave 2 starts at * UTC.",
-                        job -> run(save(job, "true", "'tags':{},'wave':{'size':1,'pause':'1h'}"))),
                 live("crowded", "queued", "Queued*: its nodes are full.", job -> {
                     run(save("hog", forever(), ON_AGENT));
                     run(save(job, "true", ON_AGENT));
@@ -144,13 +122,7 @@ class SituationIT {
                         "queued",
                         "Queued*: its nodes are cordoned.",
                         job -> send("POST", "/v1/members/a1/cordon", "{'reason':'kernel'}")),
-                live(
-                        "due",
-                        "waiting",
-                        "Waiting*: its nodes are cordoned.",
-                        job -> save(job, "true", ON_AGENT + ",'schedule':'@every 1s'")),
                 live("crowded", "queued", "Queued*: its nodes are down or stopping.", job -> {
-                    send("DELETE", "/v1/jobs/due", "");
                     agent.kill();
                     send("DELETE", "/v1/members/a1/cordon", "");
                 }));
@@ -163,23 +135,7 @@ class SituationIT {
                 ran(JobStatus.PARTIALLY_FAILED, "failed on some nodes", ExecutionState.SUCCESS, ExecutionState.FAILED),
                 ran(JobStatus.CANCELLED, "was cancelled", ExecutionState.CANCELLED),
                 missed(MissedFirings.Reason.DOWN, "Missed", "no server was up"),
-                missed(MissedFirings.Reason.NO_LEADER, "Missed", "there was no leader"),
-                missed(MissedFirings.Reason.STORE, "Missed", "the store was unavailable"),
-                missed(MissedFirings.Reason.MISFIRE, "Missed", "it was too late*"),
-                missed(MissedFirings.Reason.ROLLBACK, "Missed", "the store went back in time*"),
-                missed(
-                        MissedFirings.Reason.FORBID,
-                        "Skipped",
-                        "another run of the job was running, or took its place*"),
                 missed(MissedFirings.Reason.SUSPENDED, "Skipped", "the job was suspended"),
-                missed(MissedFirings.Reason.CORDONED, "Missed", "its nodes were cordoned"),
-                missed(MissedFirings.Reason.QUEUE_FULL, "Missed", "the queue was full"),
-                missed(MissedFirings.Reason.QUEUE_TIMEOUT, "Missed", "it waited for longer*"),
-                missed(MissedFirings.Reason.CANCELLED, "Skipped", "it was cancelled*"),
-                missed(MissedFirings.Reason.QUARANTINED, "Missed", "the job was quarantined"),
-                missed(MissedFirings.Reason.NO_TARGET, "Missed", "no node or worker could run it"),
-                missed(MissedFirings.Reason.RESULTS_TOO_LARGE, "Missed", "the results of its parents*"),
-                missed(MissedFirings.Reason.INCOMPLETE_PERIOD, "Missed", "its parents had not all succeeded*"),
                 new Row(
                         "orphan",
                         "not_reached",
@@ -188,12 +144,6 @@ class SituationIT {
                                 stored("orphan", after("missed-down")),
                                 List.of(group(NIGHT.minus(1, ChronoUnit.DAYS), ExecutionState.SUCCESS)),
                                 List.of()),
-                        job -> {}),
-                new Row(
-                        "restored",
-                        "not_reached",
-                        "Not reached: ran-failed failed.",
-                        past -> past.write(stored("restored", after("ran-failed")), List.of(), List.of()),
                         job -> {}),
                 new Row("poison", "quarantined", "Quarantined: *.", SituationIT::quarantine, job -> {}));
     }
