@@ -259,6 +259,8 @@ class TasksTest extends TaskFixture {
                 .anyMatch(sent -> sent.notice().subject().headline().startsWith("Alert: remind"));
         bench.passInSeconds(5);
         assertThat(new QueueBench(bench).running()).containsExactlyInAnyOrder("remind", "report");
+        assertThat(bench.all(Effect.Notify.class))
+                .anyMatch(sent -> sent.notice().subject().headline().startsWith("Missed: report"));
         assertThat(totals().held()).isEqualTo(2);
     }
 

@@ -136,7 +136,11 @@ public final class Firing implements LeaderTask {
         Span missed = due.count() > 0 ? due : new Span(1, next.get(), next.get());
         JobWatch before = entry.state().watch();
         entry.set(entry.state().with().watch(before.awaiting(Optional.empty()).owing(Optional.empty())));
-        entry.missed(missed, reason, Optional.empty());
+        if (reason == Reason.ROLLBACK && jobs.notificationsAreHeld()) { // as after any restore; the message waits
+            misses.missed(entry, missed, reason, context.electedAt());
+        } else {
+            entry.missed(missed, reason, Optional.empty());
+        }
         passed(entry, missed.last(), entry.nextAfter(through));
     }
 
