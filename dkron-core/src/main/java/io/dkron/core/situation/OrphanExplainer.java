@@ -3,7 +3,6 @@ package io.dkron.core.situation;
 import io.dkron.core.access.Role;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.queue.OrphanedRun;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Names the runs of deleted jobs that hold slots for which a job waits. For one request. */
-record OrphanExplainer(JobFacts facts, Collection<OrphanedRun> orphans) {
+record OrphanExplainer(JobFacts facts, Collection<OrphanedRun> orphans, WaitExplainer waits) {
     private static final int MAX_NAMED = 5;
     private static final Set<String> FOR_POOL = Set.of("pool", "tasks-pool");
     private static final Set<String> FOR_NODE = Set.of("node-full", "tasks-nodes");
@@ -39,9 +38,9 @@ record OrphanExplainer(JobFacts facts, Collection<OrphanedRun> orphans) {
 
     private Optional<String> held(OrphanedRun run, JobDefinition job, SituationReason wait) {
         if (FOR_POOL.contains(wait.code())) {
-            return run.pools().keySet().stream()
-                    .filter(job.get(JobFields.POOLS)::containsKey)
-                    .findFirst()
+            return Optional.ofNullable((String) wait.details().get("pool"))
+                    .or(() -> waits.fullPool(job))
+                    .filter(run.pools()::containsKey)
                     .map(pool -> "pool " + pool);
         }
         String node = run.execution().node();

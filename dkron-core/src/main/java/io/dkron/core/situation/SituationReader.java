@@ -60,7 +60,7 @@ public final class SituationReader {
         backfills = new BackfillExplainer(facts, times);
         next = new NextRunExplainer(facts, times);
         tasks = new TaskExplainer(facts, times, taskSource, waits::fullPool);
-        orphans = new OrphanExplainer(facts, queue.orphans());
+        orphans = new OrphanExplainer(facts, queue.orphans(), waits);
     }
 
     public Situation of(Job job) {

@@ -144,4 +144,16 @@ class OrphanExplainerTest {
         queueNext(DB);
         assertThat(orphans()).hasSize(5).noneMatch(reason -> reason.message().contains("gone6"));
     }
+
+    @Test
+    void aRunInAPoolWithRoomIsNotNamed() {
+        bench.pool("aa", 10);
+        String both = "'pools':{'aa':1,'db':1}";
+        deleteWhileRunning("gone", both);
+        deleteWhileRunning("innocent", "'pools':{'aa':1}");
+        queueNext(both);
+        assertThat(orphans())
+                .extracting(SituationReason::message)
+                .containsExactly("A run of the deleted job gone still holds slots of pool db.");
+    }
 }
