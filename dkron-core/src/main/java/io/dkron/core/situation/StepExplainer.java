@@ -11,6 +11,7 @@ import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobName;
@@ -94,7 +95,7 @@ final class StepExplainer {
         if (!job.definition().hasParents() || job.definition().disabledOrRetired()) {
             return Optional.empty();
         }
-        Instant lastStart = JobFacts.lastStart(job);
+        Instant lastStart = isBehindFailure(job) ? Instant.MIN : JobFacts.lastStart(job);
         Optional<ChainRunSteps> chain =
                 activity.above(job.name()).filter(lastStart::isBefore).flatMap(any -> chains.above(job.name()));
         Optional<SituationReason> step = chain.flatMap(its -> ofStep(job, its)
@@ -107,6 +108,15 @@ final class StepExplainer {
                 step.isPresent() ? chain.orElseThrow().run().finishedAt().orElse(Instant.MAX) : expectedSince;
         return misses.ofMiss(job, explainedUntil)
                 .or(() -> chain.isPresent() ? step : ofFailureAbove(job, expectedSince));
+    }
+
+    /** A rerun for an old instant can be the job's last run. It says nothing about a newer instant that failed above. */
+    private boolean isBehindFailure(Job job) {
+        PipelineGraph graph = new PipelineGraph(facts.jobs(), facts::timetable);
+        return failures.above(job.name())
+                .flatMap(above -> above.state().lastInstant())
+                .flatMap(failed -> job.state().lastInstant().filter(own -> graph.isOlder(job.name(), own, failed)))
+                .isPresent();
     }
 
     /** No chain run is kept, as after a restore. The job must not look healthy for that. */

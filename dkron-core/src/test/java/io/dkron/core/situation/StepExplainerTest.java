@@ -164,4 +164,15 @@ class StepExplainerTest {
         });
         assertThat(bench.explain("transform")).isEqualTo("not_reached: Not reached: extract failed.");
     }
+
+    @Test
+    void aRerunOfThePastAsItsFirstRunDoesNotMakeAFollowerHealthy() {
+        pipeline();
+        bench.run("extract");
+        bench.fail("extract");
+        bench.pass(Duration.ofMinutes(1));
+        bench.run("extract", RERUN);
+        bench.succeed("extract", "transform", "load");
+        assertThat(states("load")).containsExactly(SituationState.NOT_REACHED);
+    }
 }
