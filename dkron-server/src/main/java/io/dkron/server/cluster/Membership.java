@@ -67,6 +67,7 @@ public final class Membership implements ClusterService.View {
     }
 
     /** The members as the engine needs them, see {@link Peer#outlook}. */
+    @Override
     public List<Member> outlook() {
         return FeatureSupport.outlook(cluster.peers().all(), usedFeatures());
     }

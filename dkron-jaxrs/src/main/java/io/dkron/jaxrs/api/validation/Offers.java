@@ -36,7 +36,7 @@ public record Offers(List<Installed> executors, List<Installed> processors, Clus
         return new Offers(
                 cluster.executors(),
                 cluster.processors(),
-                new ClusterWarnings(cluster.members(), cluster.region(), sendsMail));
+                new ClusterWarnings(cluster.outlook(), cluster.region(), sendsMail));
     }
 
     boolean hasExecutor(String name) {

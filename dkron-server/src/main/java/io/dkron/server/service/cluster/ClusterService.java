@@ -25,6 +25,9 @@ public final class ClusterService {
         /** All known members, ordered by name. */
         List<Member> members();
 
+        /** See {@link ClusterService#outlook}. */
+        List<Member> outlook();
+
         /** The leader; empty if none is known. */
         Optional<Member> leader();
 
@@ -89,6 +92,11 @@ public final class ClusterService {
     /** All known members, ordered by name. */
     public List<Member> members() {
         return view.members();
+    }
+
+    /** The members as the engine sees them: one that was stopped is expected back, and has not left. */
+    public List<Member> outlook() {
+        return view.outlook();
     }
 
     /** How many members have this status. */

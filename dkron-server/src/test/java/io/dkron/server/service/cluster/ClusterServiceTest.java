@@ -72,6 +72,11 @@ class ClusterServiceTest {
         }
 
         @Override
+        public List<Member> outlook() {
+            return members();
+        }
+
+        @Override
         public FeatureHold hold() {
             return FeatureHold.NONE;
         }
