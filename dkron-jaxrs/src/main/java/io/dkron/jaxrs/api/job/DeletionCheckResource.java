@@ -3,11 +3,13 @@ package io.dkron.jaxrs.api.job;
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.job.JobName;
+import io.dkron.core.problem.Problem;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
+import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.CheckAnswers;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.server.service.job.JobService;
@@ -34,6 +36,10 @@ public class DeletionCheckResource {
     @AcceptsDryRun
     public CompletionStage<Response> check(@Context HttpServletRequest http, @PathParam("job") String job) {
         Call call = Call.of(http);
+        if (call.query().flag("cascade")) {
+            throw ApiProblem.parameters(
+                    List.of(new Problem("cascade", "is not supported; check each job with ignore_dependents")));
+        }
         JobName name = new JobName(job);
         return Failures.answered(
                 call,
