@@ -62,6 +62,12 @@ public final class StatusCommand extends ApiCommand {
         Fields.list(overview, "quarantined").stream()
                 .map(Json::object)
                 .forEach(each -> rows.add(row("Quarantined", quarantined(each))));
+        for (Map<String, Object> run : Fields.objects(Fields.list(overview, "orphaned"))) {
+            rows.add(row(
+                    "Deleted job",
+                    Fields.text(run, "job") + ": execution " + Fields.text(run, "execution") + " is "
+                            + Fields.text(run, "state")));
+        }
         List<String> holding = Fields.strings(cluster, "features_held_by");
         if (!holding.isEmpty()) {
             rows.add(row(

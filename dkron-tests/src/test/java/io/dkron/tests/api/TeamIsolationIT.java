@@ -328,6 +328,7 @@ class TeamIsolationIT {
     void aRouteWithoutADryRunRefusesOne() {
         expect(201, save(admin, "iso-kept", "iso", ""));
         expect(400, as(admin, "DELETE", "/v1/jobs/iso-kept?dry_run", ""));
+        expect(400, as(admin, "POST", "/v1/jobs/iso-kept/validate-deletion?cascade=true", ""));
         expect(400, as(admin, "POST", "/v1/jobs/iso-kept/run?dry_run=true", ""));
         assertThat(expect(200, as(admin, "GET", "/v1/jobs/iso-kept/executions", ""))
                         .json())
@@ -362,6 +363,8 @@ class TeamIsolationIT {
                 .containsExactly("true");
         assertThat(as(other, "GET", "/v1/pools/iso", "").text()).doesNotContain("iso-gone");
         expect(404, as(other, "POST", "/v1/jobs/iso-gone/cancel", ""));
+        assertThat(as(other, "GET", "/v1/overview", "").text()).doesNotContain("iso-gone");
+        assertThat(dkron("", "status").output()).containsPattern("Deleted job: +iso-gone: execution .* is running");
         assertThat(started).doesNotExist();
 
         expect(202, as(owner, "POST", "/v1/jobs/iso-gone/cancel", ""));

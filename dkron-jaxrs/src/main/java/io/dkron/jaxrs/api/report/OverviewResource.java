@@ -12,6 +12,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.store.StoreException;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -109,6 +110,7 @@ public class OverviewResource {
                 .toList();
         json.number("running", unended.size());
         quarantined(json.name("quarantined"), sight);
+        orphaned(json.name("orphaned"), sight);
         json.number(
                 "waiting",
                 unended.stream()
@@ -140,6 +142,21 @@ public class OverviewResource {
                         .text("job", fault.owner().job().value())
                         .time("failed_at", fault.at())
                         .text("error", fault.error())
+                        .endObject());
+        json.endArray();
+    }
+
+    private void orphaned(JsonOut json, JobVisibility visibility) {
+        json.startArray();
+        records.all(StoredKinds.ORPHANED_RUNS).values().stream()
+                .filter(run -> visibility.allows(run.job()))
+                .map(OrphanedRun::execution)
+                .sorted(Comparator.comparing(Execution::id))
+                .limit(MOST_BROKEN)
+                .forEach(run -> json.startObject()
+                        .text("job", run.job().value())
+                        .text("execution", run.id().toString())
+                        .text("state", run.state().text())
                         .endObject());
         json.endArray();
     }

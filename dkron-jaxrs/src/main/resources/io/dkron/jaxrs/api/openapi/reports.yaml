@@ -35,6 +35,15 @@ paths:
                     properties: {}
                     additionalProperties: {type: integer}
                   running: {type: integer, format: int64}
+                  orphaned:
+                    type: array
+                    description: the oldest 100 executions of deleted jobs that may still run
+                    items:
+                      type: object
+                      properties:
+                        job: {type: string}
+                        execution: {type: string}
+                        state: {type: string, description: running or lost}
                   quarantined:
                     type: array
                     description: at most 100
