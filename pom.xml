@@ -48,6 +48,10 @@
         <dkron.tests.long>false</dkron.tests.long>
         <!-- Whether no server may be started, and all must be short: ./test quick. -->
         <dkron.tests.quick>false</dkron.tests.quick>
+        <!-- Whether the tests of the external stores are left out. -->
+        <dkron.tests.skipStores>${dkron.tests.quick}</dkron.tests.skipStores>
+        <!-- The tags of the unit tests that ./test leaves out: they take long, or need root or further programs. -->
+        <dkron.tests.remaining>slow | system</dkron.tests.remaining>
         <!-- Whether what tests start is there; ./test says false while it installs that, and holds a lock on target/installing. -->
         <dkron.tests.installed>true</dkron.tests.installed>
         <!-- Tests live shortly: the second compiler and parallel collectors would take half of their processor time. -->
@@ -726,6 +730,53 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- The tests of ./test. -->
+            <id>short</id>
+            <properties>
+                <dkron.tests.skipStores>true</dkron.tests.skipStores>
+            </properties>
+            <build>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <artifactId>maven-surefire-plugin</artifactId>
+                            <configuration>
+                                <excludedGroups>${dkron.tests.remaining}</excludedGroups>
+                            </configuration>
+                        </plugin>
+                        <plugin>
+                            <artifactId>maven-failsafe-plugin</artifactId>
+                            <configuration>
+                                <groups>short</groups>
+                            </configuration>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+            </build>
+        </profile>
+        <profile>
+            <!-- Exactly the tests that the profile short leaves out. -->
+            <id>remaining</id>
+            <build>
+                <pluginManagement>
+                    <plugins>
+                        <plugin>
+                            <artifactId>maven-surefire-plugin</artifactId>
+                            <configuration>
+                                <groups>${dkron.tests.remaining}</groups>
+                            </configuration>
+                        </plugin>
+                        <plugin>
+                            <artifactId>maven-failsafe-plugin</artifactId>
+                            <configuration>
+                                <excludedGroups>short</excludedGroups>
+                            </configuration>
+                        </plugin>
+                    </plugins>
+                </pluginManagement>
+            </build>
+        </profile>
         <profile>
             <!-- The checks of every build: format and Error Prone. -Dfast leaves them out while one is editing. -->
             <id>checks</id>

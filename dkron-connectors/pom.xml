@@ -34,6 +34,9 @@
                     <exists>${basedir}/src/main/backend/index</exists>
                 </file>
             </activation>
+            <properties>
+                <dkron.tests.remaining>any() | none()</dkron.tests.remaining>
+            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -59,10 +62,10 @@
                         </executions>
                     </plugin>
                     <plugin>
-                        <!-- A quick run starts no servers. -->
+                        <!-- These tests need their store's server. -->
                         <artifactId>maven-surefire-plugin</artifactId>
                         <configuration>
-                            <skipExec>${dkron.tests.quick}</skipExec>
+                            <skipExec>${dkron.tests.skipStores}</skipExec>
                         </configuration>
                     </plugin>
                     <plugin>

@@ -35,10 +35,12 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Against a server of the test, which stands for each API, login and metadata service. */
+@Tag("system")
 class DiscoveryTest {
     private static final String ROLE =
             "{'AccessKeyId':'ID','SecretAccessKey':'s','Token':'t2','Expiration':'2999-01-01T00:00:00Z'}";

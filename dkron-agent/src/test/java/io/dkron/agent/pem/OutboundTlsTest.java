@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system")
 class OutboundTlsTest {
     @Test
     void theAuthoritiesOfTheJdkStayTrusted(@TempDir Path folder) throws Exception {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs on a small disk of their own; only where the user may mount one. */
 @Timeout(90)
+@Tag("system")
 class SmallDiskTest {
     @TempDir
     Path base;

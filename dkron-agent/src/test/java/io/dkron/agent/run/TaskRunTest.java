@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ class TaskRunTest {
     }
 
     @Test
+    @Tag("system")
     void anotherUserReadsItToo() {
         assumeTrue(USER.equals("root"), "only root may change its user");
         RunOrder order = shell("exec 9</dev/null; " + SHOW, "su", "nobody", "cwd", "/", "env_secrets", "A=x");

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class VariablesAndResultTest {
     }
 
     @Test
+    @Tag("system")
     void anotherUserCanWriteItAlsoFromAChildWithoutOurDescriptors() {
         assumeTrue("root".equals(System.getProperty("user.name")), "only root may change its user");
         try (TestNode node = new TestNode(directory)) {

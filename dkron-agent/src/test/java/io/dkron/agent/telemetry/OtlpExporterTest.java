@@ -37,12 +37,14 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The exporters against collectors of the test, which decode with OTLP's own messages. */
+@Tag("system")
 class OtlpExporterTest {
     private static final InetSocketAddress LOCAL = new InetSocketAddress("127.0.0.1", 0);
     private static final String ENDPOINT = "OTEL_EXPORTER_OTLP_ENDPOINT";

@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -160,6 +161,7 @@ class RaftCommandTest {
 
     /** Who uses HTTPS has the authorities in a variable that these commands read too. */
     @Test
+    @Tag("system")
     void theKeyAlsoCountsBesideAuthoritiesThatAreForTheApi(@TempDir Path folder) {
         String api = "--trusted-ca-file=" + new TestCa(folder, "api").certificate();
         RpcSecurity asked = RpcSecurity.of(Optional.empty(), KEY);

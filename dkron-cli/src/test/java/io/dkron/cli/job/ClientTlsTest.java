@@ -21,9 +21,11 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands that show a certificate to a server that asks for one, and does not demand it. */
+@Tag("system")
 class ClientTlsTest extends CommandTest {
     private TestCa authority;
     private HttpsServer https;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Whatever the API's readers accept, the engine can store, read back and work with. Each run sends all of
  * {@link ExtremeCommands}; the seed decides which of them meet, the other fields of their jobs, and how runs end.
  */
+@Tag("slow")
 class ExtremeValuesTest {
     private static final int CASES_PER_ENGINE = 40;
 

@@ -25,6 +25,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Switches one rule off at a time, and expects the simulation to report it. A row has the rule, the scenario's options, the
  * seed at which the search begins, and the start of the violation. The seed only saves time.
  */
+@Tag("slow")
 class SabotagedSimulationTest {
     private static final int MAX_SEEDS = 600;
 

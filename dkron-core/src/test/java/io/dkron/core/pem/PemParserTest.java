@@ -18,12 +18,14 @@ import java.security.spec.InvalidKeySpecException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The older forms of keys are compared with the output of openssl in the agent's {@code PemTest}. */
+@Tag("system")
 class PemParserTest {
     @ParameterizedTest
     @ValueSource(strings = {"RSA", "EC", "EdDSA"})

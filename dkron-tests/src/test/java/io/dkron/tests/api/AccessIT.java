@@ -32,11 +32,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Who may call what, on a server whose callers have to log in. */
 @ResourceLock(LoginServer.ONE_AT_A_TIME)
+@Tag("short")
 class AccessIT {
     private static final List<String> ROLES = List.of("none", "read", "run", "edit", "admin");
 

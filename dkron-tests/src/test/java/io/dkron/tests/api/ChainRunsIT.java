@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Several parents and chain runs, through the API of one server. */
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
+@Tag("short")
 class ChainRunsIT {
     @RegisterExtension
     final Workbench bench = new Workbench();

@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** What a newcomer does first, as the README has it. */
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
+@Tag("short")
 class QuickStartIT {
     private static final Pattern JOB = Pattern.compile("curl localhost:8080/v1/jobs -d '([^']+)'");
 

@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tasks through the API, down to the process that reads the payload. */
 @ResourceLock(LoginServer.ONE_AT_A_TIME)
+@Tag("short")
 class TasksIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String TASKS = "jobs/task-remind/tasks";

@@ -15,12 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** A team with a limited role reaches neither the jobs, nor the secrets, nor the nodes of another. */
 @ResourceLock(LoginServer.ONE_AT_A_TIME)
+@Tag("short")
 class TeamIsolationIT {
     private static final String HIDDEN = "iso-merger";
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The commands whose effect only a real server shows. */
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
+@Tag("short")
 class JobCommandsIT {
     private static final Duration LONG = Duration.ofSeconds(120);
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cases of the API and of validation that OneNodeIT and BadInputIT leave, in both dialects where both are meant. */
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
+@Tag("short")
 class ApiConformanceIT {
     private static final String NEVER = "0001-01-01T00:00:00Z";
 

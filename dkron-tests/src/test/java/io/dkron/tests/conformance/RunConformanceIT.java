@@ -25,6 +25,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Cases of runs on one server, and known faults of them, that OneNodeIT leaves. */
 @ResourceLock(SharedServer.ONE_AT_A_TIME)
+@Tag("short")
 class RunConformanceIT {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String OVERLAPPING = "c115-allow";

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stops, kills and returns of a node: of one for all tests, but where it needs settings of its own. */
+@Tag("short")
 class RestartIT {
     private static final Duration LONG = Duration.ofSeconds(60);
 

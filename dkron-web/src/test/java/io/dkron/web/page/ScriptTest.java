@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the tests of the scripts, {@code src/test/js}, by Node's own runner. */
+@Tag("system")
 class ScriptTest {
     private static final long AT_MOST_SECONDS = 120;
 
