@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.core.store.StoreServer;
 import io.dkron.core.store.StoreServerSource;
-import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Command;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * A backup of the embedded store, taken under load, is restored through a follower into two servers on etcd with
  * another keyspace and cluster key. {@code -Ddkron.tests.stores=redis} chooses another store.
  */
-@WholeRun
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class BackupIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
+import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,13 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tasks arrive at three servers and run on two workers, while leaders and workers are killed (protocol P41, P42). */
-@WholeRun
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class TaskFaultsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String TASKS = "/v1/jobs/" + KeyWriter.JOB + "/tasks";
-    private static final int ROUNDS = 4;
-    private static final int PER_ROUND = 5_000;
+    private static final int ROUNDS = Distribution.longRuns() ? 4 : 1;
+    private static final int PER_ROUND = Distribution.longRuns() ? 5_000 : 1_000;
     private static final int BATCH = 250;
     private static final int PARTITIONS = 40;
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Command;
+import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.Node;
 import io.dkron.tests.support.PythonWorker;
 import java.io.IOException;
@@ -29,9 +29,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * Three servers, and three workers that write each instant of a job to a file. At each step of the protocol a worker stops
- * itself; then it or the leader is killed or paused (protocol P34).
+ * itself; then it or the leader is killed or paused (protocol P34). Short runs kill a worker at each step, and the leader at one.
  */
-@WholeRun
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class WorkerFaultsIT {
     private static final Duration LONG = Duration.ofSeconds(120);
@@ -64,7 +63,11 @@ class WorkerFaultsIT {
             }
             for (String step : STEPS) {
                 for (Fault fault : Fault.values()) {
-                    inject(fault, stopAt(step));
+                    if (Distribution.longRuns()
+                            || fault == Fault.WORKER_KILLED
+                            || (fault == Fault.LEADER_KILLED && step.equals("granted"))) {
+                        inject(fault, stopAt(step));
+                    }
                 }
             }
             awaitMoreRuns();

@@ -16,9 +16,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -28,11 +31,10 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * of these has one run for each stage. A run appends its stage to a file and waits until the test ends that stage, so
  * every leader, old or new, continues from what the one before it has stored.
  */
-@WholeRun
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class RollingUpgradeIT {
-    /** The last release without the feature {@code run-lifecycle}. */
-    private static final String RELEASE = "80280440";
+    private static final String LAST_RELEASE = "eef5b50a";
+    private static final String BEFORE_RUN_LIFECYCLE = "80280440";
 
     private static final int STAGES = 5;
 
@@ -43,39 +45,82 @@ class RollingUpgradeIT {
     Path folder;
 
     @Test
+    @Timeout(value = 40, unit = TimeUnit.MINUTES) // it may have to build the release
+    void p26OpenWorkOfTheLastReleaseIsFinishedUnderOldAndNewLeaders() throws Exception {
+        startReleased(LAST_RELEASE);
+        List<String> used = usedFeatures();
+
+        stop("s1");
+        startUpgraded("s1");
+        nextStageUnder("s1");
+
+        stop("s2");
+        startUpgraded("s2");
+        nextStageUnder("s3");
+        nextStageUnder("s2");
+
+        stop("s3");
+        startUpgraded("s3");
+        nextStageUnder("s3");
+        endStage(stage);
+        assertWorkFinished();
+        // That release has run-lifecycle too, which a run that waits for a restarting server brings into use.
+        assertThat(usedFeatures())
+                .filteredOn(name -> !name.equals("run-lifecycle"))
+                .isSubsetOf(used);
+    }
+
+    @Test
+    @WholeRun
     void p26OpenWorkIsFinishedAndFollowersWaitOnlyOnceAllServersAreUpgraded() throws Exception {
-        Path released = ReleasedBuild.distribution(RELEASE, folder);
+        startReleased(BEFORE_RUN_LIFECYCLE);
+
+        stop("s1");
+        startUpgraded("s1");
+        nextStageUnder("s1");
+        assertFeatureUnused("s2", "s3");
+        stop("s2");
+        startUpgraded("s2");
+        nextStageUnder("s3");
+        nextStageUnder("s2");
+
+        stop("s3");
+        aFollowerOfAnAbsentNodeFailsAsReleased();
+        assertFeatureUnused("s3");
+        startUpgraded("s3");
+        nextStageUnder("s3");
+        endStage(stage);
+        assertWorkFinished();
+
+        aFollowerWaitsForItsNode();
+    }
+
+    private void startReleased(String commit) throws IOException, InterruptedException {
+        Path released = ReleasedBuild.distribution(commit, folder);
         // On a busy machine a restart can take longer than the default minute.
-        String[] flags = {"--misfire-grace=5m", "--agent-lost-after=5m"};
-        try (Cluster own = Cluster.of(folder.resolve("cluster"), 3, 0, Optional.empty(), flags)) {
-            cluster = own;
-            cluster.servers().forEach(server -> server.use(released));
-            cluster.start().awaitVoters(3);
-            startWork();
+        cluster = Cluster.of(
+                folder.resolve("cluster"), 3, 0, Optional.empty(), "--misfire-grace=5m", "--agent-lost-after=5m");
+        cluster.servers().forEach(server -> server.use(released));
+        cluster.start().awaitVoters(3);
+        startWork();
+    }
 
-            stop("s1");
-            startUpgraded("s1");
-            nextStageUnder("s1");
-            assertFeatureUnused("s2", "s3");
-            stop("s2");
-            startUpgraded("s2");
-            nextStageUnder("s3");
-            nextStageUnder("s2");
-
-            stop("s3");
-            aFollowerOfAnAbsentNodeFailsAsReleased();
-            assertFeatureUnused("s3");
-            startUpgraded("s3");
-            nextStageUnder("s3");
-            endStage(stage);
-            assertWorkFinished();
-
-            aFollowerWaitsForItsNode();
-        } finally {
-            for (int each = 0; each < STAGES; each++) {
-                endStage(each); // the processes of jobs outlive their nodes
-            }
+    @AfterEach
+    void stopAll() throws IOException {
+        for (int each = 0; each < STAGES; each++) {
+            endStage(each); // the processes of jobs outlive their nodes
         }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    private List<String> usedFeatures() {
+        return get("/v1/features")
+                .valueStream()
+                .filter(each -> each.path("in_use").asBoolean())
+                .map(each -> each.path("name").asText())
+                .toList();
     }
 
     private void startWork() {
