@@ -4,6 +4,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionSummary;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import java.lang.System.Logger;
@@ -99,13 +100,17 @@ public final class ExecutionRepository {
         return List.copyOf(all);
     }
 
-    /** Parameters and results can be large, and a job can have thousands of executions. */
+    /** Parameters, payloads and results can be large, and a job can have thousands of executions. */
     private static Execution withoutValues(Execution execution) {
         RunInput input =
                 execution.input().backfill().map(RunInput.NONE::withBackfill).orElse(RunInput.NONE);
         return execution
                 .with()
-                .input(input)
+                .input(execution
+                        .input()
+                        .task()
+                        .map(task -> input.withTask(new TaskInput(task.key(), task.sequence(), task.attempt(), "")))
+                        .orElse(input))
                 .result(Collections.emptySortedMap())
                 .build();
     }

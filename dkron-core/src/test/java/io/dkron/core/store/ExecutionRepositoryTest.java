@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.ExecutionSummary;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
@@ -95,6 +98,23 @@ class ExecutionRepositoryTest {
         });
         assertThat(executions.summaries(JOB)).hasSize(100);
         assertThat(store.largest).isLessThan(2 << 20);
+    }
+
+    @Test
+    void summariesKeepTheKindThatRetentionCountsBy() {
+        put(FIRST, 1);
+        Batch batch = new Batch();
+        executions.put(
+                batch,
+                put(FIRST + 1, 1).with().input(RunInput.NONE.withBackfill("b")).build());
+        RunInput task = RunInput.NONE.withTask(new TaskInput("order-17", 1, 1, "[1]"));
+        executions.put(batch, put(FIRST + 2, 1).with().input(task).build());
+        store.commit(batch);
+
+        assertThat(executions.summaries(JOB))
+                .extracting(ExecutionSummary::kind)
+                .containsExactly(
+                        ExecutionSummary.Kind.REGULAR, ExecutionSummary.Kind.BACKFILL, ExecutionSummary.Kind.TASK);
     }
 
     @Test
