@@ -33,7 +33,6 @@ final class GraceChecker implements Checker {
     private final Map<String, Duration> shortestGrace = new HashMap<>(); // by job uid
     private final Map<String, QueuedRun> queue = new HashMap<>();
     private final List<QueuedRun> dequeued = new ArrayList<>(); // by the present batch
-    private final Set<Instant> edits = new HashSet<>(); // new times end the wait of firings, perhaps a batch earlier
     private final Map<String, JobName> backfillJobs = new HashMap<>(); // by the id of the backfill
     private final Set<JobName> onceScoped = new HashSet<>();
     private Instant time = Instant.EPOCH;
@@ -51,8 +50,6 @@ final class GraceChecker implements Checker {
             workerRegistered = false;
         } else if (event instanceof Event.Work work && work.work().call() instanceof WorkerCall.Register) {
             workerRegistered = true;
-        } else if (event instanceof Event.Save || event instanceof Event.Toggle || event instanceof Event.Restore) {
-            edits.add(event.now());
         }
     }
 
@@ -82,7 +79,7 @@ final class GraceChecker implements Checker {
         for (Execution execution : commit.put()) {
             if (ObservedCommit.ranNowhere(execution)
                     && execution.attempt() == 1
-                    && !(execution.trigger() == Trigger.SCHEDULE && edits.contains(execution.startedAt()))
+                    && !(execution.trigger() == Trigger.SCHEDULE && history.startedByRescheduling(execution))
                     && !history.isUnread(execution.job())) {
                 commit.steady(execution.job(), execution.key().jobUid())
                         .ifPresent(job ->

@@ -66,17 +66,23 @@ final class RetentionChecker implements Checker {
                     .filter(e -> e.wave() == 0 || e.group() != job.state().lastGroup())
                     .collect(Collectors.groupingBy(
                             e -> List.of(
-                                    e.state() == ExecutionState.FAILED,
+                                    isFailure(e),
                                     e.input().backfill().isPresent(),
                                     e.input().task().isPresent()),
                             Collectors.counting()))
-                    .entrySet()
+                    .values()
                     .stream()
-                    // Failed attempts of a run that succeeded count among the recent runs, beside the failures.
-                    .filter(kind ->
-                            kind.getValue() > (kind.getKey().get(0) ? 2 : 1) * cluster.settings.executionsKept() + late)
-                    .map(Map.Entry::getValue)
+                    .filter(count -> count > cluster.settings.executionsKept() + late)
                     .forEach(count -> history.violation("keeps " + count + " executions: " + job.name()));
         }
+    }
+
+    /** A failed attempt that was replaced, or whose retry succeeded, counts among the recent runs instead. */
+    private boolean isFailure(Execution execution) {
+        return execution.state() == ExecutionState.FAILED
+                && execution.replacement().isEmpty()
+                && history.group(execution)
+                        .executions()
+                        .noneMatch(retry -> retry.success() && retry.origin().equals(execution.origin()));
     }
 }
