@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.dkron.core.testing.Claims;
+import io.dkron.core.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +20,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -293,6 +294,7 @@ public abstract class StoreFaultContract {
         int rounds = ServerProcess.longRuns() ? 200 : 24;
         TcpProxy proxy = proxy();
         FencedCaller leader = new FencedCaller(openServing(proxy.machine()), key("leader"));
+        Random random = new Random(Seeds.get());
         for (int i = 0; i < rounds; i++) {
             leader.commitOnce(); // the connection is warm
             if (i % 2 == 0) {
@@ -300,7 +302,7 @@ public abstract class StoreFaultContract {
                 leader.commitOnce();
                 proxy.pass();
             } else {
-                long moment = System.nanoTime() + ThreadLocalRandom.current().nextInt(2_000_000);
+                long moment = System.nanoTime() + random.nextInt(2_000_000);
                 Future<?> cut = calls.submit(() -> {
                     while (System.nanoTime() < moment) {
                         Thread.onSpinWait();

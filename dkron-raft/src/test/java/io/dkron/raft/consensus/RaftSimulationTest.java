@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Half a minute of a group's life, many times over. Every seed is one course of events; {@code -Ddkron.simulation.seed=N}
- * repeats one, {@code -Ddkron.simulation.seeds=N} says how many are tried.
+ * repeats one, {@code -Ddkron.simulation.seeds=N} tries so many new ones. Both together repeat a whole run.
  */
 class RaftSimulationTest {
     private static final int USUAL = 100;
@@ -19,25 +19,29 @@ class RaftSimulationTest {
 
     @Test
     void whateverFailsMembersApplyTheSameAndWhatWasAcknowledgedStays() {
-        Optional<Long> one = Optional.ofNullable(Long.getLong("dkron.simulation.seed"));
-        int asked = Integer.getInteger("dkron.simulation.seeds", 0);
-        // The usual run tries the same courses each time; new ones are for the runs that ask for a number of them.
-        long first = one.orElseGet(() -> asked > 0 ? System.nanoTime() & 0xffffffL : 1);
-        int count = one.isPresent() ? 1 : asked > 0 ? asked : courses();
-        long acknowledged = LongStream.range(first, first + count)
+        long acknowledged = seeds("raft simulation", courses())
                 .parallel()
                 .map(seed -> acknowledged(seed, new Mischief(seed, false)))
                 .sum();
-        System.out.printf("raft simulation: %d seeds from %d: %d commands acknowledged%n", count, first, acknowledged);
         assertThat(acknowledged).isPositive();
     }
 
     @Test
     void p26AnOldCoordinatorNeverLeadsAndTheOthersFindALeader() {
-        long acknowledged = LongStream.rangeClosed(1, Math.max(QUICK, Integer.getInteger("dkron.simulation.seeds", 0)))
+        long acknowledged = seeds("raft simulation with an old coordinator", QUICK)
                 .map(seed -> acknowledged(seed, new Mischief(seed, false).withOld("a")))
                 .sum();
         assertThat(acknowledged).isPositive();
+    }
+
+    /** Fixed seeds, except in a run at full length or one that asks for a number of them. Prints how to repeat them. */
+    private static LongStream seeds(String name, int defaultCount) {
+        Optional<Long> given = Optional.ofNullable(Long.getLong("dkron.simulation.seed"));
+        int asked = Integer.getInteger("dkron.simulation.seeds", 0);
+        long first = given.orElseGet(() -> asked > 0 || ServerProcess.longRuns() ? System.nanoTime() & 0xffffffL : 1);
+        int count = asked > 0 ? asked : given.isPresent() ? 1 : defaultCount;
+        System.out.printf("%s: %d seeds from %d%n", name, count, first);
+        return LongStream.range(first, first + count);
     }
 
     private static int courses() {

@@ -12,6 +12,7 @@ import io.dkron.core.store.StoreRequest;
 import io.dkron.core.store.StoreServer;
 import io.dkron.core.store.StoreServerSource;
 import io.dkron.core.store.TcpProxy;
+import io.dkron.core.testing.Seeds;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.Distribution;
@@ -26,10 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -302,9 +303,10 @@ class StoreClusterIT {
         Scenario.lasts(PAUSE);
         scenario.awaitFirings();
         way.pass();
+        Random random = new Random(Seeds.get());
         for (int i = 0; i < 40; i++) {
             way.cutBeforeNextAnswer();
-            Scenario.lasts(Duration.ofMillis(ThreadLocalRandom.current().nextInt(500)));
+            Scenario.lasts(Duration.ofMillis(random.nextInt(500)));
             way.cut();
         }
         way.hang();
