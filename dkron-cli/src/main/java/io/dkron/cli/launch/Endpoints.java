@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The addresses of HTTP, as variables for server.xml. */
-final class Endpoints {
+final class Endpoints implements AutoCloseable {
     /** The address cannot be used; the message says which and why. */
     static final class Taken extends Exception {
         private static final long serialVersionUID = 1L;
@@ -24,25 +24,31 @@ final class Endpoints {
 
     private final HostPort shown;
     private final Map<String, String> variables = new HashMap<>();
+    private final List<PortReservation> reservations;
     private boolean secure;
 
-    private Endpoints(String host, int port, boolean second) {
+    private Endpoints(List<String> hosts, int port) {
+        reservations = hosts.stream()
+                .map(each -> new PortReservation(
+                        each.equals("*") ? new InetSocketAddress(port) : new InetSocketAddress(each, port)))
+                .toList();
+        String host = hosts.get(0);
         shown = new HostPort(host.equals("*") ? "0.0.0.0" : host, port);
         variables.put("dkron.http.host", host);
         variables.put("dkron.http.port", String.valueOf(port));
-        variables.put("dkron.http.loopback6", String.valueOf(second));
+        variables.put("dkron.http.loopback6", String.valueOf(hosts.size() > 1));
     }
 
     /**
      * Binds the addresses before Liberty does, so that a port in use is a clear error and not a half-started server.
-     * Replaces port 0 by a free port.
+     * Replaces port 0 by a free port. The addresses stay {@linkplain PortReservation reserved} until {@link #close}.
      */
     static Endpoints of(Settings settings) throws Taken {
         HostPort address = settings.httpAddress();
         List<String> hosts = settings.httpAccess().hosts(address);
         int port = bind(hosts.get(0), address.port());
         boolean second = hosts.size() > 1 && bindable(hosts.get(1), port);
-        return new Endpoints(hosts.get(0), port, second);
+        return new Endpoints(hosts.subList(0, second ? 2 : 1), port);
     }
 
     HostPort shown() {
@@ -63,6 +69,11 @@ final class Endpoints {
 
     Map<String, String> variables() {
         return variables;
+    }
+
+    @Override
+    public void close() {
+        reservations.forEach(PortReservation::close);
     }
 
     private static int bind(String host, int port) throws Taken {

@@ -64,8 +64,8 @@ final class ServerProcess {
             console.refuse(e.getMessage());
             return 1;
         }
-        try (DataDirectory data = DataDirectory.open(path)) {
-            Endpoints endpoints = Endpoints.of(settings);
+        try (DataDirectory data = DataDirectory.open(path);
+                Endpoints endpoints = Endpoints.of(settings)) {
             return serve(data, endpoints);
         } catch (DataDirectory.Unusable | Endpoints.Taken e) {
             console.refuse(e.getMessage());
