@@ -301,4 +301,16 @@ class NodeWaitTest {
         assertThat(runs()).extracting(Execution::state).containsExactly(ExecutionState.FAILED);
         assertThat(text(runs().get(0))).startsWith("node node2 could not be reached");
     }
+
+    @Test
+    void p18ASaveJustBeforeTheTickDoesNotEndTheWait() {
+        node2(MemberStatus.FAILED);
+        bench.save(onNode2());
+        bench.passInSeconds(99);
+        bench.now = DUE;
+        bench.save(onNode2().owner("anna"));
+        assertThat(runs()).isEmpty();
+        node2(MemberStatus.ALIVE);
+        assertThat(bench.orders).hasSize(1);
+    }
 }

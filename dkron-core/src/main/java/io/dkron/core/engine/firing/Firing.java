@@ -99,9 +99,21 @@ public final class Firing implements LeaderTask {
         Duration delay = Jitter.delay(entry.definition());
         if (!delay.isZero() && saved.disabled() && held(entry).isEmpty()) {
             miss(entry, now, Reason.CANCELLED); // who disables a job does not want it to start at once
-        } else if (retimed || !delay.equals(Jitter.delay(saved)) || (delay.isZero() && !waits(entry))) {
+        } else if (retimed
+                || !delay.equals(Jitter.delay(saved))
+                || (delay.isZero() && !waits(entry) && !isAboutToWait(entry, now))) {
             upTo(entry, now);
         }
+    }
+
+    /** Whether an instant has fallen due that the next tick would let wait for its nodes. */
+    private boolean isAboutToWait(JobEntry entry, Instant now) {
+        return entry.state()
+                .next()
+                .filter(due -> !due.isAfter(now) && held(entry).isEmpty())
+                .filter(due -> admission.decide(entry, PendingRun.scheduled(entry.job(), due), now)
+                        instanceof AdmissionDecision.Wait)
+                .isPresent();
     }
 
     /** Records the job's undecided instants up to this one as missed, whatever its misfire policy says (protocol P30). */
