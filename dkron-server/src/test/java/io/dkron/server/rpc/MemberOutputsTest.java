@@ -3,6 +3,7 @@ package io.dkron.server.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.agent.rpc.MemberService;
+import io.dkron.agent.rpc.RemoteMember;
 import io.dkron.agent.rpc.RpcClients;
 import io.dkron.agent.rpc.RpcServer;
 import io.dkron.agent.run.Agent;
@@ -27,6 +28,7 @@ import io.grpc.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collection;
@@ -56,6 +58,13 @@ class MemberOutputsTest {
                 List.of(new MemberService(new Keeping(), reason -> Optional.empty())),
                 workers);
         port = server.port();
+        // The first call of a JVM loads gRPC, which can take longer than the deadline for an output.
+        assertThat(new RemoteMember(channel("a1").orElseThrow(), Duration.ofMinutes(1))
+                        .output(failed("a1", "kept").key(), 0, 0)
+                        .toCompletableFuture()
+                        .join()
+                        .failure())
+                .isEmpty();
         outputs = new MemberOutputs("s1", NodeOutputs.NONE, this::channel, System::nanoTime);
     }
 
