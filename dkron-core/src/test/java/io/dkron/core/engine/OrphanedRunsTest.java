@@ -236,4 +236,15 @@ class OrphanedRunsTest {
         worker.report(run, "'state':'success'");
         assertThat(worker.offers(poll)).hasSize(1);
     }
+
+    @Test
+    void aWorkerHasItsSlotAgainOnceItsPollsNoLongerNameTheRun() {
+        WorkerBench worker = new WorkerBench(bench, "w");
+        worker.register("1", "{'name':'mail'}", "{'name':'print'}");
+        String run = worker.take("shop-mail");
+        bench.delete("shop-mail", false);
+        bench.run("shop-print");
+        assertThat(bench.answers(worker.poll(1, run))).isEmpty();
+        assertThat(worker.offers(worker.poll(1))).hasSize(1);
+    }
 }

@@ -120,6 +120,10 @@ final class Application {
         orphanedByWorker.computeIfAbsent(worker, any -> new HashSet<>()).add(run);
     }
 
+    void clearOrphans(String worker) {
+        orphanedByWorker.remove(worker);
+    }
+
     void removeOrphan(String worker, String run) {
         orphanedByWorker.computeIfPresent(worker, (any, own) -> {
             own.remove(run);

@@ -13,11 +13,16 @@ import java.util.Optional;
 /** Passes what workers say about the runs of deleted jobs to the {@link OrphanTracker}. */
 record OrphanedClaims(OrphanTracker orphans) {
 
-    /** Notes that the runs of this poll are alive, and returns those that the worker has yet to cancel. */
-    List<String> polled(String app, String worker, WorkerCall.Poll poll) {
+    /**
+     * Notes that the runs of this poll are alive, and returns those that the worker has yet to cancel. Only these take its slots,
+     * since it may have restarted under the same id.
+     */
+    List<String> polled(Application app, String worker, WorkerCall.Poll poll) {
+        app.clearOrphans(worker);
         List<String> cancel = new ArrayList<>();
         for (String id : poll.running()) {
-            find(app, worker, id).ifPresent(run -> {
+            find(app.name, worker, id).ifPresent(run -> {
+                app.addOrphan(worker, id);
                 orphans.heard(run);
                 if (run.execution().cancelAsked() && !poll.cancelling().contains(id)) {
                     cancel.add(id);
