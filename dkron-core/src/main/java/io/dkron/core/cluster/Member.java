@@ -46,6 +46,9 @@ public record Member(
     /** Has the value {@code true} on a node with {@code container-socket}; other nodes lack it. */
     public static final String CONTAINERS_TAG = "dkron_containers";
 
+    /** Has the value {@code true} on an agent with {@code replaceable}; other nodes lack it. */
+    public static final String REPLACEABLE_TAG = "dkron_replaceable";
+
     /** A member whose executors and heap are not known, and that runs no tasks. */
     public Member(
             String id,
@@ -84,6 +87,11 @@ public record Member(
     /** Whether it has {@code container-socket}. */
     public boolean runsContainers() {
         return "true".equals(tags.get(CONTAINERS_TAG));
+    }
+
+    /** Whether it has said that it will not come back once it is gone. */
+    public boolean isReplaceable() {
+        return "true".equals(tags.get(REPLACEABLE_TAG));
     }
 
     /** Whether it is known not to have this executor. */
