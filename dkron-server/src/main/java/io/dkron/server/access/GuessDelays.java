@@ -53,7 +53,10 @@ final class GuessDelays {
             long oldest = wrong.values().stream().mapToLong(Wrong::last).min().orElse(now);
             wrong.values().removeIf(each -> each.last() == oldest);
         }
-        wrong.merge(key, new Wrong(1, now), (old, one) -> new Wrong(old.count() + 1, now));
+        wrong.merge(
+                key,
+                new Wrong(1, now),
+                (old, one) -> now - old.last() > FORGOTTEN ? one : new Wrong(old.count() + 1, now));
     }
 
     /** Starts the current wait again, without counting an attempt. */
@@ -61,7 +64,10 @@ final class GuessDelays {
         wrong.computeIfPresent(key, (same, old) -> new Wrong(old.count(), nanoTime.getAsLong()));
     }
 
-    void right(String key) {
-        wrong.remove(key);
+    /** An attempt that was counted in advance was right. The wrong ones stay counted: behind NAT they may be somebody else's. */
+    void takeBack(String key) {
+        wrong.computeIfPresent(
+                key,
+                (same, old) -> old.count() == 1 ? null : new Wrong(old.count() - 1, old.last() - LONGEST.toNanos()));
     }
 }

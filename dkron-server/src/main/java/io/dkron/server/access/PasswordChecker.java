@@ -68,7 +68,6 @@ final class PasswordChecker {
         }
         byte[] cached = cache.get(stored);
         if (cached != null && MessageDigest.isEqual(cached, digest)) {
-            delays.right(key);
             return Optional.of(new Right());
         }
         // Guesses at ever new names are not delayed, so one more slot is kept for addresses that do not guess.
@@ -90,7 +89,7 @@ final class PasswordChecker {
             byAddress.wrong(address);
             return;
         }
-        delays.right(key);
+        delays.takeBack(key);
         if (cache.size() > MAX_CACHED) {
             cache.clear(); // drops the passwords that were changed since
         }

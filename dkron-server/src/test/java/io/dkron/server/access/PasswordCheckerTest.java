@@ -107,4 +107,30 @@ class PasswordCheckerTest {
                     assertThat(check("desk", PASSWORD)).isEqualTo(new Right());
                 }));
     }
+
+    @Test
+    void aUserAtTheSameAddressDoesNotResetTheCount() {
+        for (int i = 0; i < 5; i++) {
+            assertThat(check("office", PASSWORD)).isEqualTo(new Right());
+            assertThat(check("office", "guess")).isEqualTo(new Wrong());
+        }
+
+        assertThat(check("office", "guess")).isEqualTo(ONE_SECOND);
+    }
+
+    @Test
+    void aLoginAfterTheWaitStartsNoNewWait() {
+        repeat(5, "desk", "typo");
+        nanos += Duration.ofSeconds(1).toNanos();
+
+        assertThat(repeat(3, "desk", PASSWORD)).containsOnly(new Right());
+    }
+
+    @Test
+    void wrongPasswordsAreForgottenAfterTenMinutes() {
+        repeat(5, "desk", "typo");
+        nanos += Duration.ofSeconds(601).toNanos();
+
+        assertThat(repeat(5, "desk", "typo")).containsOnly(new Wrong());
+    }
 }
