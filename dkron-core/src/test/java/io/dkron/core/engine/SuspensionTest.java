@@ -376,4 +376,24 @@ class SuspensionTest {
                 .last()
                 .matches(wake -> wake.at().isAfter(small.now));
     }
+
+    @Test
+    void queuedFiringsAreMissedAlthoughTheSuspensionExpiredWithoutALeader() {
+        bench.save(every("a", 1)
+                .concurrency(Concurrency.FORBID)
+                .set(JobFields.OVERLAP, Overlap.QUEUE)
+                .set(JobFields.QUEUE_LIMIT, 200));
+        bench.passInSeconds(200);
+        bench.holdCommits = true;
+        bench.step(MaintenanceSamples.suspend(bench.now, bench.request(), "a", Optional.of(bench.now.plusSeconds(60))));
+        bench.commit(bench.held.remove(0));
+        assertThat(new QueueBench(bench).stored()).isNotEmpty();
+
+        bench.holdCommits = false;
+        bench.now = bench.now.plusSeconds(60);
+        bench.restart(MissedFirings.Reason.DOWN);
+        bench.finishAll(ExecutionState.SUCCESS);
+
+        assertThat(bench.orders).isEmpty();
+    }
 }

@@ -136,6 +136,15 @@ public final class QueueDispatcher implements LeaderTask {
             }
             writes.endStep();
         }
+        // A suspension that has expired meanwhile is deleted next, before the queue is reviewed.
+        for (JobQueue waiting : queue.jobs().stream()
+                .sorted(Comparator.comparing(each -> each.entry().name()))
+                .toList()) {
+            JobName job = waiting.entry().name();
+            if (jobs.isSuspended(waiting.entry()) && activeQueue(job).isPresent()) {
+                WorkOwner.of(job).run(() -> suspend(waiting, now));
+            }
+        }
     }
 
     RunQueue queue() {
