@@ -108,6 +108,7 @@ public record QueueSnapshot(
                 .sorted(Comparator.comparing(Ranked::rank))
                 .toList();
         Explainer explainer = new Explainer(pools, used(), chainLocked);
+        orphans.forEach(run -> explainer.inTurn.add(run.job().name()));
         List<Item> items = new ArrayList<>(ranked.size());
         for (Ranked each : ranked) {
             boolean paused = each.run().isHeldBy(WaitReason.SUSPENSION) && suspended.test(each.job());

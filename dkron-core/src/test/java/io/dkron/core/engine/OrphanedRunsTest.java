@@ -8,6 +8,7 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -246,5 +247,33 @@ class OrphanedRunsTest {
         bench.run("shop-print");
         assertThat(bench.answers(worker.poll(1, run))).isEmpty();
         assertThat(worker.offers(worker.poll(1))).hasSize(1);
+    }
+
+    @Test
+    void aNewJobOfItsNameWithForbidSkipsUntilTheProcessHasEnded() {
+        RunOrder order = deleteWhileRunning(old());
+        bench.save(Bench.every("old", 10).tags(Map.of("n", "a1")).concurrency(Concurrency.FORBID));
+        bench.passInSeconds(10);
+        bench.restart(MissedFirings.Reason.DOWN);
+        bench.passInSeconds(10);
+        assertThat(bench.orders).isEmpty();
+        assertThat(queue.missed("old")).containsExactly("forbid 2");
+
+        bench.finish(order, ExecutionState.SUCCESS);
+        bench.passInSeconds(10);
+
+        assertThat(queue.running()).containsExactly("next", "old");
+    }
+
+    @Test
+    void aRunInTurnOfTheNewJobStartsWhenTheProcessHasEnded() {
+        RunOrder order = deleteWhileRunning(old());
+        bench.save(Bench.manual("old").tags(Map.of("n", "a1")).concurrency(Concurrency.FORBID));
+        queue.runInTurn("old");
+        assertThat(bench.orders).isEmpty();
+
+        bench.finish(order, ExecutionState.SUCCESS);
+
+        assertThat(queue.running()).containsExactly("next", "old");
     }
 }

@@ -21,13 +21,15 @@ final class OverlapRule {
 
     /** Whether the job allows one run at a time, and one of them runs, waits for a retry, or is lost and may still run. */
     static boolean isBusy(JobEntry entry) {
-        return !entry.groups().isEmpty() && entry.definition().isExclusive();
+        return (!entry.groups().isEmpty() || entry.hasOrphans())
+                && entry.definition().isExclusive();
     }
 
     /** Whether a run of the job is under way that is neither a backfill's nor a rerun. Only such a one makes another run skip. */
     static boolean hasFreshRun(JobEntry entry) {
-        return entry.groups().values().stream()
-                .anyMatch(group -> !group.isBackfill() && !group.input().rerun());
+        return entry.hasOrphans()
+                || entry.groups().values().stream()
+                        .anyMatch(group -> !group.isBackfill() && !group.input().rerun());
     }
 
     /** Whether the waiting run ends this chain run, if its job has {@code overlap: replace} for the whole chain. */

@@ -8,6 +8,7 @@ import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.dispatch.OpenOrders;
 import io.dkron.core.engine.dispatch.WorkerDispatch;
 import io.dkron.core.engine.placement.RunsByNode;
+import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.Timers;
@@ -55,6 +56,7 @@ public final class OrphanTracker {
     }
 
     private final LeaderContext context;
+    private final Jobs jobs;
     private final Members members;
     private final Timers timers;
     private final Writes writes;
@@ -68,6 +70,7 @@ public final class OrphanTracker {
 
     OrphanTracker(
             LeaderContext context,
+            Jobs jobs,
             Members members,
             Timers timers,
             Writes writes,
@@ -76,6 +79,7 @@ public final class OrphanTracker {
             OpenOrders orders,
             Cancellations cancellations) {
         this.context = context;
+        this.jobs = jobs;
         this.members = members;
         this.timers = timers;
         this.writes = writes;
@@ -94,6 +98,7 @@ public final class OrphanTracker {
     public void load(OrphanedRun run, Instant now) {
         Execution execution = run.execution();
         byJob.computeIfAbsent(execution.job(), job -> new TreeMap<>()).put(execution.id(), new Tracked(run));
+        jobs.setHasOrphans(execution.job(), true);
         if (WorkerClaim.isForWorker(execution)) {
             workers.addOrphan(execution);
         } else {
@@ -160,6 +165,7 @@ public final class OrphanTracker {
             own.remove(execution.id());
             return own.isEmpty() ? null : own;
         });
+        jobs.setHasOrphans(execution.job(), byJob.containsKey(execution.job()));
         orders.forget(execution);
         workers.removeOrphan(execution);
         writes.delete(StoredKinds.ORPHANED_RUNS, run.name());

@@ -70,7 +70,7 @@ public final class Runs {
         placement = new Placement(context, members, runs, slots, cordons, workers);
         cancellations = new Cancellations(context.fence(), writes, workers);
         OpenOrders orders = new OpenOrders(context.fence(), jobs, members, writes, runs, cancellations);
-        orphans = new OrphanTracker(context, members, timers, writes, runs, workers, orders, cancellations);
+        orphans = new OrphanTracker(context, jobs, members, timers, writes, runs, workers, orders, cancellations);
         SubstitutionHandler substitutes = new SubstitutionHandler(placement, slots, writes, numbers, finisher);
         delivery = new Delivery(
                 context,

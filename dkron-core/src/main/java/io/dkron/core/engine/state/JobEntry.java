@@ -42,6 +42,7 @@ public final class JobEntry {
     private Optional<Timetable> timetable = Optional.empty();
     private Optional<Instant> queuedDue = Optional.empty();
     private long footprint;
+    private boolean hasOrphans;
     private Optional<CheckedValues> checked = Optional.empty();
 
     private record CheckedValues(Map<String, String> given, Validated<SortedMap<String, String>> result) {
@@ -86,6 +87,15 @@ public final class JobEntry {
 
     public void setQueuedDue(Optional<Instant> due) {
         queuedDue = due;
+    }
+
+    /** Whether a run of a deleted job of this name may still be running (protocol P44). */
+    public boolean hasOrphans() {
+        return hasOrphans;
+    }
+
+    void setHasOrphans(boolean value) {
+        hasOrphans = value;
     }
 
     public KeptExecutions kept() {

@@ -16,10 +16,12 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -30,6 +32,7 @@ public final class Jobs {
     private final Map<JobName, JobEntry> entries = new LinkedHashMap<>();
     private final Map<JobName, TreeSet<JobName>> children = new HashMap<>();
 
+    private final Set<JobName> withOrphans = new HashSet<>();
     private final DueQueue due = new DueQueue();
     private final DueQueue looks = new DueQueue();
     private final BiFunction<JobDefinition, Instant, Timetable> timetables;
@@ -119,6 +122,7 @@ public final class Jobs {
     /** Takes a job into memory and schedules its next firing. */
     public JobEntry add(Job job, KeptExecutions kept) {
         JobEntry entry = new JobEntry(job, kept, timetables);
+        entry.setHasOrphans(withOrphans.contains(job.name()));
         entries.put(job.name(), entry);
         memory.changed(entry.footprint());
         link(entry);
@@ -149,6 +153,16 @@ public final class Jobs {
                 retime(entry, now); // a schedule that failed has left it without a next firing
             }
         }
+    }
+
+    /** See {@link JobEntry#hasOrphans}. It also holds for a job of this name that is created later. */
+    public void setHasOrphans(JobName name, boolean value) {
+        if (value) {
+            withOrphans.add(name);
+        } else {
+            withOrphans.remove(name);
+        }
+        find(name).ifPresent(entry -> entry.setHasOrphans(value));
     }
 
     /** Removes a job from memory. */
