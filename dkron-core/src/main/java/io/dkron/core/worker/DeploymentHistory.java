@@ -1,9 +1,11 @@
 package io.dkron.core.worker;
 
 import io.dkron.core.json.Json;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -12,9 +14,10 @@ import java.util.TreeMap;
  * @param digests of its deployments, in the order in which they were first seen
  * @param ruling the digest of the newest deployment whose declarations apply; empty before the first
  * @param version of that deployment
+ * @param since when that version began to rule; empty if an older server stored the record
  */
-public record DeploymentHistory(List<String> digests, String ruling, String version) {
-    public static final DeploymentHistory NONE = new DeploymentHistory(List.of(), "", "");
+public record DeploymentHistory(List<String> digests, String ruling, String version, Optional<Instant> since) {
+    public static final DeploymentHistory NONE = new DeploymentHistory(List.of(), "", "", Optional.empty());
 
     private static final int KEPT = 100;
 
@@ -33,17 +36,23 @@ public record DeploymentHistory(List<String> digests, String ruling, String vers
     }
 
     /** This history with that deployment ruling. If it is unknown, it becomes the newest. */
-    public DeploymentHistory ruledBy(Deployment deployment) {
+    public DeploymentHistory ruledBy(Deployment deployment, Instant now) {
         List<String> all = new ArrayList<>(digests);
         if (!all.contains(deployment.digest())) {
             all.add(deployment.digest());
         }
         return new DeploymentHistory(
-                all.subList(Math.max(0, all.size() - KEPT), all.size()), deployment.digest(), deployment.version());
+                all.subList(Math.max(0, all.size() - KEPT), all.size()),
+                deployment.digest(),
+                deployment.version(),
+                applies(deployment) ? since : Optional.of(now));
     }
 
     public byte[] write() {
-        return Json.write(new TreeMap<>(Map.of("deployments", digests, "ruling", ruling, "version", version)));
+        Map<String, Object> fields =
+                new TreeMap<>(Map.of("deployments", digests, "ruling", ruling, "version", version));
+        since.ifPresent(at -> fields.put("since", at.toString()));
+        return Json.write(fields);
     }
 
     public static DeploymentHistory read(byte[] stored) {
@@ -52,6 +61,9 @@ public record DeploymentHistory(List<String> digests, String ruling, String vers
             throw new IllegalArgumentException("deployments is no array");
         }
         return new DeploymentHistory(
-                digests.stream().map(Object::toString).toList(), Json.text(in, "ruling"), Json.text(in, "version"));
+                digests.stream().map(Object::toString).toList(),
+                Json.text(in, "ruling"),
+                Json.text(in, "version"),
+                Optional.ofNullable(in.get("since")).map(at -> Instant.parse(at.toString())));
     }
 }

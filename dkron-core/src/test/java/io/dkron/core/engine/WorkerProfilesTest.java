@@ -221,6 +221,35 @@ class WorkerProfilesTest {
         assertThat(texts(app(), "problems")).isEmpty();
     }
 
+    @Test
+    void theInstantsBeforeALateProfileGetAVerdict() {
+        batch.register("1", SUM);
+        batch.leave();
+        bench.passInSeconds(2);
+        web.register("2", CACHE);
+        web.live(910);
+        assertThat(active()).containsExactly("cache");
+        bench.restart(Reason.NO_LEADER);
+
+        batch.register("2", SUM);
+
+        assertThat(bench.job(JOB).state().missedCount()).isEqualTo(2);
+        assertThat(bench.executions(JOB)).extracting(Execution::worksFor).containsExactly(Bench.START.plusSeconds(900));
+    }
+
+    @Test
+    void aMethodThatALaterVersionBringsBackHasMissedNothing() {
+        batch.register("1", SUM);
+        batch.leave();
+        web.register("2", CACHE);
+        web.live(910);
+
+        batch.register("3", SUM);
+
+        assertThat(bench.job(JOB).state().missedCount()).isZero();
+        assertThat(bench.executions(JOB)).isEmpty();
+    }
+
     private void live(int seconds, WorkerBench one, WorkerBench another) {
         for (int i = 0; i < seconds; i++) {
             one.poll(0);

@@ -162,7 +162,10 @@ public final class Jobs {
         } else {
             withOrphans.remove(name);
         }
-        find(name).ifPresent(entry -> entry.setHasOrphans(value));
+        find(name).ifPresent(entry -> {
+            entry.setHasOrphans(value);
+            lookAgain(entry);
+        });
     }
 
     /** Removes a job from memory. */
@@ -250,11 +253,28 @@ public final class Jobs {
         }
     }
 
+    /** Makes the job's instants after {@code since} due, unless they have a verdict or are older than its schedule. */
+    public void catchUp(JobEntry entry, Instant since, Instant now) {
+        Instant after =
+                entry.undecidedFrom(Collections.max(List.of(since, entry.state().anchor())));
+        Optional<Instant> next = entry.nextAfter(after).filter(due -> !due.isAfter(now));
+        if (next.isPresent()) {
+            change(entry, entry.job().with(entry.state().with().next(next).build()));
+        }
+    }
+
     /** Has the job's expectations judged after the present step. */
     public void lookAgain(JobEntry entry) {
-        if (entry.definition().expect().any() || !entry.state().watch().alerts().isEmpty()) {
-            lookAt(entry, Optional.of(Instant.EPOCH));
+        if (entry.definition().expect().any()
+                || entry.hasOrphans()
+                || !entry.state().watch().alerts().isEmpty()) {
+            lookNow(entry);
         }
+    }
+
+    /** Has the job's alerts judged after the present step, even if it has no expectations. */
+    public void lookNow(JobEntry entry) {
+        lookAt(entry, Optional.of(Instant.EPOCH));
     }
 
     /** Sets when to judge them next; empty for never. */

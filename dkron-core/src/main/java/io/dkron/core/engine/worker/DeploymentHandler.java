@@ -202,7 +202,7 @@ final class DeploymentHandler {
         if (!before.ruling().equals(deployment.digest())) {
             int rank = before.rank(deployment.digest());
             String action = rank >= 0 && rank < before.rank(before.ruling()) ? "rolled back" : "deployed";
-            histories.put(app.name, before.ruledBy(deployment));
+            histories.put(app.name, before.ruledBy(deployment, now));
             writes.put(StoredKinds.APPLICATIONS, app.name, history(app.name));
             changes.note(cause(app, worker, now), new Subject("application", app.name), action, deployment.version());
             writes.info("application " + action + " app=" + app.name + " worker=" + worker.id);
@@ -237,7 +237,12 @@ final class DeploymentHandler {
                 app.outdated |= changed.removeIf(declarer::isActive); // a newer deployment may have written them
             }
             problems.addAll(declarer.apply(
-                    app.name, changed, worker.registration.caller(), changes.of(cause(app, worker, now)), now));
+                    app.name,
+                    changed,
+                    dueSince(app, now),
+                    worker.registration.caller(),
+                    changes.of(cause(app, worker, now)),
+                    now));
         }
         if (!problems.isEmpty() && !problems.equals(app.problems)) {
             writes.warn("declarations not applied, see dkron app list app=" + app.name + " jobs=" + problems.size());
@@ -245,6 +250,12 @@ final class DeploymentHandler {
         app.problems = List.copyOf(problems);
         noteProfileMethods(app);
         retireExpired(app, trigger, now);
+    }
+
+    /** From when the ruling version's jobs should have run. What was due before a restore may have (protocol P14). */
+    private Instant dueSince(Application app, Instant now) {
+        Instant since = history(app.name).since().orElse(now);
+        return context.restoredAt().filter(since::isBefore).orElse(since);
     }
 
     private void noteProfileMethods(Application app) {

@@ -113,13 +113,22 @@ public final class JobDeclarer {
         return declared.equals(appliedTo(app).get(declared.name())) && isActive(declared);
     }
 
-    /** Takes parents before their followers. Returns what could not be applied, for people. */
+    /**
+     * Takes parents before their followers. Returns what could not be applied, for people.
+     *
+     * @param dueSince a job that was retired because its profile started late gets a verdict for each instant from then on
+     */
     List<String> apply(
-            String app, List<JobDefinition> declarations, Caller caller, ChangeLog.Recorder recorder, Instant now) {
+            String app,
+            List<JobDefinition> declarations,
+            Instant dueSince,
+            Caller caller,
+            ChangeLog.Recorder recorder,
+            Instant now) {
         SortedMap<JobName, JobDefinition> last = appliedTo(app);
         List<String> problems = new ArrayList<>();
         for (JobDefinition declared : declarations) {
-            declare(declared, last, caller, recorder, now)
+            declare(declared, last, dueSince, caller, recorder, now)
                     .ifPresent(why -> problems.add("job " + declared.name() + ": " + why));
             writes.endStep();
         }
@@ -143,6 +152,7 @@ public final class JobDeclarer {
     private Optional<String> declare(
             JobDefinition declared,
             Map<JobName, JobDefinition> last,
+            Instant dueSince,
             Caller caller,
             ChangeLog.Recorder recorder,
             Instant now) {
@@ -161,7 +171,11 @@ public final class JobDeclarer {
             if (refusal.isPresent()) {
                 return refusal;
             }
-            saving.save(merged, now, recorder);
+            JobEntry saved = saving.save(merged, now, recorder);
+            if (stored.filter(job -> WorkerTarget.isRetired(job) && !job.disabled())
+                    .isPresent()) {
+                jobs.catchUp(saved, dueSince, now);
+            }
             writes.part(); // both may not fit into one batch; without the second, the same fields are written again
         }
         last.put(declared.name(), declared);
