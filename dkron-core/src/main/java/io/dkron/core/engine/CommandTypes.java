@@ -9,6 +9,7 @@ import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.engine.RequestRecord.Kind;
 import io.dkron.core.hook.HookDelivery;
+import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.maintenance.Suspension;
@@ -67,6 +68,29 @@ public final class CommandTypes {
                     .dependsOn(cancel ->
                             cancel.id().isPresent() ? Stream.empty() : Stream.of(ChangeTarget.runs(cancel.job())))
                     .sentInOwnMessage(),
+            // It is remembered as a cancellation, since it must work under hold-features.
+            once(Event.SettleRuns.class, Kind.CANCEL)
+                    .needs(Role.RUN)
+                    .forJob(Event.SettleRuns::job)
+                    .dependsOn(settle ->
+                            settle.id().isPresent() ? Stream.empty() : Stream.of(ChangeTarget.runs(settle.job())))
+                    .sentAs(
+                            "settle-runs",
+                            settle -> Map.of(
+                                    "job",
+                                    settle.job().value(),
+                                    "id",
+                                    settle.id().map(ExecutionId::toString).orElse(""),
+                                    "retry",
+                                    settle.retry()),
+                            (now, request, in) -> new Event.SettleRuns(
+                                    now,
+                                    request,
+                                    new JobName(Json.text(in, "job")),
+                                    Optional.of(Json.text(in, "id"))
+                                            .filter(id -> !id.isEmpty())
+                                            .map(id -> ExecutionId.parse(id).orElseThrow()),
+                                    (Boolean) in.get("retry"))),
             once(Event.Restore.class, Kind.RESTORE)
                     .changes(restore -> restore.jobs().stream().flatMap(job -> job(job.name())))
                     .sentInOwnMessage(),

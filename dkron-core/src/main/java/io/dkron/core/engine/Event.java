@@ -580,6 +580,21 @@ public sealed interface Event {
     }
 
     /**
+     * End the lost executions of a job, and of deleted jobs of its name. Answered by {@link Outcome.Cancelling}, which lists none
+     * if none is lost; or by {@link Outcome.JobNotFound}, {@link Outcome.Quarantined}.
+     *
+     * @param id empty for all of them
+     * @param retry each runs again, unless it was cancelled or its job was deleted
+     */
+    record SettleRuns(Instant now, Request request, JobName job, Optional<ExecutionId> id, boolean retry)
+            implements Command {
+        @Override
+        public Set<Feature> features() {
+            return retry ? Set.of(Feature.LOST_RUNS) : Set.of();
+        }
+    }
+
+    /**
      * A request of a worker, or a question about workers. Answered by {@link Outcome.Reply}, a poll up to 20 s later; or by
      * {@link Outcome.NotRegistered}, {@link Outcome.Invalid}, {@link Outcome.CapacityExceeded}.
      */

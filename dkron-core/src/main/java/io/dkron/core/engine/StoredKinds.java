@@ -43,6 +43,7 @@ import io.dkron.core.notification.NoticeJson;
 import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueuedRun;
+import io.dkron.core.queue.SupersededRun;
 import io.dkron.core.report.ClosedDays;
 import io.dkron.core.report.ClosedHours;
 import io.dkron.core.report.TallyPages;
@@ -320,6 +321,15 @@ public final class StoredKinds {
             .ifDamaged("the slots of this run are free")
             .readAtTakeover()
             .cached());
+
+    public static final StoredKind<SupersededRun> SUPERSEDED_RUNS = register(StoredKind.of(
+                    "superseded-run",
+                    "_dkron/superseded/",
+                    LEADER_STATE,
+                    Codec.of(SupersededRun::write, SupersededRun::read))
+            .namedBy(SupersededRun::name)
+            .ifDamaged("this attempt is not stopped if it turns up")
+            .readAtTakeover());
 
     public static final StoredKind<Notice> OUTBOX = register(StoredKind.of(
             "notification", "_dkron/outbox/", LEADER_STATE, Codec.of(NoticeJson::write, NoticeJson::read)));

@@ -220,6 +220,11 @@ public record Execution(
         return key.attempt();
     }
 
+    /** See {@link RunTicket#repeats}. */
+    public int repeats() {
+        return input.ticket().repeats();
+    }
+
     /** The node of its first attempt. Within a group, it identifies an execution together with its retries. */
     public String origin() {
         return firstNode.orElse(node());
@@ -280,6 +285,15 @@ public record Execution(
         return with().state(ExecutionState.RUNNING)
                 .notBefore(Optional.empty())
                 .startedAt(start)
+                .build();
+    }
+
+    /** This lost execution, running again. */
+    public Execution found() {
+        return with().state(ExecutionState.RUNNING)
+                .finishedAt(Optional.empty())
+                .output(OutputTail.EMPTY)
+                .termination(Termination.NONE)
                 .build();
     }
 

@@ -110,6 +110,9 @@ public final class ExecutionJson {
             terminationAndCallers(json, e);
             e.input().backfill().ifPresent(id -> json.text("backfill", id));
             e.input().task().ifPresent(task -> json.text("task", task.key()));
+            if (e.repeats() > 0) {
+                json.number("lost_attempts", e.repeats());
+            }
             placement(json, e);
             e.notBefore().ifPresent(time -> json.time("not_before", time));
             WorkerClaim.of(e).ifPresent(claim -> json.text("worker", claim.worker()));

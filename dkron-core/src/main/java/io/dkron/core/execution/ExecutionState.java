@@ -14,7 +14,7 @@ public enum ExecutionState {
     CANCELLED("cancelled"),
     /**
      * Its node is unreachable. Counts as failed, but may still be running, so it blocks a job that forbids concurrent
-     * runs (protocol P12). A later result replaces it.
+     * runs (protocol P12). It is running again if it is found, and a later result replaces it.
      */
     LOST("lost");
 
@@ -42,7 +42,7 @@ public enum ExecutionState {
                     // P14).
                     case WAITING -> next != LOST;
                     case RUNNING -> true; // it waits again if its order did not reach a node that is expected back
-                    case LOST -> next.ended();
+                    case LOST -> next != WAITING;
                     case SUCCESS, FAILED, CANCELLED -> false;
                 };
     }

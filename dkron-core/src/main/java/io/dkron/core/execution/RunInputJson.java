@@ -20,7 +20,18 @@ public final class RunInputJson {
     public static final String FIELD = "input";
 
     private static final Set<String> FIELDS = Set.of(
-            "at", "params", "chain", "alone", "backfill", "upstream", "pools", "queued_at", "zone", "rerun", "task");
+            "at",
+            "params",
+            "chain",
+            "alone",
+            "backfill",
+            "upstream",
+            "pools",
+            "queued_at",
+            "zone",
+            "rerun",
+            "task",
+            "repeats");
     private static final Set<String> TASK_FIELDS = Set.of("key", "sequence", "attempt", "payload");
 
     private RunInputJson() {}
@@ -67,6 +78,9 @@ public final class RunInputJson {
             json.endObject();
         }
         input.ticket().queuedAt().ifPresent(at -> json.time("queued_at", at));
+        if (input.ticket().repeats() > 0) {
+            json.number("repeats", input.ticket().repeats());
+        }
         input.zone().ifPresent(zone -> json.text("zone", zone.getId()));
         if (input.rerun()) {
             json.bool("rerun", true);
@@ -109,7 +123,8 @@ public final class RunInputJson {
                         in.bool("alone", false),
                         Optional.of(in.text("backfill", "")).filter(id -> !id.isEmpty()),
                         new TreeMap<>(in.textMaps("upstream")),
-                        new RunTicket(pools(in, problems), in.time("queued_at")),
+                        new RunTicket(pools(in, problems), in.time("queued_at"), (int)
+                                in.integer("repeats", 0, Integer.MAX_VALUE, 0)),
                         zone(in),
                         in.bool("rerun", false),
                         task(in, problems)))

@@ -12,8 +12,9 @@ import java.util.TreeMap;
  *
  * @param pools the slots that the run holds until it is settled, by pool
  * @param queuedAt when it entered the queue; empty if it did not wait there
+ * @param repeats how many earlier attempts were lost and ran again; they use no retry (protocol P45)
  */
-public record RunTicket(SortedMap<String, Integer> pools, Optional<Instant> queuedAt) {
+public record RunTicket(SortedMap<String, Integer> pools, Optional<Instant> queuedAt, int repeats) {
     public static final RunTicket NONE = new RunTicket(new TreeMap<>(), Optional.empty());
 
     public RunTicket {
@@ -22,5 +23,13 @@ public record RunTicket(SortedMap<String, Integer> pools, Optional<Instant> queu
                 ? Collections.emptySortedMap()
                 : Collections.unmodifiableSortedMap(new TreeMap<>(pools));
         Objects.requireNonNull(queuedAt, "queuedAt");
+    }
+
+    public RunTicket(SortedMap<String, Integer> pools, Optional<Instant> queuedAt) {
+        this(pools, queuedAt, 0);
+    }
+
+    public RunTicket withRepeats(int count) {
+        return new RunTicket(pools, queuedAt, count);
     }
 }

@@ -88,7 +88,17 @@ public record Termination(Optional<Reason> reason, OptionalInt exitCode) {
         if (why == Reason.EXIT_CODE && exitCode.isPresent()) {
             return List.of(why.text(), RetryCauses.EXIT + exitCode.getAsInt());
         }
-        return List.of(why == Reason.OUTCOME_UNKNOWN ? RetryCauses.LOST : why.text());
+        return List.of(
+                switch (why) {
+                    case OUTCOME_UNKNOWN -> RetryCauses.LOST;
+                    case NO_TARGET -> Reason.NOT_STARTED.text();
+                    default -> why.text();
+                });
+    }
+
+    /** Whether its reason is one of these. */
+    public boolean isAnyOf(Reason... reasons) {
+        return reason.filter(List.of(reasons)::contains).isPresent();
     }
 
     /** Whether the node ended the run at a limit. Its error line may then name only the signal that was used. */

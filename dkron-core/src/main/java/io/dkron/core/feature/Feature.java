@@ -37,7 +37,8 @@ public enum Feature {
     TASKS("tasks"),
     WORKER_REFILLS("reports of workers that claim their next runs"),
     SUSPENDED_RESTORE("restoring a backup with all jobs and notifications suspended"),
-    FILE_MODES("file_mode in the processor files");
+    FILE_MODES("file_mode in the processor files"),
+    LOST_RUNS("on_lost, repeating lost runs on request, and keeping the payloads of cancelled tasks");
 
     private final String description;
 

@@ -37,7 +37,9 @@ public record Alert(
         /** Not an expectation: tasks wait for a decision after a restore or rollback. */
         TASKS_HELD,
         /** The job's oldest due task has waited for longer than {@code start_within}. */
-        TASKS_LATE;
+        TASKS_LATE,
+        /** Not an expectation: a run whose node or worker is missing blocks other work. */
+        RUN_LOST;
 
         /** Whether it is named after a field of {@link Expectations}, and closes if that is removed. */
         public boolean isExpectation() {
@@ -98,6 +100,10 @@ public record Alert(
 
     public Alert closedAt(Instant now) {
         return new Alert(kind, text, opened, Optional.of(now), told, acknowledged, ending);
+    }
+
+    public Alert withText(String changed) {
+        return new Alert(kind, changed, opened, closed, told, acknowledged, ending);
     }
 
     public Alert withTold(int messages) {

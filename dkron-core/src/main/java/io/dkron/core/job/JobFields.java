@@ -488,6 +488,17 @@ public final class JobFields {
             .needs(Feature.TASKS)
             .add();
 
+    public static final JobField<OnLost> ON_LOST = field(
+                    "on_lost",
+                    choice(OnLost.values(), OnLost::text, "Wait: at most once", "Run again: at least once"),
+                    FieldGroup.RETRIES,
+                    "If its machine is lost")
+            .help("Whether an attempt runs again if its node or worker is gone. Two attempts can then overlap.")
+            .example("retry")
+            .advanced()
+            .needs(Feature.LOST_RUNS)
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

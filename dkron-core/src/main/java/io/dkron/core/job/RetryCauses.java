@@ -24,6 +24,11 @@ public final class RetryCauses {
         return named.isEmpty() || causes.stream().anyMatch(named::contains);
     }
 
+    /** Whether the job has retries for an attempt that found no node. */
+    public static boolean coverMissingNode(JobDefinition job) {
+        return job.retry().retries() > 0 && cover(job, List.of("not-started"));
+    }
+
     /** Whether the job asks explicitly to repeat an attempt whose outcome is unknown. */
     public static boolean namesLost(JobDefinition job) {
         return job.get(JobFields.RETRY_ON).contains(LOST);

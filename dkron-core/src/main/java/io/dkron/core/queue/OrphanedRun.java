@@ -4,6 +4,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -11,23 +12,29 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
+import io.dkron.core.job.JobWatch;
 import io.dkron.core.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * An execution whose job was deleted while its process may still run. It keeps its slots until that has ended (protocol P44).
  *
  * @param execution running or lost; of its input, only the ticket is kept
- * @param job the part of the definition that still applies: name and metadata for grants, the weight, and {@code lost_after}
+ * @param job the part of the definition that still applies: name and metadata for grants, the weight, the owner for alerts, and
+ *     {@code lost_after}
  */
 public record OrphanedRun(Execution execution, JobDefinition job) {
     /** Each execution of the job gets a copy. Without it, only grants by name cover the run. */
     private static final int MAX_METADATA_BYTES = 4 << 10;
+
+    private static final int MAX_OWNER_LENGTH = 500;
 
     /** @param weight the slots that it has taken on its node */
     public static OrphanedRun of(Execution execution, JobDefinition job, int weight) {
@@ -39,9 +46,38 @@ public record OrphanedRun(Execution execution, JobDefinition job) {
                         .build(),
                 JobDefinition.named(job.name().value())
                         .metadata(Json.write(job.metadata()).length <= MAX_METADATA_BYTES ? job.metadata() : Map.of())
+                        .set(JobFields.OWNER, shortOrEmpty(job.owner()))
+                        .set(JobFields.OWNER_EMAIL, shortOrEmpty(job.ownerEmail()))
                         .set(JobFields.WEIGHT, weight)
                         .set(JobFields.LOST_AFTER, job.lostAfter())
                         .build());
+    }
+
+    private static String shortOrEmpty(String owner) {
+        return owner.length() <= MAX_OWNER_LENGTH ? owner : "";
+    }
+
+    /** A stand-in for each deleted job whose lost runs hold a pool, with the open alert {@code run_lost}. */
+    public static List<Job> alerted(Collection<OrphanedRun> runs) {
+        Map<String, List<OrphanedRun>> byJob = runs.stream()
+                .filter(run -> run.isLost() && !run.pools().isEmpty())
+                .collect(Collectors.groupingBy(run -> run.execution.key().jobUid(), TreeMap::new, Collectors.toList()));
+        return byJob.values().stream().map(OrphanedRun::withAlert).toList();
+    }
+
+    private static Job withAlert(List<OrphanedRun> runs) {
+        List<Execution> lost = runs.stream().map(OrphanedRun::execution).toList();
+        String text = "was deleted, but "
+                + LostRunText.ofLost(lost, LostRunText.pools(lost).stream().toList(), false);
+        Instant since = lost.stream()
+                .flatMap(run -> run.finishedAt().stream())
+                .min(Instant::compareTo)
+                .orElseThrow();
+        Job job = runs.get(0).asJob();
+        return job.with(job.state()
+                .with()
+                .watch(JobWatch.NONE.broken(Alert.Kind.RUN_LOST, text, since))
+                .build());
     }
 
     /** The name of its record. Names of jobs and nodes together can be too long for a key. */

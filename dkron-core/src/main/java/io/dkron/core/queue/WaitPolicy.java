@@ -1,5 +1,7 @@
 package io.dkron.core.queue;
 
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.RetryCauses;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -45,6 +47,12 @@ public final class WaitPolicy {
             case MANUAL_IN_TURN, RESUME, RERUN, BACKFILL -> Action.QUEUE;
             case MANUAL, IMPLIED, EXECUTION -> Action.PROCEED;
         };
+    }
+
+    /** Whether a run that finds no node waits once more for each of its job's retries, even if no node is expected. */
+    public static boolean retriesWithoutNode(RunKind kind, JobDefinition job) {
+        return (kind == RunKind.FOLLOWER || kind == RunKind.RERUN || kind == RunKind.WEBHOOK)
+                && RetryCauses.coverMissingNode(job);
     }
 
     private static boolean isAutomatic(RunKind kind) {

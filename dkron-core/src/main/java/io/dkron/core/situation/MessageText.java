@@ -1,5 +1,6 @@
 package io.dkron.core.situation;
 
+import io.dkron.core.text.ShellWord;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -8,13 +9,12 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
 
 /** Parts of messages. Pure. */
 final class MessageText {
     private static final DateTimeFormatter MINUTES = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm z", Locale.US);
     private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss z", Locale.US);
-    private static final Pattern PLAIN_WORD = Pattern.compile("[\\w.:-]+");
+
     private static final int MAX_LISTED = 3;
 
     private MessageText() {}
@@ -50,9 +50,7 @@ final class MessageText {
                 : String.join(", ", items.subList(0, last)) + " and " + items.get(last);
     }
 
-    /** Advice gets pasted into shells, and nodes and migrated jobs can have any name. */
     static String argument(Object value) {
-        String text = value.toString();
-        return PLAIN_WORD.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellWord.of(value);
     }
 }

@@ -45,10 +45,44 @@ public record Task(
     /**
      * @param count those that have started
      * @param unstarted how often its node or worker went away before the start, which uses up no attempt
+     * @param repeats how many were lost and ran again, which uses up no retry
      * @param cancelRequested the running one is the last
+     * @param runCancelled the last one was cancelled through its job or its run, so the task itself may still be wanted
      */
-    public record Attempts(int count, int unstarted, boolean cancelRequested, Optional<TaskResult> last) {
-        public static final Attempts NONE = new Attempts(0, 0, false, Optional.empty());
+    public record Attempts(
+            int count,
+            int unstarted,
+            int repeats,
+            boolean cancelRequested,
+            boolean runCancelled,
+            Optional<TaskResult> last) {
+        public static final Attempts NONE = new Attempts(0, 0, 0, false, false, Optional.empty());
+
+        public Attempts started() {
+            return new Attempts(count + 1, unstarted, repeats, false, false, last);
+        }
+
+        public Attempts ended(Optional<TaskResult> result) {
+            return new Attempts(count, unstarted, repeats, false, false, result);
+        }
+
+        /** The last one never began. */
+        public Attempts notStarted() {
+            return new Attempts(count - 1, unstarted + 1, repeats, false, false, last);
+        }
+
+        /** The last one was lost, and runs again. */
+        public Attempts repeated() {
+            return new Attempts(count, unstarted, repeats + 1, false, false, last);
+        }
+
+        public Attempts withCancelRequested() {
+            return new Attempts(count, unstarted, repeats, true, false, last);
+        }
+
+        public Attempts withRunCancelled(boolean value) {
+            return new Attempts(count, unstarted, repeats, cancelRequested, value, last);
+        }
     }
 
     public Task {
@@ -61,6 +95,11 @@ public record Task(
 
     public long sequence() {
         return work.sequence();
+    }
+
+    /** Whether it has ended, but keeps its payload for a retry. */
+    public boolean isRetriable() {
+        return state == TaskState.FAILED || (state == TaskState.CANCELLED && attempts.runCancelled());
     }
 
     /** Scheduled anew for other work. */
@@ -118,7 +157,7 @@ public record Task(
 
     private List<Work> withPayload() {
         List<Work> all = new ArrayList<>(2);
-        if (state != TaskState.SUCCESS && state != TaskState.CANCELLED && work.hasPayload()) {
+        if ((!state.ended() || isRetriable()) && work.hasPayload()) {
             all.add(work);
         }
         successor.filter(Work::hasPayload).ifPresent(all::add);

@@ -97,6 +97,8 @@ public final class TaskJson {
                 .put("time", task.time())
                 .put("attempts", task.attempts().count())
                 .put("unstarted", task.attempts().unstarted())
+                .put("repeats", task.attempts().repeats())
+                .put("run_cancelled", task.attempts().runCancelled())
                 .put("cancel_requested", task.attempts().cancelRequested())
                 .put("last", task.attempts().last().map(TaskJson::json))
                 .put("successor", task.successor().map(TaskJson::json))
@@ -114,7 +116,9 @@ public final class TaskJson {
                 new Task.Attempts(
                         in.integer("attempts"),
                         in.integer("unstarted"),
+                        in.integer("repeats"),
                         in.flag("cancel_requested"),
+                        in.flag("run_cancelled"),
                         in.object("last").map(TaskJson::result)),
                 in.object("successor").map(TaskJson::work),
                 in.list("requests").stream().map(String.class::cast).toList());
@@ -234,6 +238,7 @@ public final class TaskJson {
                 .put("at", Rfc3339.format(task.work().at()))
                 .put("partition", task.work().partition())
                 .put("held", totals.holds(task))
+                .put("retriable", task.attempts().runCancelled())
                 .put(task.state().ended() ? "finished_at" : "due_at", Rfc3339.format(task.time()))
                 .put("cancel_requested", task.attempts().cancelRequested())
                 .put("successor_at", task.successor().map(next -> Rfc3339.format(next.at())));

@@ -151,7 +151,7 @@ class CordonTest {
 
         assertThat(bench.orders).isEmpty();
         assertThat(bench.executions("a"))
-                .filteredOn(run -> run.attempt() > 1)
+                .filteredOn(run -> run.attempt() == 2)
                 .singleElement()
                 .satisfies(retry -> {
                     assertThat(retry.termination().reason()).contains(Termination.Reason.NOT_STARTED);

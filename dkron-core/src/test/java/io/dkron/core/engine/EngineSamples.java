@@ -156,6 +156,8 @@ public final class EngineSamples {
                                 Map.of("version", "é", "host", "h", "jobs", List.of(Map.of("name", "mail"))))),
                 new Event.CancelExecutions(NOW, REQUEST, JOB, Optional.of(ID)),
                 new Event.CancelExecutions(NOW, REQUEST, JOB, Optional.empty()),
+                new Event.SettleRuns(NOW, REQUEST, JOB, Optional.of(ID), true),
+                new Event.SettleRuns(NOW, REQUEST, JOB, Optional.empty(), false),
                 new Event.ChangeAccess(
                         NOW,
                         REQUEST,

@@ -143,6 +143,8 @@ final class ExtremeCommands {
             b.send(new Event.CancelExecutions(
                     b.now(), b.request(), job, ExecutionId.parse(in.get("number") + "-" + in.get("node"))));
             b.send(new Event.CancelExecutions(b.now(), b.request(), job, Optional.empty()));
+            b.send(new Event.SettleRuns(
+                    b.now(), b.request(), job, ExecutionId.parse(in.get("number") + "-" + in.get("node")), true));
         });
         add("queue", "{'id':'a'}", (b, in) -> {
             JobName job = b.newJob("{'overlap':'queue'}");

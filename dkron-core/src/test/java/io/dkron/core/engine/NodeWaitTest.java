@@ -244,7 +244,7 @@ class NodeWaitTest {
     }
 
     @Test
-    void aRetryWhoseNodeStaysAwayHasFailedAndNoOtherWaitsAsLongAgain() {
+    void aRetryWhoseNodeStaysAwayHasFailedAndUsesTheRetriesThatAreLeft() {
         node2(MemberStatus.ALIVE);
         bench.save(onNode2().retry(new RetryPolicy(3, "5s", "5s", 1, 0)));
         bench.passInSeconds(100);
@@ -255,7 +255,11 @@ class NodeWaitTest {
         bench.passInSeconds(1);
         assertThat(runs().get(1).state()).isEqualTo(ExecutionState.FAILED);
         assertThat(text(runs().get(1))).isEqualTo("node node2 is gone, so the attempt was not repeated\n");
-        assertThat(runs()).hasSize(2);
+        bench.passInSeconds(200);
+        assertThat(runs())
+                .filteredOn(run -> run.attempt() > 1)
+                .extracting(Execution::state)
+                .containsExactly(ExecutionState.FAILED, ExecutionState.FAILED, ExecutionState.FAILED);
     }
 
     /** Its node died, and gossip shows that only after the order was made. */

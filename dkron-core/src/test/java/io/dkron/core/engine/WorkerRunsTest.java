@@ -263,7 +263,7 @@ class WorkerRunsTest {
 
         a.live(300, run);
 
-        assertThat(only().state()).isEqualTo(ExecutionState.LOST);
+        assertThat(only().state()).isEqualTo(ExecutionState.RUNNING);
     }
 
     @Test

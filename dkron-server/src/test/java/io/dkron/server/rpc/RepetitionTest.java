@@ -42,6 +42,7 @@ class RepetitionTest {
             entry(Event.CancelQueued.class, Outcome.Done.class),
             entry(Event.ResumeChainRun.class, Outcome.Done.class),
             entry(Event.CancelExecutions.class, Outcome.Repeated.class),
+            entry(Event.SettleRuns.class, Outcome.Repeated.class),
             entry(Event.Restore.class, Outcome.Repeated.class));
 
     static Stream<Event.Command> recordedCommands() {

@@ -70,9 +70,7 @@ record AdmissionRule(
         if (jobs.quarantine().contains(entry.name())) {
             return Optional.of(DropReason.QUARANTINED);
         }
-        if (run.isRequested()
-                && !placement.canPlace(job)
-                && placement.absence(job).isEmpty()) {
+        if (run.isRequested() && placement.expectsNone(job)) {
             return Optional.of(DropReason.NO_TARGET);
         }
         // A schedule has no firings while its job is inactive.
@@ -97,6 +95,10 @@ record AdmissionRule(
         }
         scheduler.shortage(entry, queue.rank(entry, run, lane, now)).ifPresent(reasons::add);
         placement.absence(entry.definition()).ifPresent(reasons::add);
+        if (WaitPolicy.retriesWithoutNode(RunKind.of(run, lane), entry.definition())
+                && placement.expectsNone(entry.definition())) {
+            reasons.add(WaitReason.NODE_AWAY);
+        }
         if (placement.workersAreBusy(entry)) {
             reasons.add(WaitReason.WORKERS_BUSY);
         }

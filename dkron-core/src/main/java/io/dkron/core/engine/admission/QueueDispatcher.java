@@ -3,7 +3,9 @@ package io.dkron.core.engine.admission;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.placement.NodeSlots;
 import io.dkron.core.engine.run.ExecutionCanceller;
+import io.dkron.core.engine.run.RetryPause;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.DueQueue;
@@ -21,6 +23,7 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Overlap;
+import io.dkron.core.job.RetryCauses;
 import io.dkron.core.queue.DropReason;
 import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.queue.Pool;
@@ -28,6 +31,7 @@ import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
 import io.dkron.core.queue.WaitPolicy;
 import io.dkron.core.queue.WaitReason;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -55,7 +59,6 @@ import java.util.stream.Stream;
  * a new leader looks at each job with queued runs once, and so finishes what an earlier one began.
  */
 public final class QueueDispatcher implements LeaderTask {
-    private static final String REPLACER = "a newer run";
 
     private final LeaderContext context;
     private final Jobs jobs;
@@ -248,6 +251,9 @@ public final class QueueDispatcher implements LeaderTask {
                 entry,
                 waiting.flatMap(own -> own.candidate(jobs.isSuspended(entry), locks))
                         .filter(run -> !jobs.quarantine().contains(WorkOwner.of(run.run())))
+                        .filter(run -> !(run.awaitsNode()
+                                && retriesWithoutNode(entry, run)
+                                && runs.placement().expectsNone(entry.definition())))
                         .filter(run -> obstacle(entry).filter(run::isHeldBy).isEmpty()));
         timeouts.set(
                 entry.name(),
@@ -270,12 +276,30 @@ public final class QueueDispatcher implements LeaderTask {
     /** Never before members and workers had time to reach a new leader. */
     private Optional<Instant> graceEnd(JobQueue waiting) {
         return waiting.firstAwaitingNode()
-                .flatMap(run -> waiting.graceStart(run)
-                        .map(start -> start.plus(context.maxWait(
-                                run.kind(),
-                                WaitReason.NODE_AWAY,
-                                waiting.entry().definition()))))
+                .flatMap(run -> waiting.graceStart(run).map(start -> start.plus(maxWaitForNode(waiting.entry(), run))))
                 .map(end -> Collections.max(List.of(end, context.membersKnownAt())));
+    }
+
+    private Duration maxWaitForNode(JobEntry entry, QueuedRun run) {
+        Duration grace = context.maxWait(run.kind(), WaitReason.NODE_AWAY, entry.definition());
+        return retriesWithoutNode(entry, run)
+                ? RetryPause.ofAllAttempts(entry.definition().retry(), grace)
+                : grace;
+    }
+
+    private static boolean retriesWithoutNode(JobEntry entry, QueuedRun run) {
+        return WaitPolicy.retriesWithoutNode(run.kind(), entry.definition());
+    }
+
+    /** The job's last node has left while these runs waited for something else. */
+    private void awaitNewNode(JobQueue waiting) {
+        for (QueuedRun run : waiting.all()) {
+            if (!run.awaitsNode() && retriesWithoutNode(waiting.entry(), run)) {
+                feature.use();
+                queue.add(waiting.entry(), run.withAwaitsNode(true));
+                writes.endStep();
+            }
+        }
     }
 
     @Override
@@ -333,6 +357,11 @@ public final class QueueDispatcher implements LeaderTask {
 
     private void judge(JobQueue waiting, Instant now) {
         JobEntry entry = waiting.entry();
+        if (RetryCauses.coverMissingNode(entry.definition())
+                && feature.isOn()
+                && runs.placement().expectsNone(entry.definition())) {
+            awaitNewNode(waiting);
+        }
         if (waiting.firstAwaitingNode().isPresent()) {
             // Its failure would start clean-ups beside the chain run that it waits for.
             boolean blocked =
@@ -360,7 +389,9 @@ public final class QueueDispatcher implements LeaderTask {
     /** Not while a node is still shutting down: it may wait for another job for longer than any grace. */
     private boolean usesUpGrace(JobEntry entry) {
         return !jobs.isSuspended(entry)
-                && runs.placement().absence(entry.definition()).isPresent()
+                && (runs.placement().absence(entry.definition()).isPresent()
+                        || (RetryCauses.coverMissingNode(entry.definition())
+                                && !runs.placement().canPlace(entry.definition())))
                 && runs.placement().away(entry.definition()).stream().noneMatch(Member::leaving);
     }
 
@@ -410,7 +441,7 @@ public final class QueueDispatcher implements LeaderTask {
         for (Execution each : OverlapRule.toCancel(entry, replaced)) {
             entry.find(each.id())
                     .filter(current -> !current.state().settled() && !isDeleted(entry))
-                    .ifPresent(current -> canceller.cancel(entry, current, REPLACER, now));
+                    .ifPresent(current -> canceller.cancel(entry, current, ExecutionCanceller.REPLACER, now));
             writes.endStep();
         }
     }
@@ -457,9 +488,25 @@ public final class QueueDispatcher implements LeaderTask {
         return node.isPresent();
     }
 
+    /** As {@link #startTask}, with the slots of an attempt that has ended in the present step. It waits if its node is full. */
+    public boolean restartTask(JobEntry entry, PendingRun run, Runnable beforeStart, Instant now) {
+        Optional<Member> node = runs.placement()
+                .chooseForTask(entry, NodeSlots.NONE_RESERVED)
+                .or(() -> runs.placement().anyForTask(entry));
+        node.ifPresent(member -> {
+            beforeStart.run();
+            runs.groups().startOn(member, entry, run, now);
+            recount(entry.name());
+        });
+        return node.isPresent();
+    }
+
     /** A run gets the slots that its job asks for now, and keeps them whatever becomes of the job's definition. */
     private static PendingRun withTicket(JobEntry entry, PendingRun run, Optional<Instant> queuedAt) {
-        RunTicket ticket = new RunTicket(entry.definition().get(JobFields.POOLS), queuedAt);
+        RunTicket ticket = new RunTicket(
+                entry.definition().get(JobFields.POOLS),
+                queuedAt,
+                run.input().ticket().repeats());
         return ticket.equals(run.input().ticket())
                 ? run
                 : run.withInput(run.input().withTicket(ticket));

@@ -4,6 +4,7 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
@@ -20,7 +21,7 @@ final class GroupEnds {
 
     static ParentEnd of(RunOutcome.Started outcome) {
         RunGroup group = outcome.group();
-        if (group.cancelled()) {
+        if (isCancelled(group)) {
             return ParentEnd.of(StepState.CANCELLED);
         }
         Collection<Execution> last = group.lastAttempts();
@@ -39,9 +40,17 @@ final class GroupEnds {
         return new ParentEnd(state, exitCodes, result, false);
     }
 
+    /** A user's cancellation holds, even if the process ended in another way before it arrived. */
+    private static boolean isCancelled(RunGroup group) {
+        return group.cancelled()
+                || group.executions().stream()
+                        .anyMatch(each ->
+                                each.cancelAsked() && !each.cancelledBy().equals(ExecutionCanceller.REPLACER));
+    }
+
     static StepReason reason(RunGroup group) {
         boolean lost = group.lastAttempts().stream().anyMatch(execution -> execution.state() == ExecutionState.LOST);
-        return lost && !group.cancelled() ? StepReason.of(StepReason.LOST) : StepReason.NONE;
+        return lost && !isCancelled(group) ? StepReason.of(StepReason.LOST) : StepReason.NONE;
     }
 
     /** The step whose run ended without starting. */

@@ -52,7 +52,7 @@ public final class Cancellations {
     }
 
     /** The run has ended. */
-    void forget(RunKey key) {
+    public void forget(RunKey key) {
         wanted.remove(key);
     }
 

@@ -215,7 +215,7 @@ public final class Delivery {
         JobEntry entry = entry(execution);
         Optional<Execution> instead = execution.state() == ExecutionState.LOST || !sound
                 ? Optional.empty()
-                : substitutes.replace(entry, execution, reason, now);
+                : substitutes.replace(entry, execution, reason, false, now);
         if (instead.isPresent()) {
             instead.filter(e -> e.state() == ExecutionState.RUNNING) // else it waits for slots
                     .ifPresent(e -> start(entry, e, now));

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -40,8 +41,12 @@ public final class Reconciliation {
     private final Delivery delivery;
     private final Predicate<RunKey> processing;
     private final ExecutionFinisher finisher;
+    private final BiConsumer<Execution, Instant> onRunning;
 
-    /** @param processing whether the result of a run is in, and its processors are at work */
+    /**
+     * @param processing whether the result of a run is in, and its processors are at work
+     * @param onRunning gets an execution that was in doubt, and that its agent still runs
+     */
     public Reconciliation(
             LeaderContext context,
             Jobs jobs,
@@ -51,7 +56,8 @@ public final class Reconciliation {
             OpenOrders orders,
             Delivery delivery,
             Predicate<RunKey> processing,
-            ExecutionFinisher finisher) {
+            ExecutionFinisher finisher,
+            BiConsumer<Execution, Instant> onRunning) {
         this.context = context;
         this.jobs = jobs;
         this.members = members;
@@ -61,6 +67,7 @@ public final class Reconciliation {
         this.delivery = delivery;
         this.processing = processing;
         this.finisher = finisher;
+        this.onRunning = onRunning;
     }
 
     /** An execution of an earlier leader: its agent is asked before anything is decided (protocol P1). */
@@ -125,10 +132,13 @@ public final class Reconciliation {
         }
         orders.answered(event.node());
         Set<RunKey> known = new HashSet<>();
+        Set<RunKey> running = new HashSet<>();
         for (KnownRun run : event.runs()) {
             known.add(run.key());
             if (run.ended()) {
                 expectReport(run.key(), event.now());
+            } else {
+                running.add(run.key());
             }
         }
         for (OpenOrder order : orders.unclear(event.node())) {
@@ -141,6 +151,9 @@ public final class Reconciliation {
                     decideUnreadable(order, known, event);
                 } else {
                     decide(order, known.contains(order.key()), event);
+                    orders.execution(order)
+                            .filter(e -> running.contains(e.key()))
+                            .ifPresent(e -> onRunning.accept(e, event.now()));
                 }
             });
             writes.endStep();
@@ -157,7 +170,7 @@ public final class Reconciliation {
         if (known) {
             orders.arrived(order.key(), event.now());
         } else if (order.arrived || !event.journals().contains(execution.journal())) {
-            // Nobody can say whether that attempt has ended, so no other follows it (protocol P12).
+            // Nobody can say whether that attempt has ended, so only on_lost lets another follow (protocol P12).
             fail(
                     order,
                     Reason.OUTCOME_UNKNOWN,

@@ -36,10 +36,11 @@ public final class SubstitutionHandler {
      * Records an execution on another member, and the end of the one that it replaces.
      *
      * @param reason why the first node did not take the order
+     * @param awaited whether that node has been away for the grace
      * @return the new execution, to be started unless it waits for slots; empty if there is no other member
      */
-    public Optional<Execution> replace(JobEntry entry, Execution refused, String reason, Instant now) {
-        Optional<Member> other = placement.chooseSubstitute(entry, refused);
+    public Optional<Execution> replace(JobEntry entry, Execution refused, String reason, boolean awaited, Instant now) {
+        Optional<Member> other = placement.chooseSubstitute(entry, refused, awaited);
         if (other.isEmpty()) {
             return Optional.empty();
         }

@@ -16,6 +16,7 @@ import io.dkron.core.engine.state.KeptExecutions;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.Termination;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -233,6 +234,11 @@ public final class Saving {
 
     /** Gives up a waiting retry, as its job is disabled. */
     public void drop(JobEntry entry, Execution waiting, Instant now) {
+        if (waiting.input().task().isPresent()) { // a cancelled attempt would cancel its task, which must only wait
+            results.end(
+                    waiting, ExecutionState.FAILED, Termination.Reason.NOT_STARTED, "the job was disabled", false, now);
+            return;
+        }
         writes.info("retry dropped, the job was disabled job=" + entry.name() + " execution=" + waiting.id());
         results.finish(
                 entry,

@@ -48,6 +48,7 @@ import io.dkron.core.engine.request.Requests;
 import io.dkron.core.engine.request.RunRequests;
 import io.dkron.core.engine.request.SecretHooks;
 import io.dkron.core.engine.request.SuspensionRequests;
+import io.dkron.core.engine.run.BlockedWorkRule;
 import io.dkron.core.engine.run.MissRecorder;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.run.RunLifecycle;
@@ -86,6 +87,7 @@ final class LeaderParts {
     private static final FeatureSet RUN_LIFECYCLE = FeatureSet.of(Set.of(Feature.RUN_LIFECYCLE));
 
     private static final FeatureSet PERIODS = FeatureSet.of(Set.of(Feature.PIPELINE_PERIODS));
+    private static final FeatureSet LOST_RUNS = FeatureSet.of(Set.of(Feature.LOST_RUNS));
     private static final FeatureSet REFILLS = FeatureSet.of(Set.of(Feature.WORKER_REFILLS));
 
     private final LeaderContext context;
@@ -133,6 +135,7 @@ final class LeaderParts {
         commits = new CommitQueue(layout, settings, memory, takeover);
         RunLifecycle lifecycle = new RunLifecycle();
         FeatureSwitch feature = new FeatureSwitch(RUN_LIFECYCLE, members, commits);
+        FeatureSwitch lostRuns = new FeatureSwitch(LOST_RUNS, members, commits);
         ManagedRecords records = new ManagedRecords(takeover, commits);
         jobs = new Jobs(
                 timetables,
@@ -189,7 +192,8 @@ final class LeaderParts {
 
         backfills = new BackfillRunner(registry, jobs, commits, admission, runs.placement());
 
-        tasks = new TaskCoordinator(context, takeover, jobs, commits, sizes, runs, queue, notifications, tickets, uids);
+        tasks = new TaskCoordinator(
+                context, takeover, jobs, commits, sizes, runs, queue, notifications, tickets, uids, lostRuns);
         firing = new Firing(context, jobs, commits, admission, pending, misses);
         ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
         removal = new Removal(
@@ -250,7 +254,8 @@ final class LeaderParts {
                 admission,
                 new FeatureSwitch(REFILLS, members, commits));
         load(takeover);
-        alerts = new Alerts(context, jobs, commits, notifications);
+        alerts = new Alerts(
+                context, jobs, commits, notifications, new BlockedWorkRule(context, members, runs, lostRuns)::describe);
         days = new DayClosing(layout.keys(), jobs, commits, takeover.days(), context.electedAt());
         hours = new HourCloser(
                 layout.keys(), jobs, commits, takeover.single(StoredKinds.CLOSED_HOURS), context.electedAt());

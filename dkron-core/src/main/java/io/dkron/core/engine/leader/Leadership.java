@@ -122,6 +122,7 @@ final class Leadership {
         } else if (event instanceof Event.Dispatched dispatched) {
             parts.runs.delivery().dispatched(dispatched);
         } else if (event instanceof Event.AgentListed listed) {
+            parts.runs.lostNodes().responded(listed.node());
             parts.runs.reconciliation().listed(listed);
             parts.runs.orphans().listed(listed);
         } else if (event instanceof Event.AgentUnreachable away) {
@@ -141,7 +142,7 @@ final class Leadership {
             parts.retention.failed(failed);
         } else if (event instanceof Event.MemberRemoved removed) {
             parts.runs.lostNodes().removed(removed.node(), event.now());
-            parts.runs.orphans().nodeRemoved(removed.node());
+            parts.runs.orphans().nodeRemoved(removed.node(), event.now());
         } else if (event instanceof Event.AgentAhead ahead) {
             agentAhead(ahead);
         } else if (event instanceof Event.Forget forget) {

@@ -50,7 +50,7 @@ record QuarantineRecorder(Jobs jobs, CommitQueue commits, NotificationPolicy not
         if (isNew) {
             watch.alerts().stream()
                     .filter(alert -> !before.alerts().contains(alert))
-                    .forEach(alert -> notifications.alert(entry, alert.withTold(0), now));
+                    .forEach(alert -> notifications.alert(entry.definition(), alert.withTold(0), now));
         }
     }
 

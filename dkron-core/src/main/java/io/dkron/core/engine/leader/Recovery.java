@@ -26,6 +26,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -89,6 +90,7 @@ final class Recovery {
                 commits.endStep();
             }
         }
+        new TreeMap<>(takeover.records(StoredKinds.SUPERSEDED_RUNS)).values().forEach(runs.superseded()::track);
         ClockStepHandler steps = new ClockStepHandler(clock, jobs, commits);
         for (JobEntry entry : jobs.all().stream()
                 .sorted(java.util.Comparator.comparing(JobEntry::name))

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,9 +37,17 @@ public final class Alerts implements LeaderTask {
     private final Writes writes;
     private final RunWatch watches;
     private final NotificationPolicy notifications;
+    private final BiFunction<JobEntry, Instant, Optional<String>> blockedWork;
     private final Instant from;
 
-    public Alerts(LeaderContext context, Jobs jobs, Writes writes, NotificationPolicy notifications) {
+    /** @param blockedWork the text of the alert {@code run_lost}, if the job needs one */
+    public Alerts(
+            LeaderContext context,
+            Jobs jobs,
+            Writes writes,
+            NotificationPolicy notifications,
+            BiFunction<JobEntry, Instant, Optional<String>> blockedWork) {
+        this.blockedWork = blockedWork;
         this.jobs = jobs;
         this.writes = writes;
         this.notifications = notifications;
@@ -72,11 +81,14 @@ public final class Alerts implements LeaderTask {
                 .filter(any -> !jobs.quarantine().contains(entry.name()));
         rules.ifPresent(own -> watches.set(entry, own.elapsed()));
         watches.set(entry, withQuarantine(entry, now));
+        if (!jobs.quarantine().isFrozen(entry.name())) {
+            watches.set(entry, withBlockedWork(entry, now));
+        }
         List<Alert> alerts = new ArrayList<>(entry.state().watch().alerts());
         for (int i = 0; i < alerts.size(); i++) {
             while (alerts.get(i).isUntold() && heldUntil(alerts.get(i), now).isEmpty()) {
                 Alert alert = alerts.get(i);
-                notifications.alert(entry, alert, now);
+                notifications.alert(entry.definition(), alert, now);
                 alerts.set(i, alert.withTold(alert.told() + 1));
                 watches.set(entry, entry.state().watch().with(alerts));
                 writes.endStep();
@@ -88,6 +100,16 @@ public final class Alerts implements LeaderTask {
                                 rules.flatMap(WatchRules::nextLimit).stream(),
                                 alerts.stream().flatMap(alert -> heldUntil(alert, now).stream()))
                         .min(Instant::compareTo));
+    }
+
+    /** The text follows the runs without a further message, since one machine can take hundreds of tasks with it. */
+    private JobWatch withBlockedWork(JobEntry entry, Instant now) {
+        JobWatch watch = entry.state().watch();
+        return blockedWork
+                .apply(entry, now)
+                .map(text -> watch.broken(Alert.Kind.RUN_LOST, text, now)
+                        .changing(Alert.Kind.RUN_LOST, alert -> alert.withText(text)))
+                .orElseGet(() -> watch.good(Alert.Kind.RUN_LOST, now));
     }
 
     /** One open alert names all that is quarantined of the job. If that changes, a new alert replaces it. */

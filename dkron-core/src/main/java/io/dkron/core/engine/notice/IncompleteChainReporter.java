@@ -57,8 +57,9 @@ public final class IncompleteChainReporter {
     /** The root's team may not see another team's follower, so a job is named only to those who hear of its failures too. */
     private String describe(ChainStep step, JobEntry root) {
         boolean known = jobs.find(step.job())
-                .filter(entry ->
-                        notifications.receivers(entry, "failed").containsAll(notifications.receivers(root, "failed")))
+                .filter(entry -> notifications
+                        .receivers(entry.definition(), "failed")
+                        .containsAll(notifications.receivers(root.definition(), "failed")))
                 .isPresent();
         return (known ? step.job() : "a follower") + " ("
                 + (step.reason().code().isEmpty()

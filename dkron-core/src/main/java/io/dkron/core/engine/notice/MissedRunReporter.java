@@ -139,7 +139,7 @@ public final class MissedRunReporter {
             summaries.clear();
         }
         List<Receiver> single = new ArrayList<>();
-        for (Receiver receiver : notifications.receivers(entry, "failed")) {
+        for (Receiver receiver : notifications.receivers(entry.definition(), "failed")) {
             if (jobsInWindow.merge(receiver, 1, Integer::sum) > MAX_SINGLE_MESSAGES) {
                 summarise(receiver, entry.name(), headline, now);
             } else if (outbox.admits(receiver, now)) {

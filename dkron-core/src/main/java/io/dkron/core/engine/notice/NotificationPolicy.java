@@ -10,6 +10,7 @@ import io.dkron.core.execution.Notification.Channel;
 import io.dkron.core.execution.Notification.Moment;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
@@ -63,12 +64,16 @@ public final class NotificationPolicy {
     /**
      * Notifies that an execution ended and is not repeated. Call it before the job's state shows the end.
      *
-     * @param wasLost a notification said before that it was lost
+     * @param lost it was lost until now
      */
-    public void ended(JobEntry entry, RunGroup group, Execution execution, boolean wasLost, Instant now) {
+    public void ended(JobEntry entry, RunGroup group, Execution execution, boolean lost, Instant now) {
         if (execution.input().task().isPresent()) {
             return; // see tasksFailed
         }
+        // One that was found again has been reported as lost too, but its failure would be news.
+        boolean wasLost = lost
+                || ((execution.success() || execution.state() == ExecutionState.LOST)
+                        && outbox.hasReportedEnd(execution));
         if (execution.replacement().isPresent() || (wasLost && !execution.success())) {
             return; // it never ran, or there is nothing new to say
         }
@@ -86,7 +91,7 @@ public final class NotificationPolicy {
                 || byCount) {
             return;
         }
-        subject(entry, group, execution)
+        subject(entry, group, execution, wasLost && !lost)
                 .ifPresent(about -> send(
                         entry,
                         moment,
@@ -176,13 +181,13 @@ public final class NotificationPolicy {
     }
 
     /** Sends the next message of an alert, whatever {@code notify_on} says. */
-    public void alert(JobEntry entry, Alert alert, Instant now) {
+    public void alert(JobDefinition job, Alert alert, Instant now) {
         boolean closing = alert.told() > 0;
         Moment moment = closing ? Moment.RESOLVED : Moment.ALERT;
         long number = Nanos.of(alert.opened());
         JobStatus status = alert.ending().map(Alert.Ending::status).orElse(JobStatus.SUCCESS);
         Notice.Subject about = new Notice.Subject(
-                entry.name(),
+                job.name(),
                 new ExecutionId(number, alert.kind().text()),
                 number,
                 "",
@@ -191,13 +196,14 @@ public final class NotificationPolicy {
                 alert.closed().filter(at -> closing),
                 List.of(),
                 0,
-                closing ? closingHeadline(entry, alert, status) : "Alert: " + entry.name() + " " + alert.text());
+                closing ? closingHeadline(job, alert, status) : "Alert: " + job.name() + " " + alert.text());
         Instant due = closing ? now.plus(IN_ORDER) : now;
-        send(entry, moment, about, "alert", due, now);
-        if (on(Channel.CRONITOR)) {
+        send(receivers(job, "alert"), moment, about, due, now);
+        // Cronitor has had the lost run as a failure, and would take the closing message for a recovery.
+        if (on(Channel.CRONITOR) && alert.kind() != Alert.Kind.RUN_LOST) {
             outbox.add(new Notice(Channel.CRONITOR, moment, about, "", 0, due, false), now);
         }
-        String facts = " job=" + entry.name() + " kind=" + alert.kind().text();
+        String facts = " job=" + job.name() + " kind=" + alert.kind().text();
         if (closing) {
             writes.info("alert closed" + facts + " status=" + status.text());
         } else {
@@ -214,12 +220,15 @@ public final class NotificationPolicy {
     }
 
     /** Only a success is an all-clear; any other message says what became of the run. */
-    private static String closingHeadline(JobEntry entry, Alert alert, JobStatus status) {
+    private static String closingHeadline(JobDefinition job, Alert alert, JobStatus status) {
         if (alert.kind() == Alert.Kind.SUSPEND_AFTER) {
-            return "Resumed: " + entry.name() + " (" + alert.text() + ")";
+            return "Resumed: " + job.name() + " (" + alert.text() + ")";
+        }
+        if (alert.kind() == Alert.Kind.RUN_LOST) {
+            return "No longer blocked by a missing machine: " + job.name();
         }
         if (alert.kind() == Alert.Kind.QUARANTINE) {
-            return "Quarantine lifted: " + entry.name();
+            return "Quarantine lifted: " + job.name();
         }
         String reason = alert.ending()
                 .map(Alert.Ending::reason)
@@ -227,18 +236,18 @@ public final class NotificationPolicy {
                 .map(text -> ", reason " + text)
                 .orElse("");
         String news = switch (status) {
-            case SUCCESS -> "Resolved: " + entry.name();
-            case RUNNING -> "Started: " + entry.name();
-            case CANCELLED -> "Ended: " + entry.name() + " was cancelled";
-            case PARTIALLY_FAILED -> "Ended: " + entry.name() + " failed on some nodes" + reason;
-            case FAILED, NONE -> "Ended: " + entry.name() + " failed" + reason;
+            case SUCCESS -> "Resolved: " + job.name();
+            case RUNNING -> "Started: " + job.name();
+            case CANCELLED -> "Ended: " + job.name() + " was cancelled";
+            case PARTIALLY_FAILED -> "Ended: " + job.name() + " failed on some nodes" + reason;
+            case FAILED, NONE -> "Ended: " + job.name() + " failed" + reason;
         };
         return news + " (" + alert.text() + ")";
     }
 
     /** To the webhook, the job's owner, and the routes that take it. */
     private void send(JobEntry entry, Moment moment, Notice.Subject about, String status, Instant due, Instant now) {
-        send(receivers(entry, status), moment, about, due, now);
+        send(receivers(entry.definition(), status), moment, about, due, now);
     }
 
     /** One message for each webhook, and one mail for all addresses. */
@@ -256,9 +265,9 @@ public final class NotificationPolicy {
     }
 
     /** The webhook, the routed webhooks, the job's owner, and the routed mail addresses as one receiver. */
-    List<Receiver> receivers(JobEntry entry, String status) {
+    List<Receiver> receivers(JobDefinition job, String status) {
         List<NoticeRoute> routes = rules.routes().stream()
-                .filter(route -> route.takes(entry.definition(), status))
+                .filter(route -> route.takes(job, status))
                 .toList();
         List<Receiver> receivers = new ArrayList<>();
         if (on(Channel.WEBHOOK)) {
@@ -271,13 +280,13 @@ public final class NotificationPolicy {
                 .limit(MOST_ROUTED)
                 .forEach(hook -> receivers.add(new Receiver(Channel.WEBHOOK, hook)));
         if (on(Channel.MAIL)) {
-            mailRecipients(entry, routes).forEach(addresses -> receivers.add(new Receiver(Channel.MAIL, addresses)));
+            mailRecipients(job, routes).forEach(addresses -> receivers.add(new Receiver(Channel.MAIL, addresses)));
         }
         return receivers;
     }
 
-    private List<String> mailRecipients(JobEntry entry, List<NoticeRoute> routes) {
-        String owner = entry.definition().ownerEmail().strip();
+    private List<String> mailRecipients(JobDefinition job, List<NoticeRoute> routes) {
+        String owner = job.ownerEmail().strip();
         String routed = routes.stream()
                 .filter(NoticeRoute::isMail)
                 .map(NoticeRoute::recipient)
@@ -288,8 +297,8 @@ public final class NotificationPolicy {
                 .filter(addresses -> !addresses.isEmpty())
                 .toList();
         if (String.join(",", recipients).length() > LONGEST_RECIPIENT) {
-            writes.warn("no mail sent: owner_email is longer than " + LONGEST_RECIPIENT + " characters job="
-                    + entry.name());
+            writes.warn(
+                    "no mail sent: owner_email is longer than " + LONGEST_RECIPIENT + " characters job=" + job.name());
             return List.of();
         }
         return recipients;
@@ -312,7 +321,7 @@ public final class NotificationPolicy {
     }
 
     /** The execution to notify of, as the job wants it; empty for none. */
-    private static Optional<Execution> subject(JobEntry entry, RunGroup group, Execution ended) {
+    private static Optional<Execution> subject(JobEntry entry, RunGroup group, Execution ended, boolean foundAgain) {
         NotifyOn on = entry.definition().notifyOn();
         if (on == NotifyOn.ALWAYS) {
             return Optional.of(ended);
@@ -322,7 +331,10 @@ public final class NotificationPolicy {
         JobStatus status = group.status();
         boolean changed = group.ended()
                 && status != JobStatus.CANCELLED
-                && status != lastStatus(entry.state().recent());
+                && status
+                        != (foundAgain
+                                ? JobStatus.FAILED
+                                : lastStatus(entry.state().recent()));
         if (!changed) {
             return Optional.empty();
         }

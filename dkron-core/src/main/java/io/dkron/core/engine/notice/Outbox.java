@@ -433,6 +433,13 @@ public final class Outbox {
         return byExecution.containsKey(new Ref(job, id));
     }
 
+    /** Whether a message about an end of this execution was sent, or waits. */
+    boolean hasReportedEnd(Execution execution) {
+        return execution.notifications().stream().anyMatch(sent -> sent.moment() == Notification.Moment.END)
+                || byExecution.getOrDefault(new Ref(execution.job(), execution.id()), List.of()).stream()
+                        .anyMatch(open -> open.notice.moment() == Notification.Moment.END);
+    }
+
     private void mark(Open open) {
         open.notice = open.notice.asLast();
         writes.put(open.key, NoticeJson.write(open.notice));

@@ -84,6 +84,17 @@ public final class Placement {
                 : Optional.empty();
     }
 
+    /** A node that runs the job's tasks, although it may be full. */
+    public Optional<Member> anyForTask(JobEntry entry) {
+        return canPlace(entry.definition())
+                ? best(
+                        entry,
+                        available(entry.definition()).stream()
+                                .filter(Member::runsTasks)
+                                .toList())
+                : Optional.empty();
+    }
+
     /** Whether {@link #choose} would find a node. */
     public boolean canPlace(JobDefinition job) {
         Optional<WorkerTarget> method = WorkerTarget.of(job);
@@ -108,6 +119,11 @@ public final class Placement {
             return Optional.of(WaitReason.CORDON);
         }
         return away(job).isEmpty() || canPlace(job) ? Optional.empty() : Optional.of(WaitReason.NODE_AWAY);
+    }
+
+    /** Whether the job has no node, and none is expected back. */
+    public boolean expectsNone(JobDefinition job) {
+        return !canPlace(job) && absence(job).isEmpty();
     }
 
     /** See {@link WaitReason#WORKERS_BUSY}. */
@@ -237,17 +253,55 @@ public final class Placement {
 
     /** The node to which the next attempt moves; empty if it stays where this one failed. */
     public Optional<Member> chooseForRetry(JobEntry entry, Execution failed) {
-        return best(entry, alternatives(entry, failed, failed.attempt() + 1));
+        return best(entry, alternatives(entry, failed, failed.attempt() + 1, wasReplaced(failed.node(), false)));
     }
 
-    /** Another node for an execution that its own node did not take (protocol P11); empty if there is none. */
-    public Optional<Member> chooseSubstitute(JobEntry entry, Execution refused) {
-        return best(entry, alternatives(entry, refused, refused.attempt()));
+    /** As {@link #chooseForRetry}, for the attempt in place of a lost one, which ignores {@code retry_node}. */
+    public Optional<Member> chooseForRepeat(JobEntry entry, Execution lost) {
+        return best(entry, alternatives(entry, lost, lost.attempt() + 1, true));
+    }
+
+    /** Whether {@link #chooseForRepeat} would find a node. */
+    public boolean hasNodeForRepeat(JobEntry entry, Execution lost) {
+        return !alternatives(entry, lost, lost.attempt() + 1, true).isEmpty();
+    }
+
+    /**
+     * Whether the node has said that it will not come back, and is gone.
+     *
+     * @param awaited it has been away for the grace, so that a failed one counts as gone too
+     */
+    public boolean wasReplaced(String node, boolean awaited) {
+        return members.wasRemovedAsReplaceable(node)
+                || members.find(node)
+                        .filter(member -> member.isReplaceable() && !member.present() && (awaited || !member.away()))
+                        .isPresent();
+    }
+
+    /** Whether another node may take the execution if its own stays away. */
+    public boolean isMovable(JobEntry entry, Execution execution) {
+        return mayMove(entry.definition(), execution.attempt(), isUnbound(execution, true));
+    }
+
+    private boolean isUnbound(Execution execution, boolean awaited) {
+        return execution.repeats() > 0 || wasReplaced(execution.node(), awaited);
+    }
+
+    /** A job without a count runs everywhere, so it has no other member. */
+    private static boolean mayMove(JobDefinition job, int attempt, boolean unbound) {
+        return TargetSelector.counted(job.tags())
+                && (attempt == 1 || unbound || job.get(JobFields.RETRY_NODE) != RetryNode.SAME);
+    }
+
+    /** Another node for an execution that its own node did not take (protocol P11). For {@code awaited}, see {@link #wasReplaced}. */
+    public Optional<Member> chooseSubstitute(JobEntry entry, Execution refused, boolean awaited) {
+        return best(entry, alternatives(entry, refused, refused.attempt(), isUnbound(refused, awaited)));
     }
 
     /** Whether {@link #chooseSubstitute} would find a node. */
     public boolean hasSubstitute(JobEntry entry, Execution execution) {
-        return !alternatives(entry, execution, execution.attempt()).isEmpty();
+        return !alternatives(entry, execution, execution.attempt(), isUnbound(execution, false))
+                .isEmpty();
     }
 
     private Optional<Member> best(JobEntry entry, List<Member> candidates) {
@@ -261,13 +315,11 @@ public final class Placement {
      * The members that could have been chosen too, and that the group does not use yet. If there are none, a retry may
      * return to a node on which one of its own earlier attempts failed.
      */
-    private List<Member> alternatives(JobEntry entry, Execution from, int attempt) {
+    private List<Member> alternatives(JobEntry entry, Execution from, int attempt, boolean unbound) {
         JobDefinition job = entry.definition();
         boolean task = from.input().task().isPresent();
-        if (!task
-                && (!TargetSelector.counted(job.tags())
-                        || (attempt > 1 && job.get(JobFields.RETRY_NODE) == RetryNode.SAME))) {
-            return List.of(); // a job that runs everywhere has no other member
+        if (!task && !mayMove(job, attempt, unbound)) {
+            return List.of();
         }
         Set<String> used = new HashSet<>();
         Set<String> closed = new HashSet<>(Set.of(from.node()));

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.request;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
@@ -21,10 +22,12 @@ import io.dkron.core.history.Change;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.queue.OrphanedRun;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /** Cancels executions on request, settles lost ones, and ends a job's queued runs and backfills with them. */
 public record CancelRequests(
@@ -100,7 +103,7 @@ public record CancelRequests(
         queued.forEach(run -> steps.add(() -> admission.cancel(run.id(), event.now())));
         wanted.forEach(each -> steps.add(() -> cancelled.add(
                 settles(event, each)
-                        ? canceller.settle(entry, each, caller, event.now())
+                        ? canceller.settle(entry, each, caller, false, event.now())
                         : canceller.cancel(entry, each, caller, event.now()))));
         perform(event, wanted, queued.size(), steps);
         return done(event, entry.job(), cancelled, queued.size());
@@ -127,8 +130,55 @@ public record CancelRequests(
         if (!settles(event, run.execution())) {
             return runs.orphans().cancel(run, caller);
         }
-        runs.orphans().release(run, "it was settled on request");
-        return ExecutionCanceller.asSettled(run.execution(), caller, event.now());
+        return settleOrphan(run, caller, event.now());
+    }
+
+    private Execution settleOrphan(OrphanedRun run, String caller, Instant now) {
+        runs.orphans().release(run, "it was settled on request", now);
+        return ExecutionCanceller.asSettled(run.execution(), caller, now);
+    }
+
+    /** Ends lost executions, and touches nothing else. */
+    Outcome settle(Event.SettleRuns event) {
+        Caller caller = event.request().caller();
+        Predicate<Execution> meant =
+                run -> isLost(run) && event.id().map(run.id()::equals).orElse(true);
+        Optional<JobEntry> entry = jobs.find(event.job());
+        List<OrphanedRun> visible = runs.orphans().of(event.job()).stream()
+                .filter(run -> caller.may(Role.READ, run.job()))
+                .toList();
+        List<OrphanedRun> orphans =
+                visible.stream().filter(run -> meant.test(run.execution())).toList();
+        List<Execution> own = entry.stream()
+                .flatMap(job -> job.unsettled().stream())
+                .filter(meant)
+                .toList();
+        if (entry.isEmpty() && visible.isEmpty()) {
+            return new Outcome.JobNotFound(event.job());
+        } else if (!orphans.stream().allMatch(run -> caller.may(Role.RUN, run.job()))) {
+            return new Outcome.Forbidden(Role.RUN, Optional.of(event.job()));
+        } else if (!own.isEmpty() && jobs.quarantine().isFrozen(event.job())) {
+            return new Outcome.Quarantined(event.job());
+        }
+        ExecutionCanceller canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
+        String name = RunRequests.callerOf(event);
+        List<Execution> settled = new ArrayList<>();
+        List<Runnable> steps = new ArrayList<>();
+        orphans.forEach(run -> steps.add(() -> settled.add(settleOrphan(run, name, event.now()))));
+        own.forEach(run -> steps.add(
+                () -> settled.add(canceller.settle(entry.orElseThrow(), run, name, event.retry(), event.now()))));
+        if (!steps.isEmpty()) {
+            changes.note(
+                    event,
+                    new Change.Subject(Change.Subject.RUN, event.job().value()),
+                    "settled",
+                    steps.size()
+                            + (steps.size() == 1 ? " lost execution" : " lost executions")
+                            + (event.retry() ? ", with retry" : ""));
+        }
+        perform(steps);
+        return done(
+                event, entry.map(JobEntry::job).orElseGet(() -> visible.get(0).asJob()), settled, 0);
     }
 
     private void perform(Event.CancelExecutions event, List<Execution> wanted, int queued, List<Runnable> steps) {
@@ -137,6 +187,10 @@ public record CancelRequests(
                 new Change.Subject(Change.Subject.RUN, event.job().value()),
                 "cancelled",
                 describe(event, wanted, queued));
+        perform(steps);
+    }
+
+    private void perform(List<Runnable> steps) {
         for (int i = 0; i < steps.size(); i++) {
             if (i > 0) {
                 writes.endStep();
@@ -145,7 +199,7 @@ public record CancelRequests(
         }
     }
 
-    private Outcome done(Event.CancelExecutions event, Job job, List<Execution> cancelled, int dequeued) {
+    private Outcome done(Event.Command event, Job job, List<Execution> cancelled, int dequeued) {
         List<ExecutionId> ids =
                 cancelled.stream().map(Execution::id).limit(MAX_TOLD).toList();
         replies.done(
@@ -156,11 +210,13 @@ public record CancelRequests(
         return new Outcome.Cancelling(job, cancelled, dequeued);
     }
 
-    /** Not if its result has come, and only waits for the job's processors. */
     private boolean settles(Event.CancelExecutions event, Execution execution) {
-        return event.settle()
-                && execution.state() == ExecutionState.LOST
-                && !runs.reports().processing(execution.key());
+        return event.settle() && isLost(execution);
+    }
+
+    /** Not if its result has come, and only waits for the job's processors. */
+    private boolean isLost(Execution execution) {
+        return execution.state() == ExecutionState.LOST && !runs.reports().processing(execution.key());
     }
 
     private String describe(Event.CancelExecutions event, List<Execution> wanted, int queued) {

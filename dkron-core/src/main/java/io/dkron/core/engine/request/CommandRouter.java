@@ -71,6 +71,8 @@ public record CommandRouter(
             replies.answer(asked, jobRequests.pause(pause));
         } else if (asked instanceof Event.CancelExecutions cancel) {
             replies.answer(asked, cancelRequests.cancel(cancel));
+        } else if (asked instanceof Event.SettleRuns settle) {
+            replies.answer(asked, cancelRequests.settle(settle));
         } else {
             throw new IllegalArgumentException("no handler for " + asked.getClass());
         }

@@ -127,6 +127,9 @@ public final class Requests {
 
     /** The one execution that is to be cancelled; none where the request is not about one. */
     private static List<ExecutionId> cancelled(Event.Command asked) {
+        if (asked instanceof Event.SettleRuns settle) {
+            return settle.id().stream().toList();
+        }
         return asked instanceof Event.CancelExecutions cancel
                 ? cancel.id().stream().toList()
                 : List.of();

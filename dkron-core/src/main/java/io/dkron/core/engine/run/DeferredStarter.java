@@ -16,6 +16,8 @@ import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.RetryCauses;
 import io.dkron.core.queue.RunKind;
 import io.dkron.core.queue.WaitReason;
 import java.time.Duration;
@@ -147,23 +149,45 @@ final class DeferredStarter implements LeaderTask {
         boolean excluded = placement.excludes(entry.definition(), waiting.node());
         String absent = placement.isCordoned(waiting.node()) ? " is cordoned" : " is gone";
         String reason = "node " + waiting.node() + (excluded ? " no longer matches the job" : absent);
-        Optional<Execution> instead = substitutes.replace(entry, waiting, reason, now);
+        boolean overdue = !now.isBefore(deadline(entry, since));
+        boolean awaited = overdue || entry.groups().get(waiting.group()).followsMissingNode(waiting);
+        boolean expected =
+                !excluded && isExpected(waiting.node(), now) && !placement.wasReplaced(waiting.node(), awaited);
+        boolean hopeful = expected || (!excluded && awaitsOtherNode(entry, waiting));
+        Optional<Execution> instead = substitutes.replace(entry, waiting, reason, awaited, now);
         if (instead.isPresent()) {
             instead.filter(e -> e.state() == ExecutionState.RUNNING).ifPresent(e -> delivery.start(entry, e, now));
         } else if (!excluded
                 && members.find(waiting.node()).filter(Member::leaving).isPresent()) {
             schedule(waiting, now.plus(POLL_INTERVAL), now); // the grace begins once the node is down
-        } else if (!excluded && isExpected(waiting.node(), now) && now.isBefore(deadline(entry, since))) {
+        } else if (hopeful && (!overdue || outlastsGrace(entry, waiting))) {
+            jobs.lookNow(entry);
             schedule(waiting, now.plus(POLL_INTERVAL), since);
-        } else { // no retry: it would be for the same node, and would wait as long
+        } else {
             finisher.end(
                     waiting.with().startedAt(now).build(),
                     ExecutionState.FAILED,
                     Reason.NOT_STARTED,
                     reason + (waiting.attempt() > 1 ? ", so the attempt was not repeated" : ", so nothing was started"),
-                    false,
+                    hopeful && waiting.trigger() != Trigger.SCHEDULE,
                     now);
         }
+    }
+
+    /** Whether it waits for a node that has yet to join. A task does that in its index instead. */
+    private boolean awaitsOtherNode(JobEntry entry, Execution waiting) {
+        boolean retried = waiting.attempt() > 1
+                || (waiting.trigger() != Trigger.SCHEDULE && RetryCauses.coverMissingNode(entry.definition()));
+        return retried && waiting.input().task().isEmpty() && placement.isMovable(entry, waiting);
+    }
+
+    /** A repeat waits on, unless there is a node that has seen its run key, and can only take a further attempt (protocol P45). */
+    private boolean outlastsGrace(JobEntry entry, Execution waiting) {
+        return waiting.repeats() > 0
+                && waiting.input().task().isEmpty()
+                && (placement.isMovable(entry, waiting)
+                        ? !placement.hasNodeForRepeat(entry, waiting)
+                        : entry.definition().lostAfter().isEmpty());
     }
 
     private boolean isExpected(String node, Instant now) {

@@ -10,6 +10,9 @@ import java.time.Instant;
 
 /** Cancels executions: one that waits ends at once, and the node of any other one is asked to end it. */
 public record ExecutionCanceller(Writes writes, Results results, Cancellations cancellations) {
+    /** Shown as who cancelled an execution, if {@code overlap: replace} did. */
+    public static final String REPLACER = "a newer run";
+
     /**
      * Records the cancellation in the present step.
      *
@@ -42,10 +45,10 @@ public record ExecutionCanceller(Writes writes, Results results, Cancellations c
                 .build();
     }
 
-    /** Ends a lost execution whose process the caller knows to be dead. It is not retried, and no later result counts. */
-    public Execution settle(JobEntry entry, Execution lost, String caller, Instant now) {
+    /** Ends a lost execution whose process the caller knows to be dead. No later result counts. */
+    public Execution settle(JobEntry entry, Execution lost, String caller, boolean repeat, Instant now) {
         Execution ended = asSettled(lost, caller, now);
-        results.finish(entry, ended, false, now);
+        results.finishOnRequest(entry, ended, repeat, now);
         return ended;
     }
 

@@ -5,17 +5,23 @@ import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.dispatch.Reconciliation;
 import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.placement.RunsByNode;
+import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,10 +29,13 @@ import java.util.Set;
 /**
  * Decides about executions whose node is out of reach (protocol P12). After a while they are lost. A lost execution counts as
  * failed, but may still run, so a job that forbids concurrent runs waits on: until the node answers, an operator removes it,
- * or the job's own {@code lost_after} has passed.
+ * or the job's own {@code lost_after} or {@code on_lost} gives the execution up.
  */
 public final class LostNodes {
-    private final Duration lostAfter;
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private final LeaderContext context;
+    private final OnLostRule onLost;
     private final Jobs jobs;
     private final Members members;
     private final Timers timers;
@@ -37,10 +46,11 @@ public final class LostNodes {
     private final Reports reports;
     private final ExecutionFinisher finisher;
     private final Map<String, Instant> away = new HashMap<>();
+    private final Set<String> unresponsive = new HashSet<>(); // members that do not answer
+    private final Map<RunKey, Execution> expiring = new LinkedHashMap<>(); // due to be given up, but not yet
 
-    /** @param lostAfter how long a node may be away before its executions are lost */
     LostNodes(
-            Duration lostAfter,
+            LeaderContext context,
             Jobs jobs,
             Members members,
             Timers timers,
@@ -50,7 +60,8 @@ public final class LostNodes {
             Reconciliation reconciliation,
             Reports reports,
             ExecutionFinisher finisher) {
-        this.lostAfter = lostAfter;
+        this.context = context;
+        this.onLost = new OnLostRule(context);
         this.jobs = jobs;
         this.members = members;
         this.timers = timers;
@@ -73,6 +84,7 @@ public final class LostNodes {
     /** These members came, went, or have another journal: those that went are watched, the others are asked. */
     public void changed(Set<String> nodes, Instant now) {
         for (String node : nodes) {
+            unresponsive.remove(node);
             if (members.present(node).isPresent()) {
                 away.remove(node);
                 reconciliation.returned(node, runs.on(node), now);
@@ -85,9 +97,14 @@ public final class LostNodes {
     /** A question or a cancellation did not reach the agent. */
     public void unreachable(String node, Instant now) {
         for (Execution execution : reconciliation.unreachable(node, now)) {
+            unresponsive.add(node);
             jobs.quarantine().guard(execution.job(), () -> lose(execution, now));
             writes.endStep();
         }
+    }
+
+    public void responded(String node) {
+        unresponsive.remove(node);
     }
 
     /** If the node stays away for long, its executions are lost. */
@@ -95,7 +112,7 @@ public final class LostNodes {
         if (away.putIfAbsent(node, now) != null) {
             return;
         }
-        timers.at(now.plus(lostAfter), later -> {
+        timers.at(now.plus(context.settings().lostAfter()), later -> {
             if (now.equals(away.get(node))) { // it has not been back since
                 runs.on(node).forEach(e -> {
                     jobs.quarantine().guard(e.job(), () -> lose(e, later));
@@ -113,6 +130,11 @@ public final class LostNodes {
         String reason = "node " + execution.node() + " is out of reach, the execution may still run there";
         writes.warn(
                 "execution lost job=" + execution.job() + " execution=" + execution.id() + " node=" + execution.node());
+        JobEntry job = jobs.find(execution.job()).orElseThrow();
+        if (onLost.appliesAtOnce(job, execution) && canMoveOn(job, execution)) {
+            giveUp(execution, now);
+            return;
+        }
         finisher.end(execution, ExecutionState.LOST, Reason.OUTCOME_UNKNOWN, reason, false, now);
         jobs.find(execution.job())
                 .ifPresent(entry -> entry.find(execution.id()).ifPresent(lost -> {
@@ -121,30 +143,77 @@ public final class LostNodes {
                 }));
     }
 
-    /** Once the job's {@code lost_after} has passed, a lost execution has failed and holds back nothing any more. */
+    /** Has a lost execution given up when its job says so. Call it again after the job has changed. */
     public void expire(Execution execution) {
-        expiry(execution)
-                .ifPresent(at -> timers.at(
-                        at,
-                        now -> jobs.find(execution.job())
-                                .flatMap(entry -> entry.find(execution.id()))
-                                .filter(e -> e.key().equals(execution.key()))
-                                .filter(e -> expiry(e)
-                                        .filter(end -> !now.isBefore(end))
-                                        .isPresent())
-                                .ifPresent(lost -> release(
-                                        lost,
-                                        "outcome unknown: node " + lost.node() + " did not come back in time",
-                                        now))));
+        jobs.find(execution.job())
+                .filter(any -> execution.state() == ExecutionState.LOST)
+                .ifPresent(entry -> {
+                    jobs.lookNow(entry);
+                    expiry(entry, execution).ifPresent(at -> timers.at(at, now -> checkExpiry(execution, now)));
+                });
     }
 
-    private Optional<Instant> expiry(Execution execution) {
-        return jobs.find(execution.job())
-                .filter(e -> execution.state() == ExecutionState.LOST && !WorkerClaim.isForWorker(execution))
-                .map(e -> e.definition().lostAfter())
-                .filter(text -> !text.isEmpty())
-                .flatMap(GoDuration::parse)
+    private Optional<Instant> expiry(JobEntry entry, Execution execution) {
+        Optional<Duration> wait = onLost.appliesAtOnce(entry, execution)
+                ? Optional.of(Duration.ZERO)
+                : Optional.of(entry.definition().lostAfter())
+                        .filter(text -> !text.isEmpty())
+                        .flatMap(GoDuration::parse);
+        return wait.filter(any -> execution.state() == ExecutionState.LOST && !WorkerClaim.isForWorker(execution))
                 .flatMap(after -> execution.finishedAt().map(lost -> lost.plus(after)));
+    }
+
+    private void checkExpiry(Execution execution, Instant now) {
+        jobs.find(execution.job())
+                .ifPresent(entry -> entry.find(execution.id())
+                        .filter(lost -> lost.key().equals(execution.key()))
+                        .filter(lost -> expiry(entry, lost)
+                                .filter(end -> !now.isBefore(end))
+                                .isPresent())
+                        .ifPresent(lost -> {
+                            if (isOutOfReach(lost, now)
+                                    && (!onLost.appliesAtOnce(entry, lost) || canMoveOn(entry, lost))) {
+                                giveUp(lost, now);
+                            } else {
+                                checkAgain(lost, now);
+                            }
+                        }));
+    }
+
+    private void checkAgain(Execution lost, Instant now) {
+        if (expiring.isEmpty()) {
+            timers.at(now.plus(CHECK_INTERVAL), later -> {
+                List<Execution> due = List.copyOf(expiring.values());
+                expiring.clear();
+                for (Execution each : due) {
+                    checkExpiry(each, later);
+                    writes.endStep();
+                }
+            });
+        }
+        expiring.put(lost.key(), lost);
+    }
+
+    /** Not while its node is back and has yet to respond, or may not have been heard of by a new leader. */
+    private boolean isOutOfReach(Execution lost, Instant now) {
+        return !reports.processing(lost.key())
+                && (members.present(lost.node()).isPresent()
+                        ? unresponsive.contains(lost.node())
+                        : !now.isBefore(context.membersKnownAt()));
+    }
+
+    /** If a repeat could only wait for the same node, it is better to ask that node first: the run may be alive. */
+    private boolean canMoveOn(JobEntry entry, Execution lost) {
+        return !OnLostRule.hasRepeatLeft(entry, lost)
+                || lost.input().task().isPresent()
+                || placement.hasNodeForRepeat(entry, lost)
+                || members.find(lost.node())
+                        .filter(node -> node.present() || (node.away() && !node.isReplaceable()))
+                        .isEmpty();
+    }
+
+    private void giveUp(Execution lost, Instant now) {
+        release(lost, "outcome unknown: node " + lost.node() + " did not come back in time", now);
     }
 
     /** The node will never answer: what ran on it has failed, and nothing waits for it. */

@@ -7,6 +7,7 @@ import io.dkron.core.engine.dispatch.Cancellations;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.dispatch.OpenOrders;
 import io.dkron.core.engine.dispatch.WorkerDispatch;
+import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.placement.RunsByNode;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -17,8 +18,8 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
-import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.OrphanedRun;
@@ -64,6 +65,7 @@ public final class OrphanTracker {
     private final WorkerDispatch workers;
     private final OpenOrders orders;
     private final Cancellations cancellations;
+    private final NotificationPolicy notifications;
     private final Map<JobName, Map<ExecutionId, Tracked>> byJob = new LinkedHashMap<>();
     private Consumer<JobName> onRelease = job -> {};
     private boolean checkScheduled;
@@ -77,7 +79,8 @@ public final class OrphanTracker {
             RunsByNode nodes,
             WorkerDispatch workers,
             OpenOrders orders,
-            Cancellations cancellations) {
+            Cancellations cancellations,
+            NotificationPolicy notifications) {
         this.context = context;
         this.jobs = jobs;
         this.members = members;
@@ -87,6 +90,7 @@ public final class OrphanTracker {
         this.workers = workers;
         this.orders = orders;
         this.cancellations = cancellations;
+        this.notifications = notifications;
     }
 
     /** The listener gets the name of a job that holds fewer slots now. It is called in the middle of a step. */
@@ -109,7 +113,7 @@ public final class OrphanTracker {
 
     /** Stores the run in the present step. */
     void adopt(OrphanedRun run, Instant now) {
-        load(run, now);
+        alerting(run, now, () -> load(run, now));
         writes.put(StoredKinds.ORPHANED_RUNS, run.name(), run);
     }
 
@@ -159,7 +163,34 @@ public final class OrphanTracker {
     }
 
     /** Frees the slots in the present step. */
-    public void release(OrphanedRun run, String reason) {
+    public void release(OrphanedRun run, String reason, Instant now) {
+        alerting(run, now, () -> remove(run, reason));
+    }
+
+    /** Makes a change of this run, and notifies if that opens or closes its job's alert. That alert has no record of its own. */
+    private void alerting(OrphanedRun run, Instant now, Runnable change) {
+        Optional<Alert> before = alertOf(run);
+        change.run();
+        Optional<Alert> after = alertOf(run);
+        if (before.isPresent() != after.isPresent()) {
+            notifications.alert(
+                    run.job(),
+                    after.orElseGet(() -> before.orElseThrow().withTold(1).closedAt(now)),
+                    now);
+        }
+        jobs.find(run.job().name()).ifPresent(jobs::lookNow);
+    }
+
+    private Optional<Alert> alertOf(OrphanedRun run) {
+        return OrphanedRun.alerted(
+                        run.pools().isEmpty() ? List.of() : of(run.job().name()))
+                .stream()
+                .filter(job -> job.state().uid().equals(run.execution().key().jobUid()))
+                .flatMap(job -> job.state().watch().alerts().stream())
+                .findFirst();
+    }
+
+    private void remove(OrphanedRun run, String reason) {
         Execution execution = run.execution();
         byJob.computeIfPresent(execution.job(), (job, own) -> {
             own.remove(execution.id());
@@ -175,27 +206,19 @@ public final class OrphanTracker {
     }
 
     /** Its agent or worker still has it. */
-    public void heard(OrphanedRun run) {
+    public void heard(OrphanedRun run, Instant now) {
         Tracked each = tracked(run);
         each.silence = Duration.ZERO;
         if (run.isLost()) {
-            update(
-                    each,
-                    run.execution()
-                            .with()
-                            .state(ExecutionState.RUNNING)
-                            .finishedAt(Optional.empty())
-                            .output(OutputTail.EMPTY)
-                            .termination(Termination.NONE)
-                            .build());
+            alerting(run, now, () -> update(each, run.execution().found()));
             writes.endStep();
         }
     }
 
-    void reported(RunReport report) {
+    void reported(RunReport report, Instant now) {
         find(report.job(), report.id())
                 .filter(run -> run.execution().key().equals(report.key()))
-                .ifPresent(run -> release(run, "it has ended"));
+                .ifPresent(run -> release(run, "it has ended", now));
     }
 
     /** The node came, went, restarted or did not respond, so it is asked again. */
@@ -203,10 +226,10 @@ public final class OrphanTracker {
         on(node).forEach(each -> each.confirmed = false);
     }
 
-    public void nodeRemoved(String node) {
+    public void nodeRemoved(String node, Instant now) {
         if (members.present(node).isEmpty()) {
             for (Tracked each : on(node)) {
-                release(each.run, "its node was removed");
+                release(each.run, "its node was removed", now);
                 writes.endStep();
             }
         }
@@ -228,10 +251,10 @@ public final class OrphanTracker {
 
     private void reconcile(Tracked each, Optional<Event.KnownRun> known, Instant now) {
         if (known.filter(Event.KnownRun::ended).isPresent()) {
-            release(each.run, "it has ended");
+            release(each.run, "it has ended", now);
         } else if (known.isPresent()) {
             each.confirmed = true;
-            heard(each.run);
+            heard(each.run, now);
             if (each.execution().cancelAsked()) {
                 cancellations.cancel(each.execution());
             }
@@ -239,7 +262,7 @@ public final class OrphanTracker {
             each.mayArriveUntil =
                     Optional.of(now.plus(context.settings().dispatchFor()).plus(Delivery.CLOCKS));
         } else if (!now.isBefore(each.mayArriveUntil.get())) {
-            release(each.run, "its node does not have it");
+            release(each.run, "its node does not have it", now);
         }
     }
 
@@ -270,10 +293,14 @@ public final class OrphanTracker {
         each.silence = each.silence.plus(CHECK_INTERVAL);
         Duration overdue = each.silence.minus(context.settings().lostAfter());
         if (maxLost(each.run).filter(max -> overdue.compareTo(max) > 0).isPresent()) {
-            release(each.run, "it was lost for too long");
+            release(each.run, "it was lost for too long", now);
         } else if (overdue.compareTo(Duration.ZERO) > 0 && !each.run.isLost()) {
             writes.warn("run of a deleted job lost job=" + execution.job() + " execution=" + execution.id());
-            update(each, execution.ended(ExecutionState.LOST, execution.startedAt(), now, OutputTail.EMPTY));
+            alerting(
+                    each.run,
+                    now,
+                    () -> update(
+                            each, execution.ended(ExecutionState.LOST, execution.startedAt(), now, OutputTail.EMPTY)));
         }
     }
 

@@ -51,6 +51,7 @@ public final class Reports {
     private final RunsByNode runs;
     private final Results results;
     private final OrphanTracker orphans;
+    private final SupersededRunTracker superseded;
     private final Map<RunKey, Processing> processing = new HashMap<>();
 
     /**
@@ -67,7 +68,8 @@ public final class Reports {
             Delivery delivery,
             RunsByNode runs,
             Results results,
-            OrphanTracker orphans) {
+            OrphanTracker orphans,
+            SupersededRunTracker superseded) {
         this.processFor = processFor;
         this.outputLimit = outputLimit;
         this.sizes = sizes;
@@ -78,6 +80,7 @@ public final class Reports {
         this.runs = runs;
         this.results = results;
         this.orphans = orphans;
+        this.superseded = superseded;
     }
 
     /** As {@link #reported}. A worker gets no acknowledgement: it repeats its report until the execution has ended. */
@@ -93,7 +96,8 @@ public final class Reports {
                 .filter(e -> !e.state().settled()) // a lost one takes the late result
                 .filter(e -> e.key().equals(report.key()) || Unreadable.maybe(e.key(), report.key()));
         if (execution.isEmpty()) {
-            orphans.reported(report);
+            orphans.reported(report, now);
+            superseded.reported(report, stored -> sizes.output(outputLimit, stored));
             acknowledgement(node, report.key()).ifPresent(writes::afterLeadershipConfirmed);
             return;
         }

@@ -14,6 +14,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.OnLost;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -28,6 +29,17 @@ public final class Results implements ExecutionFinisher {
     private final NotificationPolicy notifications;
     private final RunLifecycle lifecycle;
     private final Bookkeeping books;
+    private final OnLostRule onLost;
+    private final SupersededRunTracker superseded;
+
+    /**
+     * What follows the end of an attempt.
+     *
+     * @param mayRetry a failure may use the job's retries
+     * @param repeat it runs again without using a retry
+     * @param stop its process may still run, and is stopped if it turns up
+     */
+    private record Sequel(boolean mayRetry, boolean repeat, boolean stop) {}
 
     Results(
             Jobs jobs,
@@ -37,7 +49,11 @@ public final class Results implements ExecutionFinisher {
             WaveScheduler waves,
             Retention retention,
             NotificationPolicy notifications,
-            RunLifecycle lifecycle) {
+            RunLifecycle lifecycle,
+            OnLostRule onLost,
+            SupersededRunTracker superseded) {
+        this.onLost = onLost;
+        this.superseded = superseded;
         this.jobs = jobs;
         this.writes = writes;
         this.delivery = delivery;
@@ -62,14 +78,18 @@ public final class Results implements ExecutionFinisher {
             Execution execution, ExecutionState end, Reason reason, String message, boolean mayRetry, Instant now) {
         jobs.quarantine().guard(execution.job(), () -> {
             Instant start = execution.startedAt().isAfter(now) ? now : execution.startedAt();
-            jobs.find(execution.job())
-                    .ifPresent(entry -> finish(
-                            entry,
-                            execution
-                                    .ended(end, start, now, Outputs.reason(message))
-                                    .because(reason),
-                            mayRetry,
-                            now));
+            jobs.find(execution.job()).ifPresent(entry -> {
+                boolean givenUp = end == ExecutionState.FAILED
+                        && reason == Reason.OUTCOME_UNKNOWN
+                        && onLost.applies(entry, execution);
+                String limit = givenUp && execution.repeats() >= OnLost.MAX_REPEATS
+                        ? "; on_lost has run it again " + execution.repeats() + " times already"
+                        : "";
+                Execution ended = execution
+                        .ended(end, start, now, Outputs.reason(message + limit))
+                        .because(reason);
+                record(entry, ended, new Sequel(mayRetry, onLost.repeats(entry, ended, mayRetry), givenUp), now);
+            });
         });
     }
 
@@ -79,10 +99,42 @@ public final class Results implements ExecutionFinisher {
      * @param mayRetry whether a failure may be repeated
      */
     public void finish(JobEntry entry, Execution ended, boolean mayRetry, Instant now) {
-        jobs.quarantine().guard(entry.name(), () -> record(entry, ended, mayRetry, now));
+        jobs.quarantine()
+                .guard(
+                        entry.name(),
+                        () -> record(
+                                entry,
+                                ended,
+                                new Sequel(mayRetry, onLost.repeats(entry, ended, mayRetry), false),
+                                now));
     }
 
-    private void record(JobEntry entry, Execution ended, boolean mayRetry, Instant now) {
+    /** Records the end of a lost execution that a caller has given up. Only the caller decides whether it runs again. */
+    void finishOnRequest(JobEntry entry, Execution ended, boolean repeat, Instant now) {
+        jobs.quarantine()
+                .guard(
+                        entry.name(),
+                        () -> record(entry, ended, new Sequel(false, repeat && !ended.cancelAsked(), repeat), now));
+    }
+
+    /** Its node or worker still runs the execution. If it was lost, it no longer counts as failed (protocol P12). */
+    public void found(Execution execution, Instant now) {
+        if (execution.state() != ExecutionState.LOST) {
+            return;
+        }
+        JobEntry entry = jobs.find(execution.job()).orElseThrow();
+        RunGroup group = entry.groups().get(execution.group());
+        Execution running = execution.found();
+        group.put(running);
+        writes.put(running);
+        writes.info("execution found again job=" + entry.name() + " execution=" + running.id());
+        if (!entry.isSideWork(group)) {
+            count(entry, true, running, entry.isCurrent(group));
+        }
+        settle(entry, group, now);
+    }
+
+    private void record(JobEntry entry, Execution ended, Sequel sequel, Instant now) {
         RunGroup group = entry.groups().get(ended.group());
         Optional<ExecutionState> before = group.find(ended.id()).map(Execution::state);
         boolean wasLost = before.equals(Optional.of(ExecutionState.LOST));
@@ -92,14 +144,24 @@ public final class Results implements ExecutionFinisher {
             delivery.forget(ended);
         }
         writes.put(ended);
+        if (sequel.stop()) {
+            superseded.add(ended);
+        }
         if (!entry.isSideWork(group)) {
             count(entry, wasLost, ended, entry.isCurrent(group));
         }
         if (ended.input().task().isPresent()) {
             lifecycle.taskAttemptEnded(
-                    entry, ended, mayRetry ? retries.taskPause(entry, ended, now) : Optional.empty());
-        } else if (mayRetry && retries.wanted(entry, ended)) {
+                    entry,
+                    ended,
+                    sequel.mayRetry() ? retries.taskPause(entry, ended, now) : Optional.empty(),
+                    sequel.repeat());
+        } else if (sequel.repeat() && retries.hasRoom(entry, ended)) {
             retries.repeat(entry, ended, now);
+        } else if (sequel.mayRetry() && retries.wanted(entry, ended)) {
+            retries.retry(entry, ended, now);
+            jobs.lookNow(entry); // it may wait for a missing node
+
         } else if (!neverStarted || !ended.isLeftOut() || group.ended()) { // not one message for each node left out
             notifications.ended(entry, group, ended, wasLost, now);
         }

@@ -14,6 +14,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunDetails;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
@@ -28,6 +29,9 @@ import java.util.Optional;
 
 /** Records the next attempt after a failure: when it is due, and on which node. */
 public final class RetryHandler {
+    /** A node that interrupted or refused an attempt is shutting down, and gossip may not show that yet. */
+    private static final Duration SHUTDOWN_PAUSE = Duration.ofSeconds(1);
+
     private final LeaderContext context;
     private final Members members;
     private final Placement placement;
@@ -70,11 +74,15 @@ public final class RetryHandler {
     private static boolean hasAttemptLeft(JobEntry entry, Execution execution) {
         return !execution.cancelAsked()
                 && !entry.definition().disabledOrRetired()
-                && execution.attempt() <= entry.definition().retry().retries();
+                && execution.attempt() - execution.repeats()
+                        <= entry.definition().retry().retries();
     }
 
     /** Whether the execution is lost, and is repeated if its process turns out to be gone (protocol P12, P34). */
     public static boolean awaitsRetry(JobEntry entry, Execution execution) {
+        if (awaitsRepeat(entry, execution)) {
+            return true;
+        }
         return execution.state() == ExecutionState.LOST
                 && hasAttemptLeft(entry, execution)
                 && (WorkerClaim.isForWorker(execution)
@@ -82,7 +90,12 @@ public final class RetryHandler {
                         : RetryCauses.cover(entry.definition(), List.of(RetryCauses.LOST)));
     }
 
-    private boolean hasRoom(JobEntry entry, Execution failed) {
+    /** Whether the execution is lost, and {@code on_lost} will run it again (protocol P45). */
+    static boolean awaitsRepeat(JobEntry entry, Execution execution) {
+        return execution.state() == ExecutionState.LOST && OnLostRule.hasRepeatLeft(entry, execution);
+    }
+
+    boolean hasRoom(JobEntry entry, Execution failed) {
         boolean fits = sizes.runs(entry.live(), List.of(failed.id()));
         if (!fits) {
             writes.warn("attempt not repeated, the store has no room for more unfinished executions of the job job="
@@ -95,7 +108,8 @@ public final class RetryHandler {
     Optional<Duration> taskPause(JobEntry entry, Execution ended, Instant now) {
         boolean wanted = ended.state() == ExecutionState.FAILED
                 && !ended.cancelAsked()
-                && ended.attempt() <= entry.definition().retry().retries()
+                && ended.attempt() - ended.repeats()
+                        <= entry.definition().retry().retries()
                 && RetryCauses.cover(entry.definition(), ended.termination().retryCauses());
         String asked = ended.details().values().getOrDefault(RunDetails.RETRY_AFTER, "");
         Duration atLeast = Duration.ofSeconds(asked.matches("\\d{1,5}") ? Long.parseLong(asked) : 0);
@@ -107,15 +121,29 @@ public final class RetryHandler {
         return RetryPause.of(
                 entry.definition().retry(),
                 took.isNegative() ? Duration.ZERO : took,
-                failed.attempt() + 1,
+                failed.attempt() - failed.repeats() + 1,
                 context.random());
     }
 
     /** Records the next attempt, and starts it now or after the job's pause. */
-    void repeat(JobEntry entry, Execution failed, Instant now) {
-        Duration pause = pause(entry, failed, now);
+    void retry(JobEntry entry, Execution failed, Instant now) {
+        record(entry, failed, placement.chooseForRetry(entry, failed), pause(entry, failed, now), now);
+    }
+
+    /** Records an attempt in place of a lost one. It uses no retry, and the group keeps its slots. */
+    void repeat(JobEntry entry, Execution lost, Instant now) {
+        RunInput input = lost.input().withTicket(lost.input().ticket().withRepeats(lost.repeats() + 1));
+        record(
+                entry,
+                lost.with().input(input).cancelledBy("").build(),
+                placement.chooseForRepeat(entry, lost),
+                lost.termination().isAnyOf(Termination.Reason.OUTCOME_UNKNOWN) ? Duration.ZERO : SHUTDOWN_PAUSE,
+                now);
+    }
+
+    private void record(JobEntry entry, Execution failed, Optional<Member> other, Duration pause, Instant now) {
         Instant due = now.plus(pause);
-        String node = placement.chooseForRetry(entry, failed).map(Member::name).orElse(failed.node());
+        String node = other.map(Member::name).orElse(failed.node());
         boolean atOnce = pause.isZero()
                 && placement
                         .bound(entry.definition(), node)

@@ -6,9 +6,10 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /** How long to wait before a failed attempt is repeated. */
-final class RetryPause {
+public final class RetryPause {
     private static final long HALF_SECOND = 500_000_000L;
     private static final Duration LONGEST = Duration.ofDays(365);
+    private static final int MAX_SUMMED = 100; // later pauses count as the last of these
 
     private RetryPause() {}
 
@@ -22,12 +23,26 @@ final class RetryPause {
         if (policy.delay().isEmpty()) {
             return likeDkron4(failed, attempt);
         }
-        double pause = nanos(policy.delay()) * Math.pow(Math.max(1, policy.backoff()), attempt - 2.0);
-        if (!policy.maxDelay().isEmpty()) {
-            pause = Math.min(pause, nanos(policy.maxDelay()));
-        }
-        pause *= 1 + policy.jitter() * (2 * random.nextDouble() - 1);
+        double pause = withoutJitter(policy, attempt) * (1 + policy.jitter() * (2 * random.nextDouble() - 1));
         return Duration.ofNanos((long) Math.max(0, Math.min(pause, LONGEST.toNanos())));
+    }
+
+    /** How long all attempts take that each wait that long for a node in vain, with their pauses but without jitter. */
+    public static Duration ofAllAttempts(RetryPolicy policy, Duration each) {
+        double total = (policy.retries() + 1.0) * each.toMillis() * 1e6;
+        if (!policy.delay().isEmpty()) {
+            int summed = Math.min(policy.retries(), MAX_SUMMED);
+            for (int retry = 1; retry <= summed; retry++) {
+                total += withoutJitter(policy, retry + 1) * (retry < summed ? 1 : policy.retries() - summed + 1);
+            }
+        }
+        return Duration.ofNanos((long) Math.min(total, LONGEST.toNanos()));
+    }
+
+    private static double withoutJitter(RetryPolicy policy, int attempt) {
+        double grown = nanos(policy.delay())
+                * Math.min(Double.MAX_VALUE, Math.pow(Math.max(1, policy.backoff()), attempt - 2.0));
+        return policy.maxDelay().isEmpty() ? grown : Math.min(grown, nanos(policy.maxDelay()));
     }
 
     /** {@code (floor(log2(d / 500 ms)) + attempt) * 500 ms}, d in whole halves of a second; none below the first. */

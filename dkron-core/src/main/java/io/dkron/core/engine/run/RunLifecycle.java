@@ -31,8 +31,8 @@ public final class RunLifecycle {
         return group;
     }
 
-    void taskAttemptEnded(JobEntry entry, Execution ended, Optional<Duration> retry) {
-        listeners.forEach(listener -> listener.taskAttemptEnded(entry, ended, retry));
+    void taskAttemptEnded(JobEntry entry, Execution ended, Optional<Duration> retry, boolean repeat) {
+        listeners.forEach(listener -> listener.taskAttemptEnded(entry, ended, retry, repeat));
     }
 
     public void ended(RunOutcome outcome, Instant now) {

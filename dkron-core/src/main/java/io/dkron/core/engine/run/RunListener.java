@@ -29,8 +29,9 @@ public interface RunListener {
      * Called before the outcome that follows from it, with the output that the group no longer has.
      *
      * @param retry how long to wait before its next attempt, if it is a task's and has one. The listener must arrange that
+     * @param repeat it was lost, and runs again at once without using a retry
      */
-    default void taskAttemptEnded(JobEntry entry, Execution ended, Optional<Duration> retry) {}
+    default void taskAttemptEnded(JobEntry entry, Execution ended, Optional<Duration> retry, boolean repeat) {}
 
     void ended(RunOutcome outcome, Instant now);
 

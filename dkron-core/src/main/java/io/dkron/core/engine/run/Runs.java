@@ -47,6 +47,7 @@ public final class Runs {
     private final Reconciliation reconciliation;
     private final LostNodes lostNodes;
     private final OrphanTracker orphans;
+    private final SupersededRunTracker superseded;
     private final Jobs jobs;
 
     public Runs(
@@ -70,7 +71,8 @@ public final class Runs {
         placement = new Placement(context, members, runs, slots, cordons, workers);
         cancellations = new Cancellations(context.fence(), writes, workers);
         OpenOrders orders = new OpenOrders(context.fence(), jobs, members, writes, runs, cancellations);
-        orphans = new OrphanTracker(context, jobs, members, timers, writes, runs, workers, orders, cancellations);
+        orphans = new OrphanTracker(
+                context, jobs, members, timers, writes, runs, workers, orders, cancellations, notifications);
         SubstitutionHandler substitutes = new SubstitutionHandler(placement, slots, writes, numbers, finisher);
         delivery = new Delivery(
                 context,
@@ -91,7 +93,18 @@ public final class Runs {
         waves = new WaveScheduler(jobs, writes, deferred, finisher);
         RetryHandler retries =
                 new RetryHandler(context, members, placement, slots, writes, sizes, numbers, delivery, deferred);
-        results = new Results(jobs, writes, delivery, retries, waves, retention, notifications, lifecycle);
+        superseded = new SupersededRunTracker(jobs, timers, writes, cancellations, retention);
+        results = new Results(
+                jobs,
+                writes,
+                delivery,
+                retries,
+                waves,
+                retention,
+                notifications,
+                lifecycle,
+                new OnLostRule(context),
+                superseded);
         groups = new GroupStarter(
                 context, placement, slots, writes, sizes, numbers, retention, notifications, delivery, results);
         reports = new Reports(
@@ -104,20 +117,21 @@ public final class Runs {
                 delivery,
                 runs,
                 results,
-                orphans);
+                orphans,
+                superseded);
         reconciliation = new Reconciliation(
-                context, jobs, members, timers, writes, orders, delivery, reports::processing, finisher);
-        lostNodes = new LostNodes(
-                context.settings().lostAfter(),
+                context,
                 jobs,
                 members,
                 timers,
                 writes,
-                runs,
-                placement,
-                reconciliation,
-                reports,
-                finisher);
+                orders,
+                delivery,
+                reports::processing,
+                finisher,
+                results::found);
+        lostNodes = new LostNodes(
+                context, jobs, members, timers, writes, runs, placement, reconciliation, reports, finisher);
     }
 
     private boolean defer(Execution unsent) {
@@ -162,6 +176,10 @@ public final class Runs {
             orphans.adopt(OrphanedRun.of(execution, entry.definition(), weight), now);
         }
         return mayRun;
+    }
+
+    public SupersededRunTracker superseded() {
+        return superseded;
     }
 
     public OrphanTracker orphans() {

@@ -66,14 +66,14 @@ final class WaveScheduler implements LeaderTask {
         }
         Wave wave = entry.definition().get(JobFields.WAVE).orElse(Wave.DEFAULT);
         long failures = group.lastAttempts().stream()
-                .filter(e -> e.state().ended() && !e.success())
+                .filter(e -> e.state().ended() && !e.success() && !RetryHandler.awaitsRepeat(entry, e))
                 .count();
         if (failures > wave.maxFailures()) {
             leaveOut(entry, unstarted, failures, wave, now);
             return;
         }
         int current = group.executions().stream()
-                .filter(e -> !e.state().ended())
+                .filter(e -> !e.state().ended() || RetryHandler.awaitsRepeat(entry, e))
                 .mapToInt(Execution::wave)
                 .min()
                 .orElseThrow();

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,7 +16,10 @@ import java.util.TreeSet;
 
 /** The members of the cluster as gossip last showed them. */
 public final class Members {
+    private static final int MAX_REPLACED = 10_000;
+
     private final Map<String, Member> byName = new LinkedHashMap<>();
+    private final Set<String> replaced = new LinkedHashSet<>();
     private boolean anyHasSlots;
     private FeatureSet supported = FeatureSet.NONE;
     private FeatureHold hold = FeatureHold.NONE;
@@ -65,6 +69,11 @@ public final class Members {
                 .isPresent();
     }
 
+    /** Whether a replaceable agent of this name was removed from the list, by an operator or after a day. */
+    public boolean wasRemovedAsReplaceable(String node) {
+        return replaced.contains(node);
+    }
+
     /** Replaces all members; returns the names of those that came, went, or have another journal. */
     public Set<String> replace(Collection<Member> members, FeatureSet features, FeatureHold held) {
         supported = features;
@@ -78,6 +87,11 @@ public final class Members {
                 .min(Comparator.comparingLong(Member::jobsHeap));
         Set<String> changed = new TreeSet<>(before.keySet());
         changed.removeAll(byName.keySet());
+        changed.stream().filter(name -> before.get(name).isReplaceable()).forEach(replaced::add);
+        replaced.removeAll(byName.keySet());
+        while (replaced.size() > MAX_REPLACED) {
+            replaced.remove(replaced.iterator().next());
+        }
         byName.forEach((name, member) -> {
             Member old = before.get(name);
             if (old == null

@@ -5,6 +5,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.GroupResult;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.Termination;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.time.Nanos;
@@ -75,6 +76,18 @@ public final class RunGroup {
 
     public Optional<Execution> find(ExecutionId id) {
         return Optional.ofNullable(executions.get(id));
+    }
+
+    /** Whether the attempt before this one was given up because its node or worker was missing. */
+    public boolean followsMissingNode(Execution attempt) {
+        return executions().stream()
+                .anyMatch(each -> each.attempt() == attempt.attempt() - 1
+                        && each.node().equals(attempt.node())
+                        && each.termination()
+                                .isAnyOf(
+                                        Termination.Reason.NOT_STARTED,
+                                        Termination.Reason.NO_TARGET,
+                                        Termination.Reason.OUTCOME_UNKNOWN));
     }
 
     public Collection<Execution> executions() {

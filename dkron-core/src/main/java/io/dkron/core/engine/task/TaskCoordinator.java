@@ -9,6 +9,7 @@ import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.Runs;
+import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
@@ -52,7 +53,8 @@ public final class TaskCoordinator implements LeaderTask {
             QueueDispatcher queue,
             NotificationPolicy notifications,
             LongSupplier tickets,
-            Supplier<String> uids) {
+            Supplier<String> uids,
+            FeatureSwitch keptPayloads) {
         this.jobs = jobs;
         this.writes = writes;
         window = new RecordWindow(
@@ -64,7 +66,7 @@ public final class TaskCoordinator implements LeaderTask {
         TaskReporter reporter = new TaskReporter(jobs, writes, ledger, notifications);
         dispatcher = new TaskDispatcher(jobs, ledger, window, queue, reporter, uids);
         sweeper = new TaskSweeper(jobs, ledger, window, dispatcher.agenda);
-        results = new TaskResultHandler(ledger, dispatcher, sweeper, reporter);
+        results = new TaskResultHandler(ledger, dispatcher, sweeper, reporter, keptPayloads);
         requests = new TaskRequestHandler(
                 ledger,
                 window,
@@ -115,7 +117,7 @@ public final class TaskCoordinator implements LeaderTask {
         for (Task task : orphans) {
             TaskResult unknown = TaskResult.failure(
                     Termination.Reason.OUTCOME_UNKNOWN, "outcome unknown: it was running when the stored data ended");
-            Task.Attempts made = new Task.Attempts(task.attempts().count(), 0, false, Optional.of(unknown));
+            Task.Attempts made = task.attempts().ended(Optional.of(unknown));
             Task outcome = task.epoch() < tasks.totals.epoch()
                     ? task.become(TaskState.SCHEDULED, task.time(), made)
                     : task.become(TaskState.FAILED, now, made);

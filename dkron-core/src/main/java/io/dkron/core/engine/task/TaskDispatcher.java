@@ -7,6 +7,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.task.RecordWindow.Listed;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.RunTicket;
 import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
@@ -220,16 +221,11 @@ final class TaskDispatcher {
             TaskResult result =
                     TaskResult.failure(Termination.Reason.NOT_STARTED, "its stored payload is missing or damaged");
             ledger.change(
-                    tasks,
-                    Optional.of(task),
-                    task.become(TaskState.FAILED, now, new Task.Attempts(made.count(), 0, false, Optional.of(result))));
+                    tasks, Optional.of(task), task.become(TaskState.FAILED, now, made.ended(Optional.of(result))));
             reporter.failed(tasks, task.key(), now);
             return;
         }
-        Task running = task.become(
-                TaskState.RUNNING,
-                task.time(),
-                new Task.Attempts(made.count() + 1, made.unstarted(), false, made.last()));
+        Task running = task.become(TaskState.RUNNING, task.time(), made.started());
         Runnable record = () -> {
             if (!task.work().partition().isEmpty()) {
                 window.put(
@@ -241,7 +237,7 @@ final class TaskDispatcher {
             ledger.change(tasks, Optional.of(task), running);
             prefetcher.started(tasks, TaskIndexEntry.of(task));
         };
-        if (starter.startTask(entry, run(entry, running, payload.get(), now), record, now)) {
+        if (starter.startTask(entry, run(entry, running, payload.get(), RunTicket.NONE, now), record, now)) {
             agenda.by(tasks, now);
         } else {
             withoutSlots.add(tasks);
@@ -249,12 +245,36 @@ final class TaskDispatcher {
         }
     }
 
+    /**
+     * Starts the next attempt in the step that ends a lost one, so that no other run takes its slots in the pools.
+     *
+     * @return false if the task has to wait in the index; nothing is changed then
+     */
+    boolean restart(JobTasks tasks, JobEntry entry, Task task, Task.Attempts made, RunInput lost, Instant now) {
+        if (lost.ticket().pools().isEmpty()
+                || task.successor().isPresent()
+                || task.epoch() < tasks.totals.epoch()
+                || jobs.quarantine().contains(entry.name())
+                || !isActive(tasks, entry, now)) {
+            return false;
+        }
+        Task running = task.become(TaskState.RUNNING, task.time(), made.started());
+        TaskPayload payload =
+                new TaskPayload(lost.params(), lost.task().orElseThrow().payload());
+        return starter.restartTask(
+                entry,
+                run(entry, running, payload, lost.ticket(), now),
+                () -> ledger.change(tasks, Optional.of(task), running),
+                now);
+    }
+
     /** The cause is random, since a restore takes sequences and attempts back, and agents refuse a run key that they know. */
-    private PendingRun run(JobEntry entry, Task task, TaskPayload payload, Instant now) {
+    private PendingRun run(JobEntry entry, Task task, TaskPayload payload, RunTicket slots, Instant now) {
         RunInput input = RunInput.NONE
                 .withAt(task.work().at())
                 .withParams(payload.params())
                 .withAlone(true)
+                .withTicket(slots.withRepeats(task.attempts().repeats()))
                 .withTask(new TaskInput(
                         task.key(), task.sequence(), task.attempts().count(), payload.json()));
         return new PendingRun(entry.name(), entry.state().uid(), Trigger.TASK, "task:" + uids.get(), now, "", input);

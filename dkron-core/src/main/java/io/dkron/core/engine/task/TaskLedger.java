@@ -210,12 +210,12 @@ final class TaskLedger {
 
     /** For a task that does not run. */
     static Task cancelled(Task task, Instant now) {
-        return task.become(TaskState.CANCELLED, now, task.attempts());
+        return task.become(TaskState.CANCELLED, now, task.attempts().withRunCancelled(false));
     }
 
-    /** A held task keeps its time and attempts; a failed one starts over. */
+    /** A held task keeps its time and attempts; an ended one starts over. */
     static Task retried(Task task, TaskTotals totals, Instant now) {
-        Task.Attempts fresh = new Task.Attempts(0, 0, false, task.attempts().last());
+        Task.Attempts fresh = Task.Attempts.NONE.ended(task.attempts().last());
         return (totals.holds(task) ? task : task.become(TaskState.SCHEDULED, now, fresh)).inEpoch(totals.epoch());
     }
 }

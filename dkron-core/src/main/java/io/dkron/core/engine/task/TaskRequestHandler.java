@@ -101,7 +101,10 @@ final class TaskRequestHandler {
                     (entry, later) -> answer.accept(cancel(call, entry, cancel.key(), later)));
         } else if (wanted instanceof TaskRequest.Retry retry) {
             withTasks(
-                    call, List.of(retry.key()), now, (entry, later) -> answer.accept(retry(call, retry.key(), later)));
+                    call,
+                    List.of(retry.key()),
+                    now,
+                    (entry, later) -> answer.accept(retry(call, entry, retry.key(), later)));
         } else {
             answer.accept(startBulk(call, ((TaskRequest.Bulk) wanted).change(), now));
         }
@@ -239,7 +242,7 @@ final class TaskRequestHandler {
             });
         }
         Task task = known.get();
-        if (task.state() == TaskState.CANCELLED || task.wasChangedBy(call.requestId())) {
+        if ((task.state() == TaskState.CANCELLED && !task.isRetriable()) || task.wasChangedBy(call.requestId())) {
             return reply(tasks, task);
         } else if (task.state() == TaskState.SUCCESS) {
             return conflict("The task has succeeded already.");
@@ -254,8 +257,7 @@ final class TaskRequestHandler {
     }
 
     private void stop(Call call, JobEntry entry, Task task, Instant now) {
-        Task.Attempts made = task.attempts();
-        Task.Attempts last = new Task.Attempts(made.count(), made.unstarted(), true, made.last());
+        Task.Attempts last = task.attempts().withCancelRequested();
         ledger.change(
                 call.tasks(),
                 Optional.of(task),
@@ -270,7 +272,7 @@ final class TaskRequestHandler {
         return input.task().filter(its -> its.sequence() == task.sequence()).isPresent();
     }
 
-    private Outcome retry(Call call, String key, Instant now) {
+    private Outcome retry(Call call, JobEntry entry, String key, Instant now) {
         JobTasks tasks = call.tasks();
         Optional<Task> known = task(tasks, key);
         if (known.isEmpty()) {
@@ -279,13 +281,20 @@ final class TaskRequestHandler {
         Task task = known.get();
         if (task.wasChangedBy(call.requestId())) {
             return reply(tasks, task);
-        } else if (task.state() != TaskState.FAILED && !tasks.totals.holds(task)) {
+        } else if (!task.isRetriable() && !tasks.totals.holds(task)) {
             return conflict("The task is neither failed nor held; its state is "
                     + task.state().text() + ".");
         } else if (tasks.totals.isUnderWay(BulkChange.CANCEL_SCHEDULED)) {
             return busy(BulkChange.CANCEL_SCHEDULED);
         } else if (call.isLate()) {
             return new Outcome.TooLate();
+        }
+        if (task.state() == TaskState.CANCELLED) { // unlike a failed one, it does not count as open
+            Optional<Outcome> refusal =
+                    refuseAdding(tasks, entry).or(() -> refuseMore(tasks, entry, 1, TaskVolume.NONE));
+            if (refusal.isPresent()) {
+                return refusal.get();
+            }
         }
         Task again = TaskLedger.retried(task, tasks.totals, now).changedBy(call.requestId());
         store(tasks, known, again);

@@ -2,6 +2,7 @@ package io.dkron.core.engine.task;
 
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
+import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.Termination;
@@ -25,20 +26,27 @@ final class TaskResultHandler implements RunListener {
     private final TaskDispatcher dispatcher;
     private final TaskSweeper sweeper;
     private final TaskReporter reporter;
+    private final FeatureSwitch keptPayloads;
     private Optional<Ended> last = Optional.empty();
 
-    private record Ended(Execution execution, Optional<Duration> retry) {}
+    private record Ended(Execution execution, Optional<Duration> retry, boolean repeat) {}
 
-    TaskResultHandler(TaskLedger ledger, TaskDispatcher dispatcher, TaskSweeper sweeper, TaskReporter reporter) {
+    TaskResultHandler(
+            TaskLedger ledger,
+            TaskDispatcher dispatcher,
+            TaskSweeper sweeper,
+            TaskReporter reporter,
+            FeatureSwitch keptPayloads) {
         this.ledger = ledger;
         this.dispatcher = dispatcher;
         this.sweeper = sweeper;
         this.reporter = reporter;
+        this.keptPayloads = keptPayloads;
     }
 
     @Override
-    public void taskAttemptEnded(JobEntry entry, Execution ended, Optional<Duration> retry) {
-        last = Optional.of(new Ended(ended, retry));
+    public void taskAttemptEnded(JobEntry entry, Execution ended, Optional<Duration> retry, boolean repeat) {
+        last = Optional.of(new Ended(ended, retry, repeat));
     }
 
     @Override
@@ -60,8 +68,20 @@ final class TaskResultHandler implements RunListener {
                                         run.group().find(its.execution().id()).isPresent())
                                 .orElseGet(() -> new Ended(
                                         Collections.max(run.group().executions(), Comparator.comparing(Execution::id)),
-                                        Optional.empty()));
+                                        Optional.empty(),
+                                        false));
                         Task next = after(task, run, ended, now);
+                        if (ended.repeat()
+                                && !next.state().ended()
+                                && dispatcher.restart(
+                                        tasks,
+                                        run.entry(),
+                                        task,
+                                        next.attempts(),
+                                        ended.execution().input(),
+                                        now)) {
+                            return;
+                        }
                         settle(tasks, task, next);
                         if (next.state().ended()) {
                             reporter.ended(run.entry(), run.group(), now);
@@ -70,24 +90,23 @@ final class TaskResultHandler implements RunListener {
                 }));
     }
 
-    private static Task after(Task task, RunOutcome.Started run, Ended ended, Instant now) {
+    private Task after(Task task, RunOutcome.Started run, Ended ended, Instant now) {
         Task.Attempts made = task.attempts();
-        Optional<TaskResult> result = Optional.of(TaskResult.of(ended.execution()));
-        Task.Attempts counted = new Task.Attempts(made.count(), made.unstarted(), false, result);
-        boolean unstarted = ended.execution()
-                .termination()
-                .reason()
-                .filter(why -> why == Termination.Reason.NOT_STARTED || why == Termination.Reason.NO_TARGET)
-                .isPresent();
+        Task.Attempts counted = made.ended(Optional.of(TaskResult.of(ended.execution())));
+        boolean unstarted =
+                ended.execution().termination().isAnyOf(Termination.Reason.NOT_STARTED, Termination.Reason.NO_TARGET);
         if (run instanceof RunOutcome.Succeeded) {
             return task.become(TaskState.SUCCESS, now, counted);
         } else if (run instanceof RunOutcome.Cancelled || made.cancelRequested()) {
-            return task.become(TaskState.CANCELLED, now, counted);
+            boolean keepsPayload = !made.cancelRequested() && task.successor().isEmpty() && keptPayloads.isOn();
+            if (keepsPayload) {
+                keptPayloads.use();
+            }
+            return task.become(TaskState.CANCELLED, now, counted.withRunCancelled(keepsPayload));
+        } else if (ended.repeat()) {
+            return task.become(TaskState.SCHEDULED, task.time(), counted.repeated());
         } else if (unstarted && made.unstarted() < MAX_UNSTARTED) {
-            return task.become(
-                    TaskState.SCHEDULED,
-                    now.plus(UNSTARTED_PAUSE),
-                    new Task.Attempts(made.count() - 1, made.unstarted() + 1, false, result));
+            return task.become(TaskState.SCHEDULED, now.plus(UNSTARTED_PAUSE), counted.notStarted());
         }
         return ended.retry()
                 .map(pause -> task.become(TaskState.SCHEDULED, now.plus(pause), counted))

@@ -79,6 +79,7 @@ final class ClaimHandler {
             writes.put(claimed);
             writes.guard(entry.name());
             new RunWatch(jobs, writes).started(entry, claimed, now);
+            jobs.lookAgain(entry);
             app.claim(run, claim.worker());
             admission.review(entry); // a queued run may take its place
 

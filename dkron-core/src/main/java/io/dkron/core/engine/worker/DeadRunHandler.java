@@ -1,17 +1,20 @@
 package io.dkron.core.engine.worker;
 
 import io.dkron.core.engine.commit.Writes;
-import io.dkron.core.engine.dispatch.ExecutionFinisher;
+import io.dkron.core.engine.run.OnLostRule;
+import io.dkron.core.engine.run.Results;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination.Reason;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.RetryCauses;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.time.GoDuration;
+import io.dkron.core.worker.WorkerCall;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,19 +26,16 @@ final class DeadRunHandler {
     private final ApplicationRegistry applications;
     private final Jobs jobs;
     private final Writes writes;
-    private final ExecutionFinisher finisher;
+    private final Results results;
+    private final OnLostRule onLost;
 
-    DeadRunHandler(
-            LeaderContext context,
-            ApplicationRegistry applications,
-            Jobs jobs,
-            Writes writes,
-            ExecutionFinisher finisher) {
+    DeadRunHandler(LeaderContext context, ApplicationRegistry applications, Jobs jobs, Writes writes, Results results) {
         this.context = context;
         this.applications = applications;
         this.jobs = jobs;
         this.writes = writes;
-        this.finisher = finisher;
+        this.results = results;
+        this.onLost = new OnLostRule(context);
     }
 
     /** Takes over an unfinished execution of an earlier leader. Returns false for a retry that goes on waiting. */
@@ -51,12 +51,13 @@ final class DeadRunHandler {
             cancelUnclaimed(execution, now);
         } else {
             applications.add(entry, execution).giveUpAt = now.plus(applications.patience(entry));
+            jobs.lookNow(entry);
         }
         return true;
     }
 
     void cancelUnclaimed(Execution execution, Instant now) {
-        finisher.end(execution, ExecutionState.CANCELLED, Reason.CANCELLED, "cancelled before it started", false, now);
+        results.end(execution, ExecutionState.CANCELLED, Reason.CANCELLED, "cancelled before it started", false, now);
         writes.endStep();
     }
 
@@ -82,17 +83,21 @@ final class DeadRunHandler {
     }
 
     private void withoutWorker(Application app, OpenRun run, Execution execution, Instant now) {
-        boolean retired =
-                WorkerTarget.isRetired(jobs.find(run.job).orElseThrow().definition());
+        JobEntry entry = jobs.find(run.job).orElseThrow();
+        boolean retired = WorkerTarget.isRetired(entry.definition());
+        boolean mayFindWorker = !retired && !run.method.isEmpty();
+        boolean unlimited = mayFindWorker && !run.isTask && execution.repeats() > 0;
         // A deployment is no failure. But a cancelled attempt would cancel its task, while one without a target lets it
         // wait.
         if (retired && !run.isTask) {
             String reason = "its method was removed before it started";
-            finisher.end(execution, ExecutionState.CANCELLED, Reason.CANCELLED, reason, false, now);
+            results.end(execution, ExecutionState.CANCELLED, Reason.CANCELLED, reason, false, now);
             writes.endStep();
-        } else if (retired || !now.isBefore(run.giveUpAt)) {
+        } else if (retired || (!unlimited && !now.isBefore(run.giveUpAt))) {
             String reason = "no worker of the application " + app.name + " has the job's method";
-            fail(execution, Reason.NO_TARGET, reason, false, now);
+            fail(execution, Reason.NO_TARGET, reason, mayFindWorker && execution.trigger() != Trigger.SCHEDULE, now);
+        } else {
+            jobs.lookNow(entry);
         }
     }
 
@@ -105,11 +110,27 @@ final class DeadRunHandler {
         lose(app, run, "is silent", now);
         applications.execution(app.name, run.id).ifPresent(lost -> {
             JobEntry entry = jobs.find(run.job).orElseThrow();
-            if (overdue.compareTo(lostAfter(entry)) > 0) {
-                String reason = "outcome unknown: worker " + run.claimedBy.orElseThrow() + " did not report it";
-                fail(lost, Reason.OUTCOME_UNKNOWN, reason, RetryCauses.namesLost(entry.definition()), now);
+            if (onLost.appliesAtOnce(entry, lost) || overdue.compareTo(lostAfter(entry)) > 0) {
+                giveUp(entry, run, lost, now);
             }
         });
+    }
+
+    private void giveUp(JobEntry entry, OpenRun run, Execution lost, Instant now) {
+        String reason = "outcome unknown: worker " + run.claimedBy.orElseThrow() + " did not report it";
+        fail(lost, Reason.OUTCOME_UNKNOWN, reason, RetryCauses.namesLost(entry.definition()), now);
+    }
+
+    /** The lost runs that this poll names are running again. */
+    void polled(Application app, String worker, WorkerCall.Poll poll, Instant now) {
+        for (OpenRun run : app.claimedBy(worker)) {
+            if (poll.running().contains(run.id)) {
+                applications
+                        .execution(app.name, run.id)
+                        .ifPresent(execution -> jobs.quarantine().guard(run.job, () -> results.found(execution, now)));
+                writes.endStep();
+            }
+        }
     }
 
     private static Duration lostAfter(JobEntry entry) {
@@ -136,14 +157,20 @@ final class DeadRunHandler {
                 .ifPresent(execution -> {
                     String worker = run.claimedBy.orElseThrow();
                     writes.warn("execution lost job=" + run.job + " execution=" + execution.id() + " worker=" + worker);
+                    JobEntry entry = jobs.find(run.job).orElseThrow();
+                    if (onLost.appliesAtOnce(entry, execution)) {
+                        giveUp(entry, run, execution, now);
+                        return;
+                    }
+                    jobs.lookNow(entry);
                     String reason = "worker " + worker + " " + why + ", the method may still run there";
-                    finisher.end(execution, ExecutionState.LOST, Reason.OUTCOME_UNKNOWN, reason, false, now);
+                    results.end(execution, ExecutionState.LOST, Reason.OUTCOME_UNKNOWN, reason, false, now);
                     writes.endStep();
                 });
     }
 
     private void fail(Execution execution, Reason reason, String message, boolean mayRetry, Instant now) {
-        finisher.end(execution, ExecutionState.FAILED, reason, message, mayRetry, now);
+        results.end(execution, ExecutionState.FAILED, reason, message, mayRetry, now);
         writes.endStep();
     }
 }

@@ -52,7 +52,7 @@ final class OfferHandler {
         worker.heard = applications.second();
         worker.poll = Optional.of(requestId);
         app.polling.add(worker);
-        List<String> cancel = new ArrayList<>(orphans.polled(app, worker.id, poll));
+        List<String> cancel = new ArrayList<>(orphans.polled(app, worker.id, poll, now));
         for (OpenRun run : app.claimedBy(worker.id)) {
             boolean named = poll.running().contains(run.id);
             if (named) {

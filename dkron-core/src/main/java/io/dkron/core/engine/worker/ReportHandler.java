@@ -39,7 +39,11 @@ final class ReportHandler {
                     .ifPresent(
                             execution -> WorkOwner.of(execution.job()).run(() -> apply(app, execution, update, now)));
             if (update.state().ended()) {
-                orphans.ended(app, worker, update.id());
+                orphans.ended(app, worker, update.id(), now);
+                orphans.findSuperseded(app, worker, update.id()).ifPresent(run -> {
+                    applications.removeOrphan(run);
+                    reports.reportedByWorker(end(run, update, update.output(), now), now);
+                });
             }
             writes.endStep();
             if (update.state().ended() && own(app, worker, update.id()).isEmpty()) {

@@ -80,7 +80,7 @@ public final class WorkerCoordinator implements LeaderTask {
         RetirementDelay retirements =
                 new RetirementDelay(applications, jobs, context.settings().lostAfter());
         deployments = new DeploymentHandler(context, writes, changes, declarer, retirements);
-        orphans = new OrphanedClaims(runs.orphans());
+        orphans = new OrphanedClaims(runs.orphans(), runs.superseded());
         offers = new OfferHandler(
                 applications, orphans, timers, writes, context.settings().lostAfter());
         claims = new ClaimHandler(applications, jobs, writes, runs.results(), admission);
@@ -183,7 +183,10 @@ public final class WorkerCoordinator implements LeaderTask {
         Optional<Application> app = applications.find(event.work().app());
         app.flatMap(found -> found.worker(event.work().worker()))
                 .ifPresentOrElse(
-                        worker -> offers.poll(app.get(), worker, event.request().id(), call, now),
+                        worker -> {
+                            deadRuns.polled(app.get(), worker.id, call, now);
+                            offers.poll(app.get(), worker, event.request().id(), call, now);
+                        },
                         () -> answer(event, new Outcome.NotRegistered()));
     }
 
@@ -214,6 +217,7 @@ public final class WorkerCoordinator implements LeaderTask {
     private void remove(Application app, Worker worker) {
         offers.endPoll(app, worker);
         app.remove(worker);
+        app.clearOrphans(worker.id);
         if (app.deployment(worker.deployment.digest()).isEmpty()) {
             deployments.ended(app, worker.deployment);
             admission.membersChanged();

@@ -1,0 +1,71 @@
+package io.dkron.core.queue;
+
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.TaskInput;
+import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.text.ShellWord;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The words of the alert {@code run_lost}, which follow the job's name. They are stored with the job, so lists are cut short. Pure. */
+public final class LostRunText {
+    private static final int MAX_NAMED = 3;
+    private static final int MAX_NAME_LENGTH = 64;
+
+    private LostRunText() {}
+
+    /**
+     * @param blocked what waits for these runs
+     * @param mayRepeat whether {@code --retry} would run them again
+     */
+    public static String ofLost(List<Execution> lost, List<String> blocked, boolean mayRepeat) {
+        return "has " + (lost.size() == 1 ? "a lost run" : lost.size() + " lost runs") + " on "
+                + names(lost.stream()
+                        .map(run -> WorkerClaim.of(run)
+                                .map(claim -> "worker " + claim.worker())
+                                .orElse(run.node())))
+                + ". Blocked: " + String.join("; ", blocked) + ". If the machine is gone, free that"
+                + (mayRepeat ? " (add --retry to run the work again)" : "")
+                + " with: dkron job settle " + ShellWord.of(lost.get(0).job());
+    }
+
+    /** For an execution that has not started. */
+    public static String ofStranded(Execution waiting, List<String> blocked) {
+        return "has a run that waits for "
+                + (WorkerClaim.isForWorker(waiting)
+                        ? "a worker of " + WorkerClaim.app(waiting)
+                        : "the missing node " + waiting.node())
+                + ". Blocked: " + String.join("; ", blocked) + ". To give the run up: dkron job cancel "
+                + ShellWord.of(waiting.job()) + " " + ShellWord.of(waiting.id());
+    }
+
+    /** Empty if the runs hold no pool. */
+    public static Optional<String> pools(List<Execution> runs) {
+        return Optional.of(names(runs.stream().flatMap(run -> run.input().ticket().pools().keySet().stream())))
+                .filter(names -> !names.isEmpty())
+                .map(names -> "runs that need pool " + names);
+    }
+
+    /** Empty if no run is a task's. */
+    public static Optional<String> tasks(List<Execution> runs) {
+        return Optional.of(names(runs.stream()
+                        .flatMap(run -> run.input().task().stream())
+                        .map(TaskInput::key)))
+                .filter(names -> !names.isEmpty())
+                .map(names -> "tasks that need the parallel slot or the partition of " + names);
+    }
+
+    private static String names(Stream<String> names) {
+        List<String> all = names.distinct().sorted().toList();
+        return all.stream().limit(MAX_NAMED).map(LostRunText::shortened).collect(Collectors.joining(", "))
+                + (all.size() > MAX_NAMED ? " and " + (all.size() - MAX_NAMED) + " more" : "");
+    }
+
+    private static String shortened(String name) {
+        return name.codePointCount(0, name.length()) > MAX_NAME_LENGTH
+                ? name.substring(0, name.offsetByCodePoints(0, MAX_NAME_LENGTH)) + "..."
+                : name;
+    }
+}
