@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
+import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.JobName;
@@ -178,5 +180,24 @@ class BlockedWorkTest extends MachineBench {
         assertThat(TaskFixture.keyOf(take())).isEqualTo("kept");
         assertThat(bench.executions("job").get(2).input().task().orElseThrow().payload())
                 .isEqualTo("7");
+    }
+
+    @Test
+    void disablingTheJobOnlyDelaysATaskThatWaitsForItsNode() {
+        join("a");
+        runs.save("job", ANY, "'tasks':{}");
+        bench.loseDispatches = true;
+        changeTasks(TaskFixture.adding(false, "'key':'kept'"));
+        take();
+        set("a", MemberStatus.FAILED);
+        bench.handed(bench.all(Effect.Dispatch.class).get(0), Event.Handover.Result.NOT_SENT);
+        assertThat(runs.states("job")).containsExactly(ExecutionState.WAITING);
+
+        bench.toggle("job");
+        bench.toggle("job");
+        join("b");
+        bench.passInSeconds(2);
+
+        assertThat(TaskFixture.keyOf(take())).isEqualTo("kept");
     }
 }
