@@ -35,16 +35,20 @@ final class ProcessTerminator {
         this.remaining = all;
     }
 
-    /** Sends the first signal: TERM, or KILL if there is no grace. */
-    static ProcessTerminator start(RunFiles files, Entry first, Instant now, Duration grace) throws IOException {
+    /** Finds the processes, and sends nothing yet. */
+    static ProcessTerminator of(RunFiles files, Entry first, Instant killAt) throws IOException {
         List<Entry> all = ProcessTable.read().tree(first);
         List<Entry> notified = all.stream()
                 .filter(process -> !ProcessTable.ignoresTerm(process))
                 .toList();
-        if (!all.isEmpty()) {
-            Signals.send(grace.isZero() ? "KILL" : "TERM", first.pid(), all);
+        return new ProcessTerminator(files, first, killAt, notified, all);
+    }
+
+    /** Sends the first signal: TERM, or KILL if there is no grace. */
+    void signal(Duration grace) throws IOException {
+        if (!remaining.isEmpty()) {
+            Signals.send(grace.isZero() ? "KILL" : "TERM", leader.pid(), remaining);
         }
-        return new ProcessTerminator(files, first, now.plus(grace), notified, all);
     }
 
     /**

@@ -274,7 +274,8 @@ final class ShellRun implements Run {
         String error = status.map(ShellRun::describe).orElse(unknown);
         ExecutionState state = error.isEmpty() ? ExecutionState.SUCCESS : ExecutionState.FAILED;
         Termination termination = status.map(ShellRun::termination).orElse(Termination.of(Reason.NOT_STARTED));
-        if (stopped.isPresent() && (!error.isEmpty() || !note.isEmpty() || stopped.get() == Reason.CANCELLED)) {
+        // After a stop, 0 proves nothing: a script with a trap exits without having done its work.
+        if (stopped.isPresent()) {
             state = stopped.get() == Reason.CANCELLED ? ExecutionState.CANCELLED : ExecutionState.FAILED;
             termination = new Termination(stopped, termination.exitCode());
             error = switch (stopped.get()) {
@@ -362,9 +363,11 @@ final class ShellRun implements Run {
         boolean mayStart = !exited;
         try {
             if (first().isPresent()) {
-                ProcessTerminator terminator = ProcessTerminator.start(
-                        files, first.get(), context.clock().instant(), grace);
+                ProcessTerminator terminator = ProcessTerminator.of(
+                        files, first.get(), context.clock().instant().plus(grace));
+                // Before the signal, or a node that dies in between would take the status of a trap for a success.
                 files.writeStop(new RunFiles.Stop(reason, note, terminator.remaining()));
+                terminator.signal(grace);
                 later(FIRST_STOP_POLL, () -> poll(terminator), false);
                 return;
             }

@@ -1,10 +1,14 @@
 package io.dkron.agent.run;
 
 import io.dkron.agent.journal.AcceptedRun;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.Termination;
+import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.Run;
 import io.dkron.core.executor.RunContext;
+import io.dkron.core.executor.RunResult;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -24,7 +28,7 @@ final class ActiveRun implements RunContext {
     private final boolean outlivesNode;
     private final AtomicReference<RunDetails> details = new AtomicReference<>(RunDetails.NONE);
     private Optional<Run> run = Optional.empty();
-    private Optional<Run.StopReason> stopWanted = Optional.empty();
+    private volatile Optional<Run.StopReason> stopWanted = Optional.empty();
 
     ActiveRun(
             AcceptedRun accepted,
@@ -75,6 +79,26 @@ final class ActiveRun implements RunContext {
     synchronized void stop(Run.StopReason reason) {
         stopWanted = stopWanted.or(() -> Optional.of(reason));
         run.ifPresent(r -> r.stop(reason));
+    }
+
+    /**
+     * The result with the reason {@code node-stopped} if the node's stop made it fail. A plug-in may report that as an
+     * error or a cancellation, which {@code on_lost} would not repeat.
+     */
+    RunResult withStopReason(RunResult result) {
+        // A run that outlives the node may have been cancelled before a restart, which only its executor knows.
+        boolean interrupted = stopWanted.equals(Optional.of(Run.StopReason.NODE_STOP))
+                && result.termination()
+                        .reason()
+                        .filter(reason -> outlivesNode ? reason == Reason.ERROR : reason != Reason.TIMEOUT)
+                        .isPresent();
+        if (!interrupted) {
+            return result;
+        }
+        Termination stopped = new Termination(
+                Optional.of(Reason.NODE_STOPPED), result.termination().exitCode());
+        String error = result.error().isEmpty() ? "node stopped" : result.error();
+        return new RunResult(ExecutionState.FAILED, result.startedAt(), result.finishedAt(), error, stopped);
     }
 
     /** Its result is in the journal. */

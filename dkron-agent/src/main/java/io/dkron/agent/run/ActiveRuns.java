@@ -205,7 +205,8 @@ final class ActiveRuns {
         ended(run, new RunResult(ExecutionState.FAILED, now, now, why, Termination.of(reason)));
     }
 
-    private void ended(ActiveRun run, RunResult result) {
+    private void ended(ActiveRun run, RunResult reported) {
+        RunResult result = run.withStopReason(reported);
         RunOrder order = run.order();
         run.endOutput();
         outputs.ended(run);

@@ -169,6 +169,7 @@ class RunnerTest {
             node.accept(order, inside);
             assertThat(node.runner.stop(Runner.StopMode.LEAVE)).isTrue();
             assertThat(node.result(inside).error()).isEqualTo("node stopped");
+            assertThat(node.result(inside).termination().reasonText()).isEqualTo("node-stopped");
         }
         try (TestNode node = new TestNode(directory)) {
             assertThat(TestNode.text(node.result(order))).isEqualTo("done\n");

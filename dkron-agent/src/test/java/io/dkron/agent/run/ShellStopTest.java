@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.job.SecretValues;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +107,34 @@ class ShellStopTest {
 
         assertThat(programRuns()).isFalse();
         assertThat(node.result(order).error()).isEqualTo("node stopped");
+    }
+
+    @Test
+    void aScriptThatExitsWithZeroAfterTheDrainHasFailed() throws IOException {
+        RunOrder order = start(order("exec sh work"), "exit 0");
+
+        node.runner.stop(Runner.StopMode.WAIT);
+
+        assertStoppedWithZero(node.result(order));
+    }
+
+    @Test
+    void aScriptThatWasSignalledAfterTheDrainHasFailedAlsoIfItsNodeDied() throws IOException {
+        RunOrder order = start(order("exec sh work"), "exit 0");
+        node.close();
+        Files.writeString(directory.resolve("runs/1/stop"), "NODE_STOPPED\n\n");
+        program.orElseThrow().destroy();
+        awaitEndOfShell();
+
+        startNode();
+
+        assertStoppedWithZero(node.result(order));
+    }
+
+    private static void assertStoppedWithZero(RunReport report) {
+        assertThat(report.state()).isEqualTo(ExecutionState.FAILED);
+        assertThat(report.termination())
+                .isEqualTo(new Termination(Optional.of(Reason.NODE_STOPPED), OptionalInt.of(0)));
     }
 
     @Test

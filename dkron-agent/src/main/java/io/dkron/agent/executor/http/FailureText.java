@@ -13,14 +13,16 @@ final class FailureText {
 
     private FailureText() {}
 
+    static boolean isShutdown(Throwable cause) {
+        return find(cause, RejectedExecutionException.class).isPresent();
+    }
+
     static String text(HttpStep step, Throwable cause) {
         String where = step.method() + " " + Secrets.url(step.url().toString()) + ": ";
         if (find(cause, UnknownHostException.class).isPresent()) {
             return where + "the name of the host, or of the proxy, cannot be resolved";
         }
-        if (find(cause, RejectedExecutionException.class).isPresent()) {
-            return "node stopped";
-        }
+
         if (cause instanceof ConnectException) {
             // The client puts the addresses before the system's reason.
             return where + "cannot connect: " + root(cause).replaceFirst("^Connect to .* failed: ", "");

@@ -155,7 +155,11 @@ final class HttpExchange {
 
         @Override
         public void onFailure(Exception error) {
-            run.fail(FailureText.text(step, error));
+            if (FailureText.isShutdown(error)) {
+                run.stop(StopReason.NODE_STOP);
+            } else {
+                run.fail(FailureText.text(step, error));
+            }
         }
     }
 }

@@ -436,6 +436,7 @@ class HttpExecutorTest {
             await("the request").atMost(SOON).until(() -> server.asked() == 1);
             node.runner.stop(io.dkron.agent.run.Runner.StopMode.LEAVE);
             assertThat(node.result(order).error()).isEqualTo("node stopped");
+            assertThat(node.result(order).termination().reasonText()).isEqualTo("node-stopped");
             server.awaitHungUp(1);
         }
     }
