@@ -212,6 +212,16 @@ final class Conversation implements Joining.Door {
     }
 
     @Override
+    public boolean withoutServer() {
+        return !directory.hasServer();
+    }
+
+    @Override
+    public boolean isPresent(IpAddress address) {
+        return directory.at(address).isPresent();
+    }
+
+    @Override
     public void joinedChanged() {
         run(thread::changed);
     }

@@ -12,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,12 +29,16 @@ import org.jgroups.stack.IpAddress;
 /**
  * Greets the nodes to join, again and again while this node is alone: every {@code retry-interval}, and more often
  * before the second time, since after an outage of all nodes the others may be up some seconds later. Looks up names
- * each time.
+ * each time. An agent
+ * without a server greets them as often as {@link Reconnecting} greets the servers that it knows.
  */
 final class Joining implements AutoCloseable {
     private static final Logger LOG = System.getLogger(Gossip.class.getName());
     private static final long ANSWER_MILLIS = 2_000;
     private static final long FIRST_PAUSE_MILLIS = 1_000;
+
+    /** A provider may list hundreds of addresses, and each silent one occupies a thread that dials. */
+    private static final int MAX_EXTRA_GREETINGS = 3;
 
     private final GossipConfig config;
     private final IpAddress self;
@@ -45,6 +50,7 @@ final class Joining implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("dkron-gossip-join"));
     private volatile boolean joined;
     private int tries;
+    private List<HostPort> lastCandidates;
 
     /** What joining needs of the rest of gossip. */
     interface Door {
@@ -53,6 +59,11 @@ final class Joining implements AutoCloseable {
         void gaveUp(String reason);
 
         boolean alone();
+
+        /** Whether neither this node nor any present member is a server. */
+        boolean withoutServer();
+
+        boolean isPresent(IpAddress address);
 
         void joinedChanged();
     }
@@ -63,6 +74,7 @@ final class Joining implements AutoCloseable {
         this.door = door;
         discovery = new Discovery(System.getenv(), config.tls());
         own.add(self);
+        lastCandidates = config.join();
         joined = !config.joins();
     }
 
@@ -70,6 +82,9 @@ final class Joining implements AutoCloseable {
         if (config.joins()) {
             long pause = Math.max(100, config.retryInterval().toMillis());
             thread.scheduleWithFixedDelay(this::attempt, 0, pause, TimeUnit.MILLISECONDS);
+            long often = Reconnecting.LONGEST_PAUSE_WITHOUT_SERVER;
+            thread.scheduleWithFixedDelay(
+                    new RepeatedTask("joining", this::seekServer), often, often, TimeUnit.NANOSECONDS);
             for (long after = FIRST_PAUSE_MILLIS; after < pause; after *= 2) { // no tries of their own, by retry-max
                 long jittered =
                         ThreadLocalRandom.current().nextLong(after * 3 / 4, after * 5 / 4); // not all nodes at once
@@ -81,6 +96,16 @@ final class Joining implements AutoCloseable {
     private void between() {
         if (door.alone()) {
             knock(new LinkedHashMap<>());
+        }
+    }
+
+    /** Asks no provider again, since their APIs limit the rate of requests. */
+    private void seekServer() {
+        if (door.withoutServer()) {
+            List<IpAddress> addresses = new ArrayList<>(lookUp(lastCandidates, new LinkedHashMap<>()));
+            addresses.removeIf(address -> own.contains(address) || door.isPresent(address));
+            Collections.shuffle(addresses);
+            addresses.stream().limit(MAX_EXTRA_GREETINGS).forEach(door::knock);
         }
     }
 
@@ -119,15 +144,16 @@ final class Joining implements AutoCloseable {
     }
 
     private Set<IpAddress> knock(Map<String, String> unknown) {
-        Set<IpAddress> addresses = lookUp(unknown);
+        lastCandidates = candidates(unknown);
+        Set<IpAddress> addresses = lookUp(lastCandidates, unknown);
         addresses.removeAll(own);
         addresses.forEach(door::knock);
         return addresses;
     }
 
-    private Set<IpAddress> lookUp(Map<String, String> unknown) {
+    private static Set<IpAddress> lookUp(List<HostPort> candidates, Map<String, String> unknown) {
         Set<IpAddress> addresses = new LinkedHashSet<>();
-        for (HostPort each : candidates(unknown)) {
+        for (HostPort each : candidates) {
             try {
                 for (InetAddress address : InetAddress.getAllByName(each.host())) {
                     addresses.add(new IpAddress(address, each.port()));

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jgroups.stack.IpAddress;
 
 /**
@@ -34,5 +35,11 @@ record MemberDirectory(Map<String, MemberRecord> byId, Map<IpAddress, MemberReco
 
     Optional<MemberRecord> at(IpAddress address) {
         return Optional.ofNullable(byAddress.get(address));
+    }
+
+    /** Whether this node or one of the members is a server. */
+    boolean hasServer() {
+        return Stream.concat(Stream.of(heartbeat.sender()), byId.values().stream())
+                .anyMatch(record -> record.peer().member().server());
     }
 }

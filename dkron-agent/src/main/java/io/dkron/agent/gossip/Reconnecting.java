@@ -13,7 +13,7 @@ final class Reconnecting {
     private static final long SHORTEST_PAUSE = TimeUnit.SECONDS.toNanos(1);
 
     /** A server that returns does not call its agents, and runs that waited through its outage have little grace left. */
-    private static final long LONGEST_PAUSE_WITHOUT_SERVER = TimeUnit.SECONDS.toNanos(2);
+    static final long LONGEST_PAUSE_WITHOUT_SERVER = TimeUnit.SECONDS.toNanos(2);
 
     private final MemberTable table;
     private final Greetings greetings;
