@@ -113,6 +113,7 @@ spec:
           env:
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
+            - {name: DKRON_REPLACEABLE, value: "true"} # not a flag, which an older image would refuse
           ports:
             - {name: http, containerPort: 8080}
           startupProbe: {httpGet: {path: /health/live, port: http}, periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 150}

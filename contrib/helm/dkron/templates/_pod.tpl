@@ -62,6 +62,7 @@ spec:
   serviceAccountName: {{ quote . }}
   {{- end }}
   automountServiceAccountToken: {{ ($own.serviceAccount | default dict).mountToken | default false }}
+  {{- /* After the drain: up to 10 s to end the remaining runs, and 30 s to report their results. */}}
   terminationGracePeriodSeconds: {{ add $values.drainSeconds 45 }}
   imagePullSecrets: {{ toJson $values.imagePullSecrets }}
   nodeSelector: {{ toJson $own.nodeSelector }}
@@ -134,6 +135,9 @@ spec:
         {{- else if $keySecret.name }}
         - name: DKRON_ENCRYPT
           valueFrom: {secretKeyRef: {name: {{ quote $keySecret.name }}, key: {{ $keySecret.key | default "agent-key" | quote }}}}
+        {{- end }}
+        {{- if and (not $server) (eq $values.agent.kind "Deployment") }}
+        - {name: DKRON_REPLACEABLE, value: "true"} # not a flag, which an older image would refuse
         {{- end }}
         {{- range $own.env }}
         - {{ toJson . }}

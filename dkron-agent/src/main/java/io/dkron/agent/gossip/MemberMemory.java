@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The members that a node knew before it was started again: after an outage of all nodes nobody else can say who is
- * still to come. They are shown as failed until something is heard of them, and are neither greeted nor told to others,
+ * still to come. They are shown as failed, or as left, until something is heard of them, and are neither greeted nor told to others,
  * so a copy of the data directory that is started elsewhere reaches out to nobody. One thread but for the file, which
  * another writes.
  *
@@ -60,7 +60,7 @@ final class MemberMemory implements AutoCloseable {
                 for (MemberRecord record :
                         Wire.read(bytes, 0, bytes.length, now).records()) {
                     if (!record.id().equals(self)) {
-                        memory.missed.put(record.id(), record.in(MemberStatus.FAILED, now));
+                        memory.missed.put(record.id(), record.in(statusAfterRestart(record), now));
                     }
                 }
             } catch (IOException | IllegalArgumentException e) {
@@ -90,22 +90,30 @@ final class MemberMemory implements AutoCloseable {
 
     /** How they are shown. */
     static Peer shown(MemberRecord missed) {
+        if (!missed.peer().expectedBack()) {
+            return missed.peer();
+        }
         Map<String, String> attributes = new TreeMap<>(missed.peer().attributes());
         attributes.put(Peer.UNHEARD, "yes");
         return missed.peer().with(attributes);
     }
 
-    /** Saves who may come back, if that changed. */
+    private static MemberStatus statusAfterRestart(MemberRecord member) {
+        return member.peer().expectedBack() ? MemberStatus.FAILED : MemberStatus.LEFT;
+    }
+
+    /** Saves who may come back, if that changed. Also replaceable agents that left, whose retries may be yet to move. */
     void keep(MemberRecord self, Optional<String> cluster, Collection<MemberRecord> members, long now) {
         if (file.isEmpty()) {
             return;
         }
         List<MemberRecord> all = new ArrayList<>(missed.values());
         members.stream()
-                .filter(e -> !e.id().equals(self.id()) && e.peer().expectedBack())
+                .filter(e -> !e.id().equals(self.id()))
+                .filter(e -> e.peer().expectedBack() || e.peer().member().isReplaceable())
                 .forEach(all::add);
         Set<Peer> peers = new HashSet<>();
-        all.forEach(e -> peers.add(MemberRecord.withStatus(e.peer(), MemberStatus.FAILED)));
+        all.forEach(e -> peers.add(MemberRecord.withStatus(e.peer(), statusAfterRestart(e))));
         if (!peers.equals(kept)) {
             kept = peers;
             if (unwritten.getAndSet(Wire.write(new Packet(Kind.NEWS, self, cluster, all, 0, ""), now)) == null) {

@@ -24,6 +24,7 @@ public final class SelfMember {
             "dkron_rpc_addr",
             Member.RUN_JOBS_TAG,
             Member.CONTAINERS_TAG,
+            Member.REPLACEABLE_TAG,
             Member.SLOTS_TAG,
             "server",
             "version",
@@ -64,7 +65,7 @@ public final class SelfMember {
     /** This node after a reload: the same with the tags of newer settings. */
     public static Member retagged(Member member, Settings settings, String version) {
         Map<String, String> startTags = new TreeMap<>(member.tags());
-        startTags.keySet().retainAll(Set.of(Member.RUN_JOBS_TAG, Member.CONTAINERS_TAG));
+        startTags.keySet().retainAll(Set.of(Member.RUN_JOBS_TAG, Member.CONTAINERS_TAG, Member.REPLACEABLE_TAG));
         return member.withTags(
                 tags(settings, version, new HostPort(member.address(), member.rpcPort()), member.server(), startTags));
     }
@@ -77,6 +78,9 @@ public final class SelfMember {
         }
         if (settings.path(Setting.CONTAINER_SOCKET).isPresent()) {
             tags.put(Member.CONTAINERS_TAG, "true");
+        }
+        if (settings.bool(Setting.REPLACEABLE)) {
+            tags.put(Member.REPLACEABLE_TAG, "true");
         }
         return tags;
     }

@@ -211,14 +211,33 @@ public final class AgentNode {
         Runner.StopMode mode = forGood ? Runner.StopMode.WAIT : settings.stopMode();
         boolean anyKilled = drain(mode);
         Duration atStop = mode == Runner.StopMode.WAIT ? LAST_REPORTS_AFTER_WAIT : LAST_REPORTS_BEFORE_RESTART;
-        if (!awaitAcknowledged(forGood ? LAST_REPORTS : atStop)) {
+        awaitLastReports(forGood ? LAST_REPORTS : atStop, forGood);
+        return anyKilled;
+    }
+
+    /**
+     * As {@link #drainAndReport} for good, on a node whose journal ends with it: the results also get the part of
+     * {@code drain-timeout} that the runs did not use.
+     */
+    boolean drainForReplacement() {
+        long begun = System.nanoTime();
+        boolean anyKilled = drain(Runner.StopMode.WAIT);
+        if (!awaitAcknowledged(LAST_REPORTS)) {
+            Duration left = settings.runner().drainTimeout().minusNanos(System.nanoTime() - begun);
+            LOG.log(Level.WARNING, "node waits until drain-timeout for a leader results=" + unreported());
+            awaitLastReports(left, true);
+        }
+        return anyKilled;
+    }
+
+    private void awaitLastReports(Duration atMost, boolean forGood) {
+        if (!awaitAcknowledged(atMost)) {
             LOG.log(
                     forGood ? Level.WARNING : Level.INFO,
                     "node {0} with results that no leader acknowledged results={1}",
                     forGood ? "leaves" : "stops",
                     Integer.toString(unreported()));
         }
-        return anyKilled;
     }
 
     /** How many results are not acknowledged. @throws IllegalStateException unless it is running */

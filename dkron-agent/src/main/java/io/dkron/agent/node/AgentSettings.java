@@ -76,7 +76,10 @@ public record AgentSettings(
                 runner,
                 settings.path(Setting.PLUGINS_DIR).orElse(Path.of("plugins")),
                 new InetSocketAddress(rpc.host(), rpc.port()),
-                settings.string(Setting.STOP_JOBS).equals("wait") ? Runner.StopMode.WAIT : Runner.StopMode.LEAVE,
+                settings.bool(Setting.REPLACEABLE)
+                                || settings.string(Setting.STOP_JOBS).equals("wait")
+                        ? Runner.StopMode.WAIT
+                        : Runner.StopMode.LEAVE,
                 security,
                 furtherPlugins(settings),
                 ContainerSettings.from(settings, data));

@@ -66,6 +66,9 @@ public final class PlainAgent implements AgentView, AutoCloseable {
     private volatile Optional<AgentWeb> web = Optional.empty();
     private volatile boolean stopping;
 
+    /** The cluster does not accept this node, so no leader would acknowledge its results. */
+    private volatile boolean refused;
+
     /**
      * Does nothing yet.
      *
@@ -191,7 +194,11 @@ public final class PlainAgent implements AgentView, AutoCloseable {
 
     /** Stops as the settings say. @return whether a run was killed */
     public boolean stop() {
-        return stop(false);
+        return stop(handsOver());
+    }
+
+    private boolean handsOver() {
+        return settings.bool(Setting.REPLACEABLE) && !refused;
     }
 
     /** @param forGood waits for all runs, and until their results are acknowledged */
@@ -202,7 +209,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
             return false;
         }
         gossip.ifPresent(g -> g.leaving(forGood));
-        boolean killed = node.drainAndReport(forGood);
+        boolean killed = handsOver() ? node.drainForReplacement() : node.drainAndReport(forGood);
         close();
         return killed;
     }
@@ -265,6 +272,7 @@ public final class PlainAgent implements AgentView, AutoCloseable {
         @Override
         public void fatal(String reason) {
             LOG.log(Level.ERROR, "node ends reason=\"{0}\"", VisibleText.of(reason));
+            refused = true;
             exit.accept(1);
         }
 

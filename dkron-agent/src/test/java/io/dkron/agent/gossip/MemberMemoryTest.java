@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,33 @@ class MemberMemoryTest {
             assertThat(again.named("stopped")).isEmpty();
             assertThat(nodes.reaped).contains("s forgot stopped");
         });
+    }
+
+    @Test
+    void replaceableAgentsThatAreGoneStayKnownToLaterServersAndAfterARestartOfAll() {
+        Gossip s = server(1).start();
+        Gossip killed = nodes.node("killed").replaceable().join(s).start();
+        Gossip left = nodes.node("left").replaceable().join(s).start();
+        soon().until(() -> s.all().size() == 3 && left.all().size() == 3);
+        left.leaving(true);
+        left.close();
+        soon().until(() -> outlook(s, "left") == MemberStatus.LEFT);
+        killed.kill();
+
+        Gossip later = nodes.node("later").server().join(s).start();
+        soon().untilAsserted(() -> assertThat(replaceable(later)).containsExactly("killed FAILED", "left LEFT"));
+
+        later.close();
+        s.close();
+        server(2).start().close();
+        assertThat(replaceable(server(3).start())).containsExactly("killed NONE", "left LEFT");
+    }
+
+    private static Stream<String> replaceable(Gossip by) {
+        return by.all().stream()
+                .map(Peer::outlook)
+                .filter(Member::isReplaceable)
+                .map(member -> member.name() + " " + member.status().name());
     }
 
     @Test

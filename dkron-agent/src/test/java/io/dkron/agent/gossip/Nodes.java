@@ -31,6 +31,7 @@ final class Nodes implements AutoCloseable {
         private long starts = 1;
         private int port;
         private boolean server;
+        private final Map<String, String> tags = new TreeMap<>(Map.of("role", "dkron"));
         private Optional<String> cluster = Optional.empty();
         private final Map<String, String> attributes = new TreeMap<>();
         private List<HostPort> join = List.of();
@@ -58,6 +59,11 @@ final class Nodes implements AutoCloseable {
 
         Plan port(int number) {
             port = number;
+            return this;
+        }
+
+        Plan replaceable() {
+            tags.put(Member.REPLACEABLE_TAG, "true");
             return this;
         }
 
@@ -132,7 +138,7 @@ final class Nodes implements AutoCloseable {
                         0,
                         6868,
                         server,
-                        new TreeMap<>(Map.of("role", "dkron")),
+                        new TreeMap<>(tags),
                         MemberStatus.ALIVE,
                         "journal-" + name);
                 GossipConfig config = new GossipConfig(

@@ -32,6 +32,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -89,7 +90,7 @@ class PlainAgentTest {
                 new Peer(member, 1, Optional.of("c"), new TreeMap<>()),
                 new Quiet());
         server.claim(Optional.of(new LeaderClaim(FENCE, "s1-id")));
-        agent = agent(Map.of("tag", "role=web"));
+        agent = agent(Map.of("tag", "role=web"), 1);
         await("the agent to be ready")
                 .atMost(PATIENCE)
                 .until(() -> agent.notReady().isEmpty());
@@ -115,7 +116,7 @@ class PlainAgentTest {
                 .orThrow();
     }
 
-    private PlainAgent agent(Map<String, String> more) {
+    private PlainAgent agent(Map<String, String> more, int starts) {
         Map<String, String> given = new HashMap<>(Map.of(
                 "node-name",
                 "a1",
@@ -130,7 +131,8 @@ class PlainAgentTest {
                 "join",
                 "127.0.0.1:" + server.self().member().port()));
         given.putAll(more);
-        PlainAgent made = new PlainAgent(settings(given), new NodeData.Identity("a1-id", 1), "1.2.3", exit::complete);
+        PlainAgent made =
+                new PlainAgent(settings(given), new NodeData.Identity("a1-id", starts), "1.2.3", exit::complete);
         made.start();
         return made;
     }
@@ -244,6 +246,36 @@ class PlainAgentTest {
         member().acknowledge(List.of(order.key()));
         assertThat(exit.join()).isZero();
         await("the others know").atMost(PATIENCE).until(() -> known().status() == MemberStatus.LEFT);
+    }
+
+    @Test
+    void aReplaceableAgentThatStopsDrainsReportsToTheNextLeaderAndLeavesForGood() throws Exception {
+        agent.close();
+        await("the first agent to be gone").atMost(PATIENCE).until(() -> known().status() != MemberStatus.ALIVE);
+        agent = agent(Map.of("replaceable", "true", "drain-timeout", "1m"), 2);
+        await("its successor")
+                .atMost(PATIENCE)
+                .until(() -> known().isReplaceable() && agent.notReady().isEmpty());
+        RunOrder order = TestNode.shell("until [ -e go ]; do sleep 0.05; done; echo done", "cwd", directory.toString());
+        order(order);
+        server.claim(Optional.empty());
+        await("no leader").atMost(PATIENCE).until(() -> !agent.notReady().isEmpty());
+
+        CompletableFuture<Boolean> killed = CompletableFuture.supplyAsync(agent::stop, workers);
+        await("the drain").atMost(PATIENCE).until(() -> known().status() == MemberStatus.LEAVING);
+        Files.createFile(directory.resolve("go"));
+        await("the result").atMost(PATIENCE).until(() -> agent.unreported() == 1);
+        server.claim(Optional.of(new LeaderClaim(new Fence("c", 5), "s1-id")));
+        await("the report").atMost(PATIENCE).until(() -> !taken.isEmpty());
+        assertThat(TestNode.text(taken.get(0))).isEqualTo("done\n");
+        assertThat(killed).isNotDone();
+        member().acknowledge(List.of(order.key()));
+
+        assertThat(killed).succeedsWithin(PATIENCE).isEqualTo(false);
+        await("the leave")
+                .atMost(PATIENCE)
+                .until(() -> server.named("a1").orElseThrow().outlook().status() == MemberStatus.LEFT);
+        assertThat(known().isReplaceable()).isTrue();
     }
 
     @Test

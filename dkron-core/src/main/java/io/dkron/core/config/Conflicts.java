@@ -35,6 +35,7 @@ final class Conflicts {
     void check() {
         backend();
         bootstrap();
+        replaceable();
         httpParts();
         httpAccess();
         httpUser();
@@ -63,6 +64,19 @@ final class Conflicts {
     private void bootstrap() {
         if (settings.integer(Setting.BOOTSTRAP_EXPECT) > 0 && !settings.bool(Setting.SERVER)) {
             problems.add(origin(Setting.BOOTSTRAP_EXPECT), "needs --server");
+        }
+    }
+
+    private void replaceable() {
+        if (!settings.bool(Setting.REPLACEABLE)) {
+            return;
+        }
+        if (settings.bool(Setting.SERVER)) {
+            problems.add(origin(Setting.REPLACEABLE), "is only for agents: remove it from the settings of this server");
+        } else if (given.containsKey(Setting.STOP_JOBS)
+                && settings.string(Setting.STOP_JOBS).equals("leave")) {
+            warnings.add(origin(Setting.STOP_JOBS)
+                    + " has no effect on a replaceable agent, which always waits for its runs");
         }
     }
 

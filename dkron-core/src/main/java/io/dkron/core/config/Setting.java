@@ -117,6 +117,11 @@ public enum Setting {
             "leave",
             "what happens to running processes when the node stops: leave them running, or wait for them",
             List.of("leave", "wait")),
+    REPLACEABLE(
+            "replaceable",
+            SettingType.BOOL,
+            "false",
+            "this agent will not come back once it is gone: it drains and leaves when it stops, and retries can move to other nodes"),
     STOP_TIMEOUT(
             "stop-timeout",
             SettingType.DURATION,
@@ -126,7 +131,7 @@ public enum Setting {
             "drain-timeout",
             SettingType.DURATION,
             "3h",
-            "how long stop-jobs=wait and the command leave wait for running jobs"),
+            "how long stop-jobs=wait, replaceable and the command leave wait for running jobs"),
     KILL_GRACE("kill-grace", SettingType.DURATION, "5s", "delay between SIGTERM and SIGKILL"),
     JOB_NICE(
             "job-nice",
