@@ -3,6 +3,7 @@ package io.dkron.spring;
 import io.dkron.worker.JobDeclaration;
 import io.dkron.worker.JobHandler;
 import io.dkron.worker.JobRegistry;
+import io.dkron.worker.OnLost;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -43,6 +44,7 @@ final class ScheduledAdopter extends ScheduledAnnotationBeanPostProcessor {
 
     private final ConfigurableListableBeanFactory beans;
     private final List<String> keptLocal;
+    private final OnLost onLost;
     private final ThreadLocal<String> beanName = new ThreadLocal<>();
     private final Map<List<Object>, Integer> schedulesOfMethod = new ConcurrentHashMap<>();
     private final Set<String> names = ConcurrentHashMap.newKeySet();
@@ -51,10 +53,12 @@ final class ScheduledAdopter extends ScheduledAnnotationBeanPostProcessor {
     private final SchedulerGate gate = new SchedulerGate();
     private volatile boolean started;
 
-    private ScheduledAdopter(ConfigurableListableBeanFactory beans, List<String> keptLocal, Registrar registrar) {
+    private ScheduledAdopter(
+            ConfigurableListableBeanFactory beans, List<String> keptLocal, OnLost onLost, Registrar registrar) {
         super(registrar);
         this.beans = beans;
         this.keptLocal = keptLocal;
+        this.onLost = onLost;
         this.registrar = registrar;
         registrar.onConfigured = this::limitClaims;
     }
@@ -94,10 +98,12 @@ final class ScheduledAdopter extends ScheduledAnnotationBeanPostProcessor {
                 warn("dkron.adopt-scheduled has no effect, since @EnableScheduling is not active");
                 return;
             }
+            OnLost onLost = settings.adoptedOnLost();
             BeanDefinitionRegistry registry = (BeanDefinitionRegistry) beans;
             registry.removeBeanDefinition(name);
             RootBeanDefinition adopter = new RootBeanDefinition(
-                    ScheduledAdopter.class, () -> new ScheduledAdopter(beans, settings.keptLocal(), new Registrar()));
+                    ScheduledAdopter.class,
+                    () -> new ScheduledAdopter(beans, settings.keptLocal(), onLost, new Registrar()));
             adopter.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
             registry.registerBeanDefinition(name, adopter);
         }
@@ -184,7 +190,8 @@ final class ScheduledAdopter extends ScheduledAnnotationBeanPostProcessor {
             throw new IllegalArgumentException("it is reactive, or has parameters");
         }
         int number = schedulesOfMethod.merge(List.of(beanName.get(), method), 1, Integer::sum);
-        JobDeclaration job = JobDeclaration.named(number == 1 ? name : name + "-" + number);
+        JobDeclaration job =
+                JobDeclaration.named(number == 1 ? name : name + "-" + number).withOnLost(onLost);
         new ScheduleTranslator(new EmbeddedValueResolver(beans))
                 .translate(scheduled, job)
                 .ifPresent(declared -> {

@@ -1,5 +1,6 @@
 package io.dkron.spring;
 
+import io.dkron.worker.OnLost;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,10 @@ final class SpringSettings {
 
     boolean adoptsScheduled() {
         return binder.bind("dkron.adopt-scheduled", Boolean.class).orElse(false);
+    }
+
+    OnLost adoptedOnLost() {
+        return binder.bind("dkron.adopted-on-lost", OnLost.class).orElse(OnLost.WAIT);
     }
 
     Duration readyTimeout() {

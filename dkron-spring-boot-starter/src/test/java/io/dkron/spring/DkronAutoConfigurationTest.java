@@ -155,6 +155,23 @@ class DkronAutoConfigurationTest {
     }
 
     @Test
+    void adoptedMethodsCanRunAtLeastOnce() {
+        settings.putAll(Map.of(
+                "dkron.adopt-scheduled", "true", "legacy.cron", "0 0 18 * * *", "dkron.adopted-on-lost", "retry"));
+
+        assertThat(start(Legacy.class).declarations())
+                .map(job -> job.fields().asMap().get("on_lost"))
+                .containsExactly("retry", "retry", "retry");
+    }
+
+    @Test
+    void anUnknownChoiceForLostRunsFailsTheStart() {
+        settings.putAll(Map.of("dkron.adopt-scheduled", "true", "dkron.adopted-on-lost", "again"));
+
+        assertThatException().isThrownBy(() -> start(Legacy.class)).withMessageContaining("dkron.adopted-on-lost");
+    }
+
+    @Test
     void aScheduleWithoutAnEquivalentFailsTheStart() {
         settings.put("dkron.adopt-scheduled", "true");
 

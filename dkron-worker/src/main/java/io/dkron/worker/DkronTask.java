@@ -32,6 +32,9 @@ public @interface DkronTask {
     /** Further attempts after a failure. */
     int retries() default 0;
 
+    /** Whether an attempt runs again if its instance dies or shuts down. */
+    OnLost onLost() default OnLost.WAIT;
+
     /** The time after which an attempt is interrupted, such as {@code 1h30m}. A method that gives up must throw. */
     String timeout() default "";
 

@@ -80,6 +80,14 @@ public final class JobDeclaration {
         return with("retries", retries);
     }
 
+    /** {@link OnLost#WAIT} is not declared, so it also works with servers that lack the field. */
+    public JobDeclaration withOnLost(OnLost onLost) {
+        return switch (onLost) {
+            case WAIT -> with("on_lost", null);
+            case RETRY -> with("on_lost", "retry");
+        };
+    }
+
     public JobDeclaration withTimeout(Duration timeout) {
         return with("timeout", timeout);
     }

@@ -140,7 +140,9 @@ public final class JobMethod {
                 "timeout", job.timeout(),
                 "description", job.description());
         JobDeclaration declaration = declaration(
-                        new Elements(job.name(), job.fields(), texts, job.retries(), List.of(job.pools())), resolver)
+                        new Elements(
+                                job.name(), job.fields(), texts, job.retries(), job.onLost(), List.of(job.pools())),
+                        resolver)
                 .withParents(Arrays.stream(job.after()).map(resolver).toArray(String[]::new));
         return job.overlap() == Overlap.ALLOW ? declaration : declaration.withOverlap(job.overlap());
     }
@@ -148,7 +150,8 @@ public final class JobMethod {
     private JobDeclaration declaration(DkronTask task, UnaryOperator<String> resolver) {
         Map<String, String> texts = Map.of("timeout", task.timeout(), "description", task.description());
         JobDeclaration declaration = declaration(
-                new Elements(task.name(), task.fields(), texts, task.retries(), List.of(task.pools())), resolver);
+                new Elements(task.name(), task.fields(), texts, task.retries(), task.onLost(), List.of(task.pools())),
+                resolver);
         JsonMap policy = declaration.fields().object("tasks");
         if (task.parallel() != 0) {
             policy = policy.with("parallel", task.parallel());
@@ -158,7 +161,8 @@ public final class JobMethod {
     }
 
     /** What both annotations have. */
-    private record Elements(String name, String fields, Map<String, String> texts, int retries, List<String> pools) {}
+    private record Elements(
+            String name, String fields, Map<String, String> texts, int retries, OnLost onLost, List<String> pools) {}
 
     private JobDeclaration declaration(Elements elements, UnaryOperator<String> resolver) {
         String name = elements.name().isEmpty() ? kebabCase(method.getName()) : resolver.apply(elements.name());
@@ -182,7 +186,7 @@ public final class JobMethod {
         for (String pool : elements.pools()) {
             declaration = declaration.withPool(resolver.apply(pool), 1);
         }
-        return declaration;
+        return elements.onLost() == OnLost.WAIT ? declaration : declaration.withOnLost(elements.onLost());
     }
 
     private static String kebabCase(String name) {

@@ -180,4 +180,31 @@ class DeclarationsTest {
 
         assertThat(warning.orElse("none")).contains(expected == null ? "none" : expected);
     }
+
+    static class Idempotent {
+        @DkronJob(onLost = OnLost.RETRY)
+        void job() {}
+
+        @DkronTask(onLost = OnLost.RETRY)
+        void task() {}
+
+        @DkronJob(fields = "{\"on_lost\": \"retry\"}")
+        void field() {}
+
+        @DkronJob
+        void plain() {}
+    }
+
+    @Test
+    void onLostIsDeclaredOnlyIfItIsNotTheDefault() {
+        assertThat(new JobRegistry().addAnnotated(new Idempotent()).declarations())
+                .map(job -> job.name() + " " + job.fields().string("on_lost").orElse("undeclared"))
+                .containsExactlyInAnyOrder("job retry", "task retry", "field retry", "plain undeclared");
+        assertThat(JobDeclaration.named("a")
+                        .withOnLost(OnLost.RETRY)
+                        .withOnLost(OnLost.WAIT)
+                        .fields()
+                        .asMap())
+                .isEmpty();
+    }
 }

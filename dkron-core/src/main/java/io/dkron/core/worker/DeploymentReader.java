@@ -28,8 +28,8 @@ final class DeploymentReader {
             name displayname description links owner
             schedule timezone starts_at expires_at jitter disabled exclude only on_excluded every_weeks
             concurrency overlap overlap_scope queue_limit queue_timeout misfire misfire_limit misfire_grace lost_after
-            timeout retries retry_delay retry_max_delay retry_backoff retry_jitter retry_on suspend_after notify_on expect
-            params join join_period parent_job needs pools keep tasks
+            timeout retries retry_delay retry_max_delay retry_backoff retry_jitter retry_on on_lost suspend_after notify_on
+            expect params join join_period parent_job needs pools keep tasks
             """.split("\\s+"));
 
     private static final int DIGEST_BYTES = 16;

@@ -4,6 +4,7 @@ import io.dkron.worker.DkronJob;
 import io.dkron.worker.DkronTask;
 import io.dkron.worker.DkronTasks;
 import io.dkron.worker.JobRun;
+import io.dkron.worker.OnLost;
 import java.time.Instant;
 import org.springframework.stereotype.Component;
 
@@ -23,7 +24,8 @@ class Receipts {
         tasks.schedule("receipt", "C-1001:" + run.id(), new Receipt("C-1001", 40), Instant.now().plusSeconds(5));
     }
 
-    @DkronTask(retries = 2)
+    /** Safe to repeat, so another instance may take over if this one dies. */
+    @DkronTask(retries = 2, onLost = OnLost.RETRY)
     void receipt(Receipt receipt, JobRun run) {
         run.output().println("thanked " + receipt.customer() + " for " + receipt.amount());
     }
