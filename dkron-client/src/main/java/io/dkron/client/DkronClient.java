@@ -139,6 +139,18 @@ public final class DkronClient {
     }
 
     /**
+     * Ends the lost executions of a job, which may have been deleted, and leaves its other runs alone. That stops no process.
+     *
+     * @param retry whether they run again, unless they were cancelled or the job was deleted
+     * @return those executions; empty if none was lost
+     */
+    public List<Execution> settleAll(String job, boolean retry) {
+        return send(ApiRequest.of("POST", JOB + "/settle?retry=" + retry, job)).objects().stream()
+                .map(Execution::new)
+                .toList();
+    }
+
+    /**
      * Drops the queued runs of a job, and asks its executions to end. If it has neither, the error's type is {@code not-running}.
      *
      * @return those executions

@@ -95,6 +95,16 @@ class DkronClientTest {
     }
 
     @Test
+    void theLostRunsOfAJobAreSettled() {
+        first.then(200, "[{\"id\":\"1-n\",\"job_name\":\"a\",\"state\":\"failed\"}]");
+
+        assertThat(client.settleAll("a", true)).extracting(Execution::id).containsExactly("1-n");
+        assertThat(first.seen)
+                .extracting(ScriptedServer.Seen::line)
+                .containsExactly("POST /v1/jobs/a/settle?retry=true");
+    }
+
+    @Test
     void aResponseThatStallsCountsAsNone() {
         first.thenStall("{\"na");
         second.then(200, "{\"name\":\"a\"}");

@@ -32,9 +32,7 @@ final class JobCancelCommand extends ApiCommand {
     @Option(names = "--queued", description = "also drop the job's queued runs and stop its backfills")
     private boolean queued;
 
-    @Option(
-            names = "--settle",
-            description = "end lost executions with an unknown outcome; only if their processes have ended")
+    @Option(names = "--settle", description = "also end lost executions; to end only those, use dkron job settle")
     private boolean settle;
 
     JobCancelCommand(Surroundings surroundings) {
@@ -87,7 +85,7 @@ final class JobCancelCommand extends ApiCommand {
                     && Fields.text(run, "reason").equals("outcome-unknown");
             out().println(Safe.text((settled ? "settled " : "cancelling ") + Runs.id(run) + " on " + Runs.node(run)));
             if (!settle && Fields.text(run, "state").equals("lost")) {
-                out().println("  it is lost; if you know that its process has ended, use --settle");
+                out().println("  it is lost; if you know that its process has ended, use dkron job settle");
             }
         }
         counted(answer, "Dkron-Dequeued-Count", "queued run").ifPresent(runs -> out().println(runs + " dropped"));

@@ -27,6 +27,7 @@ import picocli.CommandLine.Spec;
             JobNodesCommand.class,
             JobRestoreCommand.class,
             JobCancelCommand.class,
+            JobSettleCommand.class,
             SwitchCommands.Enable.class,
             SwitchCommands.Disable.class,
             SwitchCommands.Toggle.class,

@@ -271,7 +271,8 @@ public final class TaskCommand {
     /** {@code dkron task retry}. */
     @Command(
             name = "retry",
-            description = "Schedule a failed or held task again. With --all held, asks first on a terminal.")
+            description =
+                    "Schedule a failed, held or retriable cancelled task again. With --all held, asks first on a terminal.")
     static final class Retry extends Change {
         Retry(Surroundings surroundings) {
             super(surroundings, "retry", "held or failed");

@@ -407,11 +407,17 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
+    void settleNamesTheOlderCommandIfTheServerLacksIt() {
+        assertThat(dkron("job", "settle", "backup").ends(1).err()).contains("upgrade it", "--settle");
+        assertThat(server.writes()).isEmpty();
+    }
+
+    @Test
     void aLostRunIsSettledOnlyOnRequestAndByAServerThatCan() {
         server.refuseNext(409, "run-lost", "If its process has ended, use cancel?settle.");
         assertThat(dkron("job", "cancel", "backup").ends(1).err()).contains("use --settle.");
         server.executions("backup", run("1-a", "a", "lost", 1));
-        assertThat(dkron("job", "cancel", "backup").ends(0).out()).contains("use --settle");
+        assertThat(dkron("job", "cancel", "backup").ends(0).out()).contains("use dkron job settle");
         assertThat(dkron("job", "cancel", "backup", "--settle").ends(1).err()).contains("upgrade it");
         assertThat(dkron("job", "cancel", "backup", "1-a", "--queued").ends(2).err())
                 .contains("--queued: cannot");

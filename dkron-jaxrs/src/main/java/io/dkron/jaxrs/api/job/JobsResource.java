@@ -87,6 +87,9 @@ public class JobsResource {
     private JobCanceller canceller;
 
     @Inject
+    private JobSettler settler;
+
+    @Inject
     private ClusterService cluster;
 
     @Inject
@@ -284,6 +287,15 @@ public class JobsResource {
     public CompletionStage<Response> cancelAll(@Context HttpServletRequest http, @PathParam("job") String job) {
         Call call = Call.of(http);
         return Failures.answered(call, canceller.cancel(call, new JobName(job)));
+    }
+
+    /** Ends the lost executions of the job, which may have been deleted. */
+    @POST
+    @Needs(Role.RUN)
+    @Path("{job}/settle")
+    public CompletionStage<Response> settle(@Context HttpServletRequest http, @PathParam("job") String job) {
+        Call call = Call.of(http);
+        return Failures.answered(call, settler.settle(call, new JobName(job)));
     }
 
     // ------------------------------------------------------------------ saving

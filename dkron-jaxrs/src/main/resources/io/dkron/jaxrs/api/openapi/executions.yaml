@@ -307,6 +307,9 @@ components:
         node_name: {type: string}
         group: {type: integer, format: int64}
         attempt: {type: integer, minimum: 1}
+        lost_attempts:
+          type: integer
+          description: earlier attempts that were lost and repeated, which do not count against retries; absent if none
         output_truncated: {type: boolean}
         scheduled_at: {type: string, format: date-time, nullable: true}
         trigger: {type: string, enum: [schedule, manual, dependent, retry, create, backfill, hook, task]}

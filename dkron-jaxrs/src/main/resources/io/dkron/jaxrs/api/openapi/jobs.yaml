@@ -311,6 +311,27 @@ paths:
           content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Execution'}}}}
         default: {$ref: '#/components/responses/Problem'}
 
+  /v1/jobs/{job}/settle:
+    post:
+      operationId: settleJob
+      summary: End the lost executions of a job, which may have been deleted
+      description: They fail with the reason outcome-unknown. No process is stopped, and other runs are left alone.
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - name: retry
+          in: query
+          schema: {type: boolean}
+          description: run them again, unless they were cancelled or the job was deleted
+        - {name: execution, in: query, schema: {type: string}, description: only the execution with this id}
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/DkronKeyRetention'
+      responses:
+        '200':
+          description: the settled executions; empty if none was lost
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Execution'}}}}
+        default: {$ref: '#/components/responses/Problem'}
+
   /v1/jobs/{job}/run:
     post:
       operationId: runJobV4
@@ -536,6 +557,12 @@ components:
         execution: {type: string}
         backfill: {type: string}
         resumable: {type: boolean}
+        settle:
+          type: object
+          description: a lost run that the caller may settle
+          properties:
+            job: {type: string}
+            execution: {type: string}
 
     Installed:
       type: object

@@ -101,7 +101,7 @@ paths:
   /v1/jobs/{job}/tasks/{key}/retry:
     post:
       operationId: retryTask
-      summary: Schedule a failed or held task again
+      summary: Schedule a failed, held or retriable cancelled task again
       x-role: run
       parameters:
         - $ref: '#/components/parameters/JobInPath'
@@ -165,6 +165,7 @@ components:
         cancel_requested: {type: boolean}
         successor_at: {type: string, format: date-time, description: if it was replaced while it runs}
         attempts: {type: integer}
+        retriable: {type: boolean, description: present if it was cancelled and has kept its payload}
         execution: {type: string, description: the last attempt that ended; the next four fields are about it}
         reason: {type: string}
         error: {type: string}

@@ -330,6 +330,11 @@ public final class ExecutionService {
         return leader.ask(request, now -> new Event.CancelExecutions(now, request, job, id, settle, queued));
     }
 
+    /** See {@link Event.SettleRuns}. */
+    public CompletionStage<Outcome> settle(Request request, JobName job, Optional<ExecutionId> id, boolean retry) {
+        return leader.ask(request, now -> new Event.SettleRuns(now, request, job, id, retry));
+    }
+
     private CompletionStage<RunAnswer> awaitEnd(Begun started, Duration atMost) {
         JobName name = started.job().name();
         if (atMost.isZero()) {
