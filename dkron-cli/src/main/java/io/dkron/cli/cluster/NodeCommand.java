@@ -1,6 +1,7 @@
 package io.dkron.cli.cluster;
 
 import io.dkron.cli.client.ApiClient;
+import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.job.ApiCommand;
@@ -16,13 +17,19 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code dkron node} and its subcommands. */
 @Command(
         name = "node",
-        description = "List and cordon the servers and agents of the cluster.",
-        subcommands = {NodeCommand.ListCommand.class, CordonCommands.Cordon.class, CordonCommands.Uncordon.class})
+        description = "List, cordon and remove the servers and agents of the cluster.",
+        subcommands = {
+            NodeCommand.ListCommand.class,
+            CordonCommands.Cordon.class,
+            CordonCommands.Uncordon.class,
+            NodeCommand.RemoveCommand.class
+        })
 public final class NodeCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -91,6 +98,40 @@ public final class NodeCommand implements Callable<Integer> {
                     .map(tag -> tag.getKey() + "=" + tag.getValue())
                     .sorted()
                     .collect(Collectors.joining(" "));
+        }
+    }
+
+    /** {@code dkron node remove}. */
+    @Command(
+            name = "remove",
+            description = "Remove a dead node for good. Its unfinished executions end with an unknown outcome.")
+    public static final class RemoveCommand extends ApiCommand {
+        @Parameters(paramLabel = "<node>")
+        private String node;
+
+        public RemoveCommand(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        protected int run(ApiClient api) {
+            if (node.isEmpty()) {
+                throw wrong("<node>: must not be empty");
+            }
+            String name = Safe.text(node);
+            try {
+                api.ask(Call.delete("/v1/members/" + Call.encoded(node)));
+            } catch (ApiException e) {
+                switch (e.type()) {
+                    case "member-alive" ->
+                        failed("node " + name + " has not failed; to remove it, run dkron leave there");
+                    case "not-found" -> failed("there is no node " + name + "; see dkron node list");
+                    default -> throw e;
+                }
+                return FAILED;
+            }
+            out().println(name + " removed");
+            return OK;
         }
     }
 }

@@ -56,6 +56,14 @@ class ClusterCommandsTest extends CommandTest {
     }
 
     @Test
+    void aDeadNodeIsRemoved() {
+        server.answerNext(200, JSON, "{}");
+
+        assertThat(dkron("node", "remove", "s2").ends(0).out()).startsWith("s2 removed");
+        assertThat(server.writes()).containsExactly("DELETE /v1/members/s2");
+    }
+
+    @Test
     void nodesAreListedServersFirst() {
         cluster("s1", 0);
 
