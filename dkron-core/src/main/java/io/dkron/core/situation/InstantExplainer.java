@@ -252,7 +252,7 @@ final class InstantExplainer {
                 .findFirst()
                 .map(chain -> steps.withChain(job, chain, ran))
                 .orElse(ran);
-        return Stream.concat(Stream.of(linked), waits.ofLost(group).stream());
+        return Stream.concat(Stream.of(linked), new LostRunExplainer(facts).ofLost(job, group).stream());
     }
 
     private SituationReason ofResult(Job job, String subject, Instant at, JobStatus status, String end) {

@@ -24,6 +24,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
  *
  * @param quarantine by the key of the owner
  * @param nodes by member, why it cannot take the job; empty if it can
+ * @param unreachable the names of the members that cannot report on their runs
  * @param backfills by the uid of their job, newest first
  * @param inTime whether the request may go on with a long search
  */
@@ -45,6 +47,7 @@ public record JobFacts(
         Map<String, WorkCalendar> calendars,
         Map<String, WorkFault> quarantine,
         Function<JobDefinition, Map<String, Optional<Exclusion>>> nodes,
+        Set<String> unreachable,
         Function<String, BackfillHistory> backfills,
         BooleanSupplier inTime) {
     static final ScheduleTimetables SCHEDULES = new ScheduleTimetables(ZoneId.systemDefault());

@@ -42,6 +42,7 @@ public final class SituationReader {
     private final BackfillExplainer backfills;
     private final TaskExplainer tasks;
     private final OrphanExplainer orphans;
+    private final LostRunExplainer lost;
     private final JobArchive archive;
 
     public SituationReader(
@@ -60,6 +61,7 @@ public final class SituationReader {
         backfills = new BackfillExplainer(facts, times);
         next = new NextRunExplainer(facts, times);
         tasks = new TaskExplainer(facts, times, taskSource, waits::fullPool);
+        lost = new LostRunExplainer(facts);
         orphans = new OrphanExplainer(facts, queue.orphans(), waits);
     }
 
@@ -109,7 +111,8 @@ public final class SituationReader {
         reasons.addAll(outcomes.ofInactivity(job));
         reasons.addAll(tasks.reasons(job));
         reasons.addAll(past(job));
-        waits.ofLost(waits.unsettled(job)).ifPresent(reasons::add);
+        reasons.replaceAll(reason -> lost.withBlocker(reason, waits.unsettled(job)));
+        lost.ofLost(job, waits.unsettled(job)).ifPresent(reasons::add);
         schedules.ofExclusion(job).ifPresent(reasons::add);
         backfills.ofWaiting(job, waits::queuedFor).ifPresent(reasons::add);
         if (reasons.stream().allMatch(SituationReader::isSideNote)) {

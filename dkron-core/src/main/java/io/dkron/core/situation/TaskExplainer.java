@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /** Counts a job's tasks, and explains why held and due ones do not start. For one request. */
 public final class TaskExplainer {
-    private static final String PARALLEL = "tasks-parallel";
-    private static final String PARTITION = "tasks-partition";
+    static final String PARALLEL = "tasks-parallel";
+    static final String PARTITION = "tasks-partition";
     private static final String RATE = "tasks-rate";
 
     /** The codes of waits that the job's own limits cause, which need nobody's attention. */

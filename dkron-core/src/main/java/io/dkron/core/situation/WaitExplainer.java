@@ -3,7 +3,6 @@ package io.dkron.core.situation;
 import static io.dkron.core.situation.SituationState.QUEUED;
 import static io.dkron.core.situation.SituationState.RETRYING;
 import static io.dkron.core.situation.SituationState.RUNNING;
-import static io.dkron.core.situation.SituationState.UNKNOWN;
 import static io.dkron.core.situation.SituationState.WAITING;
 
 import io.dkron.core.engine.Exclusion;
@@ -196,7 +195,8 @@ final class WaitExplainer {
         List<Execution> running =
                 executions.stream().filter(WaitExplainer::isRunning).toList();
         if (!running.isEmpty()) {
-            byCause.put(RUNNING.text(), about(running.get(0), ofRunning(job, running)));
+            SituationReason reason = new LostRunExplainer(facts).withUnreachable(ofRunning(job, running), running);
+            byCause.put(RUNNING.text(), about(running.get(0), reason));
         }
         for (Execution each : executions) {
             if (!each.state().ended() && !isRunning(each)) {
@@ -278,20 +278,6 @@ final class WaitExplainer {
                 .filter(run -> run.state() == ExecutionState.WAITING && run.attempt() > 1)
                 .flatMap(run -> run.notBefore().stream())
                 .min(Comparator.naturalOrder());
-    }
-
-    Optional<SituationReason> ofLost(List<Execution> executions) {
-        return executions.stream()
-                .filter(run -> run.state() == ExecutionState.LOST)
-                .findFirst()
-                .map(run -> about(
-                        run,
-                        new SituationReason(
-                                        UNKNOWN,
-                                        "lost",
-                                        "A run is lost: " + run.node() + " is out of reach, and may still run it.")
-                                .withAdvice("If you know that it has ended: dkron job cancel --settle "
-                                        + MessageText.argument(run.job()) + " " + MessageText.argument(run.id()))));
     }
 
     /** A firing waits for its nodes as the job's {@code next}, without a record. */

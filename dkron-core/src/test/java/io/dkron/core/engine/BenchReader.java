@@ -48,6 +48,10 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
                 all(StoredKinds.CALENDARS),
                 all(StoredKinds.QUARANTINE),
                 this::exclusions,
+                bench.members.stream()
+                        .filter(member -> !member.present())
+                        .map(Member::name)
+                        .collect(Collectors.toSet()),
                 this::backfills,
                 () -> true);
     }

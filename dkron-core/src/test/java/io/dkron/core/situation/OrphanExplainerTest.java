@@ -115,7 +115,7 @@ class OrphanExplainerTest {
                 .extracting(SituationReason::message)
                 .containsExactly("A lost run of the deleted job gone still holds slots of pool db.");
         assertThat(orphans().get(0).details())
-                .containsEntry("advice", "If you know that it has ended: dkron job cancel --settle gone " + id);
+                .containsEntry("advice", "If you know that it has ended: dkron job settle gone " + id);
     }
 
     @Test
@@ -155,5 +155,32 @@ class OrphanExplainerTest {
         assertThat(orphans())
                 .extracting(SituationReason::message)
                 .containsExactly("A run of the deleted job gone still holds slots of pool db.");
+    }
+
+    @Test
+    void aQueuedRunNamesTheRunOfADeletedNamesake() {
+        deleteWhileRunning("innocent");
+        String id = deleteWhileRunning("next");
+        queueNext("'overlap':'queue'");
+
+        assertThat(reasons())
+                .containsExactly(
+                        "queued overlap: Queued: an earlier run has not ended.",
+                        "queued deleted-job: A run of the deleted job next still counts as an earlier run of this job.");
+        assertThat(orphans().get(0).details()).containsEntry("advice", "To stop it: dkron job cancel next " + id);
+    }
+
+    @Test
+    void aSkippedRunNamesTheRunOfADeletedNamesakeUntilItEnds() {
+        deleteWhileRunning("next");
+        bench.save("next", "'schedule':'@every 10s','concurrency':'forbid'");
+        bench.passInSeconds(12);
+
+        assertThat(reasons())
+                .contains(
+                        "skipped deleted-job: A run of the deleted job next still counts as an earlier run of this job.");
+
+        bench.succeed("next");
+        assertThat(orphans()).isEmpty();
     }
 }

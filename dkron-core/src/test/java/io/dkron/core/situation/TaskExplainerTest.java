@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class TaskExplainerTest {
@@ -53,6 +54,7 @@ class TaskExplainerTest {
                 Map.of(),
                 Map.of(),
                 job -> Map.of(),
+                Set.of(),
                 uid -> {
                     throw new AssertionError("backfills are not read");
                 },

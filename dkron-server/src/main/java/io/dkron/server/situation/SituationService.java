@@ -122,6 +122,7 @@ public record SituationService(
                 records.all(StoredKinds.QUARANTINE),
                 job -> verdicts.computeIfAbsent(
                         List.of(job.tags(), job.executor(), job.get(JobFields.WEIGHT)), any -> exclusions(job)),
+                placement.unreachable(),
                 backfills.histories(),
                 () -> System.nanoTime() - start < TIME_BUDGET.toNanos());
     }

@@ -158,10 +158,10 @@ class ApplicationsPageIT {
         api.delete("/v1/apps/pages/workers/new");
 
         visitor.open("/ui/jobs/pages-invoices?tab=chain");
-        assertThat(visitor.at(".pipeline-step")).containsText("cancel --settle pages-invoices");
+        assertThat(visitor.at(".pipeline-step")).containsText("job settle pages-invoices");
         visitor.photograph("chain-lost");
         String id = api.executions("pages-invoices").at("/0/id").asText();
-        Assertions.assertThat(api.get(chainRuns).text()).contains("cancel --settle pages-invoices " + id);
+        Assertions.assertThat(api.get(chainRuns).text()).contains("job settle pages-invoices " + id);
         visitor.heardNoComplaint();
     }
 

@@ -60,7 +60,7 @@ final class StepWaits {
             return Optional.of("waits for a worker");
         }
         return lost(run, step)
-                .map(lost -> "its run is lost; if you know that its process has ended, use: dkron job cancel --settle "
+                .map(lost -> "its run is lost; if you know that its process has ended, use: dkron job settle "
                         + lost.job() + " " + lost.id());
     }
 

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -67,6 +68,14 @@ public final class PlacementService {
                     return new Verdict(member, exclusion, detail, load, full);
                 })
                 .toList();
+    }
+
+    /** The names of the members that cannot report on their runs. */
+    public Set<String> unreachable() {
+        return members.get().stream()
+                .filter(member -> !member.present())
+                .map(Member::name)
+                .collect(Collectors.toSet());
     }
 
     private Map<String, Long> loads() {
