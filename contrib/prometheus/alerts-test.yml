@@ -109,3 +109,12 @@ tests:
         exp_alerts:
           - exp_labels: {"job_name": "backup", "kind": "longest", "severity": "warning"}
             exp_annotations: {summary: "This job breaks an expectation."}
+  - interval: 1m
+    input_series: [{series: 'dkron_alerts_open{kind="run_lost"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronRunLost, eval_time: 19m}
+      - alertname: DkronRunLost
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"severity": "critical"}
+            exp_annotations: {summary: "A run on a missing machine blocks other work; dkron alerts says how to free it."}

@@ -38,6 +38,10 @@ groups:
         expr: max by (job, job_name, kind) (dkron_job_alert_open) == 1
         labels: {severity: warning}
         annotations: {summary: "This job breaks an expectation."}
+      - alert: DkronRunLost
+        expr: max by (job) (dkron_alerts_open{kind="run_lost"}) > 0
+        labels: {severity: critical}
+        annotations: {summary: "A run on a missing machine blocks other work; dkron alerts says how to free it."}
       - alert: DkronMemberFailed
         expr: max by (job) (dkron_members{status="failed"}) > 0
         for: 5m

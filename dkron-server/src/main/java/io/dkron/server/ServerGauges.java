@@ -3,6 +3,7 @@ package io.dkron.server;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.WorkFault;
+import io.dkron.core.queue.OrphanedRun;
 import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
@@ -39,6 +40,9 @@ final class ServerGauges {
         metrics.ledJobs(() -> cluster.leads()
                 ? model.jobs().unordered().stream()
                         .map(each -> WorkFault.withAlert(each.job(), records.all(StoredKinds.QUARANTINE)))
+                : Stream.empty());
+        metrics.deletedJobs(() -> cluster.leads()
+                ? OrphanedRun.alerted(records.all(StoredKinds.ORPHANED_RUNS).values()).stream()
                 : Stream.empty());
         metrics.clockOffsets(cluster::clockOffsets);
     }

@@ -54,6 +54,9 @@ public final class StatusCommand extends ApiCommand {
             rows.add(row("Queued", Fields.number(overview, "queued")));
         }
         held(Fields.object(overview, "held")).forEach(line -> rows.add(row("Held", line)));
+        for (Map<String, Object> alert : Fields.objects(Fields.list(overview, "blocking"))) {
+            rows.add(row("Lost run", Fields.text(alert, "job") + " " + Fields.text(alert, "text")));
+        }
         List<String> cordoned =
                 nodes.stream().filter(NodeRow::cordoned).map(NodeRow::name).toList();
         if (!cordoned.isEmpty()) {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "ack", description = "Acknowledge the open alerts of a job.")
 public final class AcknowledgeCommand extends ApiCommand {
     private static final String KINDS =
-            "start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held or tasks_late";
+            "start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late or run_lost";
 
     @Spec
     private CommandSpec command;
@@ -61,7 +61,7 @@ public final class AcknowledgeCommand extends ApiCommand {
         Optional<Instant> until = duration.map(this::end);
         List<String> kinds = kind.map(List::of).orElseGet(() -> openKinds(api));
         if (kinds.isEmpty()) {
-            failed("job " + Safe.text(job) + " has no open alert");
+            failed("job " + Safe.text(job) + " has no open alert to acknowledge");
             return FAILED;
         }
         Map<String, Object> body = new LinkedHashMap<>(Map.of("note", note));
@@ -86,6 +86,7 @@ public final class AcknowledgeCommand extends ApiCommand {
     private List<String> openKinds(ApiClient api) {
         return api.ask(Call.get("/v1/alerts?open&job=" + Call.encoded(job))).objects().stream()
                 .filter(alert -> Fields.text(alert, "job").equals(job)) // an older server ignores the parameter
+                .filter(alert -> !Fields.flag(alert, "job_deleted"))
                 .map(alert -> Fields.text(alert, "kind"))
                 .toList();
     }

@@ -6,10 +6,13 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Profile;
+import io.dkron.core.queue.OrphanedRun;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.model.JobQuery;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 
 /** Which jobs a caller may see. Immutable, for many threads. */
@@ -55,5 +58,11 @@ public final class JobVisibility {
     /** The same query, for what may be seen. */
     public JobQuery within(JobQuery query) {
         return all ? query : query.visible(this::has);
+    }
+
+    /** Stand-ins for the visible deleted jobs that have an open alert. */
+    public List<Job> alertedAmong(Collection<OrphanedRun> orphans) {
+        return OrphanedRun.alerted(
+                orphans.stream().filter(run -> allows(run.job())).toList());
     }
 }

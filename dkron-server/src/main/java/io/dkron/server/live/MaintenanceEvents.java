@@ -5,7 +5,10 @@ import io.dkron.core.store.Batch;
 import io.dkron.core.store.BatchListener;
 import io.dkron.core.store.Keys;
 
-/** Tells watchers that a cordon or a suspension changed. The event has no data, since not everybody may see each one. */
+/**
+ * Tells watchers that a cordon, a suspension or a run of a deleted job changed. The event has no data, since not everybody
+ * may see each one.
+ */
 public record MaintenanceEvents(Keys keys, LiveHub live) implements BatchListener {
     @Override
     public void applied(long index, Batch batch, long version) {
@@ -16,7 +19,8 @@ public record MaintenanceEvents(Keys keys, LiveHub live) implements BatchListene
 
     private boolean isMaintenance(String key) {
         return StoredKinds.CORDONS.nameOf(keys, key).isPresent()
-                || StoredKinds.SUSPENSIONS.nameOf(keys, key).isPresent();
+                || StoredKinds.SUSPENSIONS.nameOf(keys, key).isPresent()
+                || StoredKinds.ORPHANED_RUNS.nameOf(keys, key).isPresent();
     }
 
     @Override

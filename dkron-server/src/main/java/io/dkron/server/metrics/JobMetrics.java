@@ -92,11 +92,14 @@ public final class JobMetrics {
     /**
      * Adds the totals of these jobs, and the metrics of those that have a place. Visits each job once, and holds no lock
      * meanwhile, since commits wait for it.
+     *
+     * @param deleted only their alerts count, and only in the totals: a new job may have the same name
      */
-    void write(MetricSet out, Stream<Job> jobs, TaskMetrics tasks) {
+    void write(MetricSet out, Stream<Job> jobs, Stream<Job> deleted, TaskMetrics tasks) {
         Map<JobName, Runs> taken = places();
         List<Map.Entry<Job, Runs>> shown = new ArrayList<>();
         JobTotals totals = new JobTotals();
+        deleted.forEach(totals::addAlerts);
         jobs.forEach(job -> {
             totals.add(job);
             tasks.add(job);

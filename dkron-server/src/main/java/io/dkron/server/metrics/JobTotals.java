@@ -21,6 +21,10 @@ final class JobTotals {
         jobs++;
         failing += JobHealth.isFailing(job) ? 1 : 0;
         missed += JobHealth.isMissed(job) ? 1 : 0;
+        addAlerts(job);
+    }
+
+    void addAlerts(Job job) {
         JobWatch watch = job.state().watch();
         if (!watch.alerts().isEmpty()) {
             for (Alert.Kind kind : Alert.Kind.values()) {

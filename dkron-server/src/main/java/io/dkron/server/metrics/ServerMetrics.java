@@ -48,6 +48,7 @@ public final class ServerMetrics {
     private final Map<MemberStatus, LongSupplier> members = new EnumMap<>(MemberStatus.class);
     private volatile Supplier<Map<String, Duration>> clockOffsets = Map::of;
     private volatile Supplier<Stream<Job>> ledJobs = Stream::empty;
+    private volatile Supplier<Stream<Job>> deletedJobs = Stream::empty;
     private volatile Supplier<TaskMetrics> tasks = TaskMetrics::none;
 
     /** How an attempt to deliver a notification ended. */
@@ -176,6 +177,11 @@ public final class ServerMetrics {
         ledJobs = Objects.requireNonNull(source, "source");
     }
 
+    /** Sets the source of the stand-ins for deleted jobs that have an open alert. */
+    public void deletedJobs(Supplier<Stream<Job>> source) {
+        deletedJobs = Objects.requireNonNull(source, "source");
+    }
+
     /** Sets the source of the gauges of tasks, which is asked once for each scrape. */
     public void tasks(Supplier<TaskMetrics> source) {
         tasks = Objects.requireNonNull(source, "source");
@@ -213,7 +219,7 @@ public final class ServerMetrics {
         writeCluster(out);
         out.runtime().build(version);
         writeGauges(out);
-        jobs.write(out, ledJobs.get().filter(visible), tasks.get());
+        jobs.write(out, ledJobs.get().filter(visible), deletedJobs.get().filter(visible), tasks.get());
         return out;
     }
 

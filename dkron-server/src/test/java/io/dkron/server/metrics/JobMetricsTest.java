@@ -48,7 +48,7 @@ class JobMetricsTest {
 
     private static List<String> lines(int limit, TaskMetrics tasks, Job... jobs) {
         MetricSet out = new MetricSet();
-        new JobMetrics(limit).write(out, Stream.of(jobs), tasks);
+        new JobMetrics(limit).write(out, Stream.of(jobs), Stream.empty(), tasks);
         return out.toString().lines().toList();
     }
 
@@ -119,5 +119,17 @@ class JobMetricsTest {
                         "dkron_alerts_open{kind=\"unusual\"} 0",
                         "dkron_jobs_missed 2")
                 .noneMatch(line -> line.contains("job_name=\"b\""));
+    }
+
+    @Test
+    void theAlertOfADeletedJobCountsButTakesNoPlace() {
+        Job gone = job("gone", ran().watch(JobWatch.NONE.broken(Alert.Kind.RUN_LOST, "has a lost run", AT)));
+        MetricSet out = new MetricSet();
+
+        new JobMetrics(1).write(out, Stream.of(job("a", ran())), Stream.of(gone), TaskMetrics.none());
+
+        assertThat(out.toString().lines())
+                .contains("dkron_alerts_open{kind=\"run_lost\"} 1", "dkron_jobs_without_metrics 0")
+                .noneMatch(line -> line.contains("\"gone\""));
     }
 }

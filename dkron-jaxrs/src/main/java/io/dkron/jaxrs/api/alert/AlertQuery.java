@@ -37,7 +37,11 @@ record AlertQuery(Optional<String> job, Optional<Alert.Kind> kind, Set<State> st
         }
     }
 
-    record Row(JobDefinition job, Alert alert, State state) {}
+    record Row(JobDefinition job, Alert alert, State state, boolean jobDeleted) {
+        boolean isOpenRunLost() {
+            return alert.isOpen() && alert.kind() == Alert.Kind.RUN_LOST;
+        }
+    }
 
     /** The states that the parameters {@code state} and {@code open} both allow. */
     static Set<State> states(Optional<State> state, boolean onlyOpen) {
@@ -49,14 +53,18 @@ record AlertQuery(Optional<String> job, Optional<Alert.Kind> kind, Set<State> st
     }
 
     /** The matching alerts by state, and within a state the newest first. */
-    List<Row> select(Stream<Job> jobs, Instant now) {
-        return jobs.filter(each -> job.map(each.name().value()::equals).orElse(true))
-                .flatMap(each -> each.state().watch().alerts().stream()
-                        .map(alert -> new Row(each.definition(), alert, State.of(alert, now))))
+    List<Row> select(Stream<Job> jobs, Stream<Job> deleted, Instant now) {
+        return Stream.concat(rows(jobs, false, now), rows(deleted, true, now))
                 .filter(row -> states.contains(row.state())
                         && kind.map(row.alert().kind()::equals).orElse(true))
                 .sorted(Comparator.comparing(Row::state)
                         .thenComparing(row -> row.alert().opened(), Comparator.reverseOrder()))
                 .toList();
+    }
+
+    private Stream<Row> rows(Stream<Job> jobs, boolean deleted, Instant now) {
+        return jobs.filter(each -> job.map(each.name().value()::equals).orElse(true))
+                .flatMap(each -> each.state().watch().alerts().stream()
+                        .map(alert -> new Row(each.definition(), alert, State.of(alert, now), deleted)));
     }
 }

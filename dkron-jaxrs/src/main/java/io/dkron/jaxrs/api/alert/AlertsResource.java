@@ -6,12 +6,15 @@ import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.WorkFault;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.queue.OrphanedRun;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.message.Bodies;
@@ -23,6 +26,7 @@ import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.job.RecordService;
 import io.dkron.server.service.model.JobQuery;
@@ -39,7 +43,10 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Expectations that are or were broken. */
 @Path("v1/alerts")
@@ -50,6 +57,9 @@ public class AlertsResource {
 
     @Inject
     private RecordService records;
+
+    @Inject
+    private ExecutionService executions;
 
     @Inject
     private Settings settings;
@@ -66,31 +76,52 @@ public class AlertsResource {
                 in.choice(
                         "kind",
                         Alert.Kind::named,
-                        "start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late"),
+                        "start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late, run_lost"),
                 AlertQuery.states(
                         in.choice("state", AlertQuery.State::named, "unacknowledged, acknowledged, closed"),
                         call.query().flag("open")));
         in.check();
         JobQuery wanted = JobQuery.searching(call.query().value("search").orElse(""));
+        JobVisibility visibility = JobVisibility.of(call, jobs);
         List<AlertQuery.Row> all = query.select(
-                jobs.list(JobVisibility.of(call, jobs).within(wanted)).jobs().stream()
+                jobs.list(visibility.within(wanted)).jobs().stream()
                         .map(each -> WorkFault.withAlert(each.job(), records.all(StoredKinds.QUARANTINE))),
+                visibility.alertedAmong(records.all(StoredKinds.ORPHANED_RUNS).values()).stream()
+                        .filter(wanted::matches),
                 Instant.now());
+        Set<JobName> lost =
+                rows.of(all).stream().anyMatch(AlertQuery.Row::isOpenRunLost) ? withLostRuns(call.caller()) : Set.of();
         Response.ResponseBuilder response = Rendered.sent(call, json -> {
             json.startArray();
-            rows.of(all).forEach(row -> write(json, row, call.caller()));
+            rows.of(all).forEach(row -> write(json, row, call.caller(), lost));
             json.endArray();
         });
         return Rendered.counted(response, call, all.size(), rows).build();
     }
 
-    private static void write(JsonOut json, AlertQuery.Row row, Caller caller) {
+    /** The alert also opens for a run that has not started, which cannot be settled. */
+    private Set<JobName> withLostRuns(Caller caller) {
+        Stream<Execution> orphans = records.all(StoredKinds.ORPHANED_RUNS).values().stream()
+                .filter(run -> caller.may(Role.RUN, run.job()))
+                .map(OrphanedRun::execution);
+        return Stream.concat(executions.unsettled().stream(), orphans)
+                .filter(run -> run.state() == ExecutionState.LOST)
+                .map(Execution::job)
+                .collect(Collectors.toSet());
+    }
+
+    private static void write(JsonOut json, AlertQuery.Row row, Caller caller, Set<JobName> lost) {
+        boolean mayRun = caller.may(Role.RUN, row.job());
         json.startObject()
                 .text("job", row.job().name().value())
                 .text("owner", row.job().owner());
         row.alert()
                 .write(json)
-                .bool("may_acknowledge", row.alert().isOpen() && caller.may(Role.RUN, row.job()))
+                .bool("may_acknowledge", mayRun && row.alert().isOpen() && !row.jobDeleted())
+                .bool(
+                        "may_settle",
+                        mayRun && row.isOpenRunLost() && lost.contains(row.job().name()))
+                .bool("job_deleted", row.jobDeleted())
                 .endObject();
     }
 

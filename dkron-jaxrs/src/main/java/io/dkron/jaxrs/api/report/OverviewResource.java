@@ -6,6 +6,7 @@ import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
@@ -46,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** All jobs at a glance. */
 @Path("v1/overview")
@@ -111,6 +113,7 @@ public class OverviewResource {
         json.number("running", unended.size());
         quarantined(json.name("quarantined"), sight);
         orphaned(json.name("orphaned"), sight);
+        blocking(json.name("blocking"), all, sight);
         json.number(
                 "waiting",
                 unended.stream()
@@ -157,6 +160,23 @@ public class OverviewResource {
                         .text("job", run.job().value())
                         .text("execution", run.id().toString())
                         .text("state", run.state().text())
+                        .endObject());
+        json.endArray();
+    }
+
+    private void blocking(JsonOut json, List<Job> all, JobVisibility visibility) {
+        List<Job> deleted =
+                visibility.alertedAmong(records.all(StoredKinds.ORPHANED_RUNS).values());
+        json.startArray();
+        Stream.concat(all.stream(), deleted.stream())
+                .flatMap(job -> job.state().watch().alerts().stream()
+                        .filter(alert -> alert.isOpen() && alert.kind() == Alert.Kind.RUN_LOST)
+                        .map(alert -> Map.entry(job.name(), alert)))
+                .sorted(Map.Entry.comparingByValue(Comparator.comparing(Alert::opened)))
+                .limit(MOST_BROKEN)
+                .forEach(each -> json.startObject()
+                        .text("job", each.getKey().value())
+                        .text("text", each.getValue().text())
                         .endObject());
         json.endArray();
     }

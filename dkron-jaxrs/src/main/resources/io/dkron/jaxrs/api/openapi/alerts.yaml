@@ -56,7 +56,7 @@ paths:
           description: only those of this expectation
           schema:
             type: string
-            enum: [start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late]
+            enum: [start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late, run_lost]
         - {name: job, in: query, description: only those of this job, schema: {type: string}}
         - $ref: '#/components/parameters/Search'
         - $ref: '#/components/parameters/Start'
@@ -94,7 +94,7 @@ components:
         job: {type: string}
         kind:
           type: string
-          enum: [start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late]
+          enum: [start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late, run_lost]
         text: {type: string}
         opened_at: {type: string, format: date-time}
         closed_at: {type: string, format: date-time, nullable: true}
@@ -115,3 +115,9 @@ components:
         may_acknowledge:
           type: boolean
           description: whether it is open and the caller has the role run for its job; not in events
+        may_settle:
+          type: boolean
+          description: whether it is an open run_lost, and the caller can settle a lost run of its job; not in events
+        job_deleted:
+          type: boolean
+          description: whether it is about the runs of a deleted job, and so cannot be acknowledged; not in events

@@ -35,6 +35,14 @@ paths:
                     properties: {}
                     additionalProperties: {type: integer}
                   running: {type: integer, format: int64}
+                  blocking:
+                    type: array
+                    description: the oldest 100 open alerts of the kind run_lost, also those of deleted jobs
+                    items:
+                      type: object
+                      properties:
+                        job: {type: string}
+                        text: {type: string}
                   orphaned:
                     type: array
                     description: the oldest 100 executions of deleted jobs that may still run

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AlertQueryTest {
@@ -43,7 +44,7 @@ class AlertQueryTest {
 
     private static List<String> names(Optional<String> job, Optional<Alert.Kind> kind, Set<State> states) {
         return new AlertQuery(job, kind, states)
-                .select(JOBS.stream(), NOW).stream()
+                .select(JOBS.stream(), Stream.empty(), NOW).stream()
                         .map(row -> row.job().name().value())
                         .toList();
     }

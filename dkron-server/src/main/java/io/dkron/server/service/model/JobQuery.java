@@ -119,7 +119,7 @@ public record JobQuery(
                 && order.isEmpty();
     }
 
-    boolean matches(Job job) {
+    public boolean matches(Job job) {
         JobDefinition d = job.definition();
         return (status.isEmpty() || status.get() == job.state().status())
                 && (disabled.isEmpty() || disabled.get() == d.disabled())
