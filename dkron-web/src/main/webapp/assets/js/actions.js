@@ -92,19 +92,10 @@ async function followersOf(name) {
 }
 
 /** Cancels one execution after a confirmation. */
-export function cancelRun(name, id, button) {
-    return endRun('cancel', name, jobApi(name, 'executions', id, 'cancel'), button);
-}
-
-/** Ends a lost execution after a confirmation. */
-export function settleRun(name, id, button) {
-    return endRun('settle', name, `${jobApi(name, 'executions', id, 'cancel')}?settle`, button);
-}
-
-async function endRun(action, name, url, button) {
-    const ask = { title: say(`${action}.title`), effect: about(`${action}.effect`, name), go: say(`${action}.go`) };
-    if (await confirmAction(ask) && await doing(button, `${action}.failed`, name, () => request(url, { method: 'POST' }))) {
-        note('done', about(`${action}.done`, name));
+export async function cancelRun(name, id, button) {
+    const ask = { title: say('cancel.title'), effect: about('cancel.effect', name), go: say('cancel.go') };
+    if (await confirmAction(ask) && await doing(button, 'cancel.failed', name, () => request(jobApi(name, 'executions', id, 'cancel'), { method: 'POST' }))) {
+        note('done', about('cancel.done', name));
     }
 }
 

@@ -26,8 +26,11 @@ export function tasksPage(name, place = {}) {
     return `${jobPage(name)}?${new URLSearchParams([['tab', 'tasks'], ...Object.entries(place).filter(([, value]) => value)])}`;
 }
 
-/** Where to look into an alert. @param {{job: string, kind: string}} alert */
-export function alertPage({ job, kind }) {
+/** Where to look into an alert. @param {{job: string, kind: string, job_deleted?: boolean}} alert */
+export function alertPage({ job, kind, job_deleted: deleted }) {
+    if (deleted) {
+        return '/ui/queue'; // it shows the pools that the job's runs still hold
+    }
     return kind.startsWith('tasks_') ? tasksPage(job) : jobPage(job);
 }
 

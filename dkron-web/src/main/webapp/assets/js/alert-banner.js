@@ -5,6 +5,7 @@ import { request } from './api.js';
 import { summarize } from './banners.js';
 import { bdi, el, setChildren } from './dom.js';
 import { formDialog } from './form-dialog.js';
+import { settleButton } from './settle.js';
 import { live } from './stream.js';
 import { eachSecond } from './ticker.js';
 import { instant } from './time.js';
@@ -21,7 +22,7 @@ let reading = false;
 /** Shows them, and reads them again at most once a second after they changed. */
 export function startAlerts() {
     live.addEventListener('stale', () => { stale = true; });
-    live.addEventListener('batch', ({ detail }) => { stale ||= detail.some(({ type }) => type === 'alert' || (type === 'job-deleted' && total > 0)); });
+    live.addEventListener('batch', ({ detail }) => { stale ||= detail.some(({ type }) => type === 'alert' || type === 'maintenance' || (type === 'job-deleted' && total > 0)); });
     eachSecond(() => (stale && !reading ? read() : draw()));
 }
 
@@ -61,6 +62,7 @@ function draw() {
     setChildren(node, JSON.stringify([first, total]), () => el('p', { class: 'alert-line' }, !first ? all(sayCount('alerts.seen', total)) : [
         el('span', {}, el('a', { href: alertPage(first) }, bdi(first.job)), ' ', bdi(first.text)),
         total > 1 ? all(sayCount('alerts.more', total - 1)) : null,
+        first.may_settle ? settleButton(first) : null,
         first.may_acknowledge && !isSeen(first) ? el('button', { type: 'button', class: 'button small', on: { click: () => acknowledge(first) } }, say('alerts.acknowledge')) : null,
     ]));
     summarize(node.id, { look: first ? 'failed' : 'plain', words: sayCount('alerts.summary', total), lines: Math.min(total, 1) });

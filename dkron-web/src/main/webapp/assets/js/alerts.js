@@ -8,6 +8,7 @@ import { bdi, el, setNodes, setText, timeNode } from './dom.js';
 import { icon } from './icons.js';
 import { ListPage, emptyState, queryOf } from './list-page.js';
 import { table } from './panels.js';
+import { settleButton } from './settle.js';
 import { statusWord } from './status.js';
 import { eachSecond } from './ticker.js';
 import { instant, stamp, wholeSpan } from './time.js';
@@ -24,13 +25,15 @@ import { say, sayCount } from './words.js';
  * @property {{status: string, reason: string}} [ending]
  * @property {{by: string, note: string, until: string|null}|null} acknowledged
  * @property {boolean} may_acknowledge
+ * @property {boolean} [may_settle]
+ * @property {boolean} [job_deleted]
  *
  * @typedef {'unacknowledged'|'acknowledged'|'closed'} State
  */
 
 /** @type {State[]} */
 const STATES = ['unacknowledged', 'acknowledged', 'closed'];
-const KINDS = ['start_within', 'done_by', 'longest', 'unusual', 'suspend_after', 'quarantine', 'tasks_held', 'tasks_late'];
+const KINDS = ['start_within', 'done_by', 'longest', 'unusual', 'suspend_after', 'quarantine', 'tasks_held', 'tasks_late', 'run_lost'];
 const COLUMNS = ['state', 'name', 'what', 'opened', 'response', 'actions'];
 const RELOAD_INTERVAL = 1000;
 
@@ -107,7 +110,7 @@ class AlertsPage extends ListPage {
 
     /** @param {{type: string}[]} list */
     events(list = []) {
-        if (list.some(({ type }) => type === 'alert' || type === 'job-deleted')) {
+        if (list.some(({ type }) => ['alert', 'job-deleted', 'maintenance'].includes(type))) {
             this.reloadSoon(RELOAD_INTERVAL);
         }
     }
@@ -160,9 +163,9 @@ class AlertsPage extends ListPage {
             what: [el('span', { class: 'strong' }, KINDS.includes(alert.kind) ? say(`alerts.kind.${alert.kind}`) : alert.kind), bdi(alert.text, { class: 'below' })],
             opened: [timeNode(opened), ' ', closed === null ? el('span', { class: 'below', 'data-since': opened }) : el('span', { class: 'below' }, say('alerts.lasted', wholeSpan(closed - opened)))],
             response: response(alert),
-            actions: stateOf(alert) === 'unacknowledged' && alert.may_acknowledge ? needsLeader(el('button', {
+            actions: [alert.may_settle ? settleButton(alert) : null, stateOf(alert) === 'unacknowledged' && alert.may_acknowledge ? needsLeader(el('button', {
                 type: 'button', class: 'button small', 'aria-label': `${say('alerts.acknowledge')} ${alert.job}`, on: { click: () => this.#acknowledge([alert]) },
-            }, say('alerts.acknowledge'))) : null,
+            }, say('alerts.acknowledge'))) : null],
         };
         return el('tr', { role: 'row', 'data-alert': `${alert.job} ${alert.kind} ${opened}` }, COLUMNS.map((name) => el('td', {
             role: 'cell', class: `c-${name}`, 'data-label': name === 'response' ? say('alerts.column.response') : null }, cells[name])));

@@ -3,6 +3,7 @@
 import { jobPage, tasksPage } from './address.js';
 import { agoNode } from './counting.js';
 import { bdi, el, foldButton, setChildren } from './dom.js';
+import { settleButton } from './settle.js';
 import { lastRunTime, reasonLinks } from './situation.js';
 import { lookOf, statusIcon } from './status.js';
 import { endButton, findSuspension } from './suspension-banner.js';
@@ -49,7 +50,8 @@ export class SituationPanel {
  * @param {HTMLElement|null} [action] stands before the links
  */
 export function reasonItem(job, reason, messageClass, action) {
+    const settle = reason.settle ? settleButton({ ...reason.settle, job_deleted: reason.code === 'deleted-job' }) : null;
     return el('li', { class: `is-${lookOf(reason.state)}` }, statusIcon(reason.state),
         el('div', { class: 'reason-text' }, el('p', { class: messageClass }, bdi(reason.message)), reason.advice ? el('p', { class: 'advice muted' }, bdi(reason.advice)) : null),
-        el('div', { class: 'reason-links' }, action, reasonLinks(job, reason)));
+        el('div', { class: 'reason-links' }, action, settle, reasonLinks(job, reason)));
 }

@@ -14,7 +14,7 @@ import { number, say, sayCount } from './words.js';
 
 /**
  * @typedef {import('./task-failures.js').Failure & {state: string, held?: boolean, due_at?: string, finished_at?: string, attempts: number,
- *     partition?: string, cancel_requested?: boolean, successor_at?: string, execution?: string, result?: object, params?: object, payload?: string}} Task
+ *     partition?: string, cancel_requested?: boolean, retriable?: boolean, successor_at?: string, execution?: string, result?: object, params?: object, payload?: string}} Task
  * @typedef {{state: string, cursor: string, task: string}} Place
  * @typedef {{counts: Record<string, number>, first_due_at: string|null, under_way?: string, tasks: Task[], cursor?: string}} TaskList
  * @typedef {Awaited<ReturnType<typeof readFailures>>} Failures

@@ -9,6 +9,7 @@ import { icon } from './icons.js';
 import { missedWords } from './missed.js';
 import { groupProblems } from './overview-problems.js';
 import { nodeTimeline, runsPage } from './runs-address.js';
+import { settleButton } from './settle.js';
 import { reasonLinks, resumeLinks, smallLink } from './situation.js';
 import { statusWord } from './status.js';
 import { plain } from './text.js';
@@ -27,6 +28,7 @@ const FAILED_DAYS = 3;
 /** @type {Record<string, {look: string, icon: string, parts: (problem: Problem) => RowParts, all?: string}>} */
 const KINDS = {
     quarantined: { look: 'failed', icon: 'disabled', parts: alertParts },
+    lost: { look: 'failed', icon: 'missed', parts: alertParts },
     failed: { look: 'failed', icon: 'failed', parts: failedParts, all: runsPage({ state: 'failed', range: '7d' }) },
     not_reached: { look: 'missed', icon: 'never', parts: heldParts, all: '/ui/jobs?status=not_reached' },
     backfills: { look: 'failed', icon: 'failed', parts: backfillParts },
@@ -202,6 +204,6 @@ function backfillParts({ name, id, failed, total, since }) {
 /** @param {Problem} job */
 function alertParts({ name, alert }) {
     const href = alert ? alertPage(alert) : jobPage(name);
-    const link = href === jobPage(name) ? jobLink(name) : smallLink(href, say('situation.show.tasks'));
-    return { href, cause: bdi(alert?.text ?? ''), when: timeOf('overview.failed.since', alert?.opened_at ?? ''), links: [link] };
+    const link = href === jobPage(name) ? jobLink(name) : smallLink(href, say(alert?.job_deleted ? 'situation.show.queue' : 'situation.show.tasks'));
+    return { href, cause: bdi(alert?.text ?? ''), when: timeOf('overview.failed.since', alert?.opened_at ?? ''), links: alert?.may_settle ? [settleButton(alert), link] : [link] };
 }

@@ -1,7 +1,8 @@
 // Sorts what needs attention into groups. Pure.
 
 /**
- * @typedef {{job: string, kind: string, text: string, opened_at: string, may_acknowledge: boolean, acknowledged: {by: string, note: string, until: string|null}|null}} Alert
+ * @typedef {{job: string, kind: string, text: string, opened_at: string, may_acknowledge: boolean, may_settle?: boolean, job_deleted?: boolean,
+ *     acknowledged: {by: string, note: string, until: string|null}|null}} Alert
  * @typedef {{name: string, owner?: string, [field: string]: any}} ListedJob an entry of `broken`, `missed`, `overdue` or `held` of the API's overview
  * @typedef {{total: number, jobs: ListedJob[]}} Listed
  * @typedef {ListedJob & {alert?: Alert}} Problem
@@ -22,7 +23,7 @@ export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE, he
         .filter((alert) => wanted(alert.kind) && !hanging.some((job) => job.alert === alert))
         .map((alert) => ({ name: alert.job, alert }));
     const long = others((kind) => kind === 'longest');
-    const late = others((kind) => !['longest', 'unusual', 'suspend_after', 'quarantine', 'tasks_held'].includes(kind));
+    const late = others((kind) => !['longest', 'unusual', 'suspend_after', 'quarantine', 'tasks_held', 'run_lost'].includes(kind));
     const heldAs = (/** @type {string} */ state) => {
         const listed = held.jobs.flatMap(({ situation, ...job }) => {
             const hold = situation.reasons.find((/** @type {{state: string}} */ reason) => reason.state === state);
@@ -35,9 +36,11 @@ export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE, he
         return { kind: state, total: Math.max(cut ? situations[state] : 0, problems.length), problems };
     };
     const quarantined = others((kind) => kind === 'quarantine');
+    const lost = others((kind) => kind === 'run_lost');
     const unusual = others((kind) => kind === 'unusual');
     return [
         { kind: 'quarantined', total: quarantined.length, problems: quarantined },
+        { kind: 'lost', total: lost.length, problems: lost },
         { kind: 'failed', total: broken.total, problems: broken.jobs },
         heldAs('not_reached'),
         { kind: 'backfills', total: backfills.length, problems: backfills },

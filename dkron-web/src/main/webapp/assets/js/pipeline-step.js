@@ -7,6 +7,7 @@ import { bdi, el, longText, setChildren, timeNode } from './dom.js';
 import { LogView } from './log-view.js';
 import { wasReached } from './pipeline-model.js';
 import { took } from './pipeline-runs.js';
+import { settleRuns } from './settle.js';
 import { chip, statusWord } from './status.js';
 import { plain } from './text.js';
 import { instant } from './time.js';
@@ -17,7 +18,7 @@ import { number, say } from './words.js';
  * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
  * @typedef {Record<string, string>} Values
  * @typedef {{id: string, state: string, node_name: string, attempt: number, params?: Values, result?: Values}} Execution
- * @typedef {{step: Step, executions: Execution[], inputs: Record<string, Values>, repeatable: boolean}} Details
+ * @typedef {{step: Step, executions: Execution[], inputs: Record<string, Values>, repeatable: boolean, maySettle: boolean}} Details
  */
 
 const LONG_VALUE = 200;
@@ -25,7 +26,8 @@ const LONG_VALUE = 200;
 /** @param {ChainRun|null} run @param {Step} step @param {AbortSignal} signal @returns {Promise<Details>} */
 export async function readDetails(run, step, signal) {
     const found = run && step.group ? await readStep(run.id, step.name, signal) : null;
-    return { step, executions: [], inputs: {}, ...found, repeatable: run?.state !== 'running' && wasReached(step) && await mayRun(step.name) };
+    const maySettle = Boolean(found?.executions.some((/** @type {Execution} */ { state }) => state === 'lost')) && await mayRun(step.name);
+    return { step, executions: [], inputs: {}, ...found, maySettle, repeatable: run?.state !== 'running' && wasReached(step) && await mayRun(step.name) };
 }
 
 export class StepPanel {
@@ -38,7 +40,7 @@ export class StepPanel {
 
     /** @param {ChainRun|null} run @param {Details} details @param {() => void} changed */
     show(run, details, changed) {
-        const { step, executions, inputs, repeatable } = details;
+        const { step, executions, inputs, repeatable, maySettle } = details;
         const execution = executions.find(({ id }) => id === this.#chosen) ?? executions.findLast(({ state }) => state === step.state) ?? executions.at(-1);
         const choose = (/** @type {string} */ id) => {
             this.#chosen = id;
@@ -49,6 +51,7 @@ export class StepPanel {
             el('div', { class: 'step-facts' }, summary(run, step, execution),
                 el('div', { class: 'step-actions' },
                     run && repeatable && actionButton('run', say('chain.again'), (/** @type {HTMLElement} */ button) => repeatStep(run.id, step.name, button, changed)),
+                    maySettle && execution?.state === 'lost' && actionButton('stop', say('settle.go'), () => settleRuns({ job: step.name, execution: execution.id })),
                     execution && el('a', { class: 'button', href: runPage(step.name, execution.id) }, say('pipelines.execution')),
                     executions.length > 1 && executionChoice(executions, execution, choose)),
                 values('params', say('run.params'), execution?.params),

@@ -1,6 +1,6 @@
 // The page of an execution: result, run group, notifications, output.
 
-import { actionButton, cancelRun, runJob, settleRun } from './actions.js';
+import { actionButton, cancelRun, runJob } from './actions.js';
 import { jobApi, jobPage, pipelinePage, readPath, runPage, tasksPage } from './address.js';
 import { ApiError, get } from './api.js';
 import { setRefusal } from './cluster.js';
@@ -15,6 +15,7 @@ import { applyJob, endedLate, groups, putExecution, unfinished, waitsForWorker }
 import { navigate } from './prefix.js';
 import { limitWords, reasonOf } from './reason.js';
 import { nodeTimeline } from './runs-address.js';
+import { settleRuns } from './settle.js';
 import { resumeLink } from './situation.js';
 import { chip, setChip } from './status.js';
 import { cut, plain } from './text.js';
@@ -153,7 +154,7 @@ class Run extends Page {
         this.unclaimed = el('p', { class: 'banner unclaimed' }, say('run.unclaimed'));
         this.late = el('p', { class: 'banner ended-late' }, say('run.late'));
         this.cancelButton = actionButton('stop', say('action.cancelRun'), (button) => cancelRun(this.job, this.execution.id, button));
-        this.settleButton = actionButton('stop', say('settle.go'), (button) => settleRun(this.job, this.execution.id, button));
+        this.settleButton = actionButton('stop', say('settle.go'), () => settleRuns({ job: this.job, execution: this.execution.id }));
         this.runButton = actionButton('run', say('action.runAgain'), (button) => this.#runAgain(button));
         this.#resumeLink = resumeLink(this.execution.chain_run, this.job);
         this.#resumeLink.classList.replace('small', 'primary');

@@ -74,9 +74,9 @@ export class TaskActions {
      * @param {Task} task
      * @param {string} place tells two sets of buttons for one task apart
      */
-    forTask({ key, state, held }, place) {
+    forTask({ key, state, held, retriable }, place) {
         const kind = held ? 'held' : state;
-        const changes = { held: ['retry', 'cancel'], failed: ['retry', 'cancel'], scheduled: ['cancel'], running: ['cancel'] }[kind] ?? [];
+        const changes = { held: ['retry', 'cancel'], failed: ['retry', 'cancel'], scheduled: ['cancel'], running: ['cancel'], cancelled: retriable ? ['retry'] : [] }[kind] ?? [];
         return changes.map((verb) => this.#button(`${place} ${verb} ${key}`, say(`tasks.${verb}-${kind}`), async (button) => {
             if (`${verb}-${kind}` === 'retry-failed' || await confirmChange(`${verb}-${kind}`, 1, bdi(key, { class: 'mono' }))) {
                 await this.#change(button, () => this.#send(key, verb === 'retry'));

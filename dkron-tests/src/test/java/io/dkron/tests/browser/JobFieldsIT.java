@@ -77,6 +77,7 @@ class JobFieldsIT {
                                 choice("notify_on", "Every failure", "Every result"),
                                 keys("keep_logs", "Maximum size: 200MB", "200MB"),
                                 text("lost_after", "1h"),
+                                choice("on_lost", "Run again: at least once", "Wait: at most once"),
                                 box("exclude", "each-off", "each-off"),
                                 box("only", "each-on", "each-on"),
                                 choice("on_excluded", "Run on the next working day", "Skip the run"),
