@@ -122,4 +122,5 @@ def remind(run: Json, stop: threading.Event) -> str:
 
 
 if __name__ == "__main__":
-    Worker({"hello": ({"schedule": "@every 10s"}, hello), "remind": ({"tasks": {"parallel": 4}}, remind)}).serve()
+    reminders: Json = {"tasks": {"parallel": 4}, "on_lost": "retry"}  # running one twice does no harm
+    Worker({"hello": ({"schedule": "@every 10s"}, hello), "remind": (reminders, remind)}).serve()

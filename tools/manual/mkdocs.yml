@@ -80,6 +80,7 @@ nav:
       - Installation: docs/install.md
       - Running a node: docs/operations.md
       - Clustering: docs/clustering.md
+      - When a machine fails: docs/machine-failures.md
       - Upgrading: docs/upgrading.md
       - Maintenance: docs/maintenance.md
       - Monitoring: docs/monitoring.md

@@ -59,6 +59,7 @@ class JobExamplesIT {
                         "pipelines.md",
                         "placement.md",
                         "queues.md",
+                        "machine-failures.md",
                         "webhooks.md")
                 .flatMap(page -> JobExample.of(page).stream())
                 .toList();
