@@ -70,7 +70,7 @@ class CheckerExemptionTest {
 
     @ParameterizedTest
     @CsvSource({"true, false", "false, true"})
-    void aQueuedRunOutlastsASuspensionOnlyDuringAnOutage(boolean outage, boolean reported) {
+    void aQueuedRunMayNotOutlastASuspensionEvenDuringAnOutage(boolean outage, boolean reported) {
         start(Sabotage.NONE);
         cluster.history.checkers.add(new MaintenanceChecker(cluster.history, cluster::engineTime));
         cluster.runsTake = Duration.ofSeconds(60);
@@ -98,7 +98,10 @@ class CheckerExemptionTest {
         }
         pass(90);
 
-        assertThat(cluster.executions("a")).extracting(Execution::scheduledAt).contains(Optional.of(queued));
+        assertThat(cluster.executions("a"))
+                .extracting(Execution::scheduledAt)
+                .filteredOn(Optional.of(queued)::equals)
+                .hasSize(reported ? 1 : 0);
         assertReported("P30 replayed", reported);
     }
 

@@ -24,6 +24,7 @@ import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeJson;
+import io.dkron.core.queue.SupersededRun;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.Entry;
@@ -53,6 +54,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Sees every batch that applies, whatever its sender learnt of it, and holds each against the rules. */
 final class HistoryChecker {
@@ -88,6 +90,8 @@ final class HistoryChecker {
     private final Map<String, Map<Instant, Long>> firedByUid = new HashMap<>(); // to the steps before
     private final Set<String> writtenSinceStep = new HashSet<>(); // names of jobs
     private final Set<RunKey> started = new HashSet<>();
+    private final Set<RunKey> superseded = new HashSet<>(); // RepeatChecker judges which may be
+    private final Set<RunKey> foundAgain = new HashSet<>(); // after a message said that they were lost
     private final Map<RunKey, Execution> running = new HashMap<>();
     private final Map<RunKey, Execution> recorded = new HashMap<>();
     private final Set<String> forbidding = new HashSet<>(); // groups recorded while the job forbade concurrent runs
@@ -155,12 +159,22 @@ final class HistoryChecker {
         return stored != null && !stored.state().settled() && hasJobOf(stored);
     }
 
+    /** All executions without a final result, also those of deleted jobs. */
+    Stream<Execution> open() {
+        return Stream.concat(
+                executions.values().stream().filter(run -> !run.state().settled() && hasJobOf(run)), queue.orphans());
+    }
+
     ObservedGroup group(Execution member) {
         return observed.get(ObservedCommit.groupOf(member));
     }
 
     Optional<ObservedGroup> group(String jobUid, long number) {
         return Optional.ofNullable(observed.get(jobUid + ":" + number));
+    }
+
+    boolean isCordoned(String node) {
+        return maintenance.of(StoredKinds.CORDONS).containsKey(node);
     }
 
     /** The newest leader record. */
@@ -303,7 +317,9 @@ final class HistoryChecker {
                     Execution execution = layout.executions().read(id, value.get());
                     Execution before = executions.put(key, execution);
                     recorded.put(execution.key(), execution);
-                    if (before == null
+                    if (before != null && showsLateResult(before, execution)) {
+                        saw(Situation.SUPERSEDED_RESULT);
+                    } else if (before == null
                             || !before.told(execution.notifications()).equals(execution)) {
                         put.add(execution);
                     } // else it says only what became of telling others
@@ -315,6 +331,12 @@ final class HistoryChecker {
                 }
             }
         });
+        ObservedCommit.written(StoredKinds.SUPERSEDED_RUNS, layout.keys(), batch)
+                .values()
+                .forEach(run -> {
+                    superseded.add(run.execution().key());
+                    running.remove(run.execution().key()); // the next attempt may overlap it (protocol P45)
+                });
         for (Execution execution : put) {
             noteForbid(execution, oldExecutions, oldJobs);
             checkExecution(execution, oldExecutions.get(layout.keys().execution(execution.job(), execution.id())));
@@ -350,6 +372,17 @@ final class HistoryChecker {
         checkOwed(changedJobs, put);
         restoring.keySet().removeAll(done);
         unread.keySet().removeAll(changedJobs); // a leader writes only over the version that it has read
+    }
+
+    /** Only the output of a superseded attempt changes, so that it decides nothing (protocol P45). */
+    private boolean showsLateResult(Execution before, Execution now) {
+        return superseded.contains(now.key())
+                && !before.output().equals(now.output())
+                && SupersededRun.of(before.told(now.notifications())
+                                .with()
+                                .output(now.output())
+                                .build())
+                        .equals(SupersededRun.of(now));
     }
 
     private ObservedCommit observe(Batch batch, Map<String, Job> oldJobs, List<Execution> put) {
@@ -431,7 +464,11 @@ final class HistoryChecker {
             return;
         }
         String before = promisedTo.put(message(about, notice.channel(), notice.moment()), key);
-        if (before != null && !before.equals(key)) {
+        boolean isNews = notice.moment() == Moment.END
+                && about.state().settled()
+                && !about.success()
+                && foundAgain.remove(about.key());
+        if (before != null && !before.equals(key) && !isNews) {
             violation("P24 told twice: " + notice);
         }
     }
@@ -453,7 +490,13 @@ final class HistoryChecker {
                 continue; // failed tasks are notified in digests
             }
             Execution old = oldExecutions.get(key);
-            boolean wasEnded = old != null && old.state().ended();
+            if (e.state() == ExecutionState.RUNNING
+                    && promisedTo.containsKey(message(e, Channel.WEBHOOK, Moment.END))
+                    && old != null
+                    && old.state() == ExecutionState.LOST) {
+                foundAgain.add(e.key());
+            }
+            boolean wasEnded = (old != null && old.state().ended()) || (e.success() && foundAgain.contains(e.key()));
             boolean repeated = put.stream()
                     .anyMatch(r -> r.key().jobUid().equals(e.key().jobUid())
                             && r.group() == e.group()
@@ -684,7 +727,7 @@ final class HistoryChecker {
                 violation("failed without a reason: " + now);
             }
         }
-        if (now.state() == ExecutionState.CANCELLED) {
+        if (now.state() == ExecutionState.CANCELLED || ObservedCommit.cancelledByUser(now)) {
             cancelled.add(now.key().jobUid() + ":" + now.group());
         }
         saw(Situation.LOST_RUN, now.state() == ExecutionState.LOST);
@@ -885,6 +928,9 @@ final class HistoryChecker {
                 || now.definition().concurrency() != Concurrency.FORBID) {
             return;
         }
+        queue.orphans()
+                .filter(run -> run.job().equals(now.name()))
+                .forEach(run -> violation("P44 forbid: started beside the deleted job's " + run));
         for (ExecutionId id : old.state().live()) {
             Execution still = executions.get(layout.keys().execution(now.name(), id));
             if (still != null && !still.state().settled()) {

@@ -180,6 +180,10 @@ final class JobGenerator {
                 .disabled(simulation.oneIn(8));
     }
 
+    static boolean hasCount(JobDefinition job) {
+        return job.tags().values().stream().anyMatch(value -> value.contains(":"));
+    }
+
     private Map<String, String> tags() {
         return simulation.oneIn(3)
                 ? Map.of("n", cluster.anyRestartingAgent().name)

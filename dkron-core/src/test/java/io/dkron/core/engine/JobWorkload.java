@@ -48,6 +48,13 @@ final class JobWorkload implements Workload {
         }
     }
 
+    @Override
+    public void occupy() {
+        cluster.history.jobs().values().stream()
+                .filter(job -> !job.definition().hasParents() && simulation.oneIn(2))
+                .forEach(job -> run(job.name()));
+    }
+
     private void run(JobName job) {
         Request request = Request.system(cluster.uid(), simulation.oneIn(2));
         boolean inTurn = cluster.scenario.has(Scenario.Option.OVERLAP) && simulation.oneIn(2);

@@ -159,11 +159,11 @@ final class JoinChecker implements Checker {
     }
 
     private static boolean awaitsRetry(Execution execution, JobDefinition job) {
-        return execution.state() == ExecutionState.LOST
-                && !execution.cancelAsked()
+        boolean hasRetry = !execution.cancelAsked()
                 && !job.disabledOrRetired()
-                && execution.attempt() <= job.retry().retries()
+                && execution.attempt() - execution.repeats() <= job.retry().retries()
                 && (!WorkerClaim.isForWorker(execution) || RetryCauses.namesLost(job));
+        return execution.state() == ExecutionState.LOST && (hasRetry || ObservedCommit.hasRepeatLeft(execution, job));
     }
 
     private void checkStart(Execution first) {

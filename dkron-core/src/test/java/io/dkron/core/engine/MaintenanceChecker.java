@@ -15,7 +15,6 @@ import io.dkron.core.task.TaskResult;
 import io.dkron.core.task.TaskState;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +34,6 @@ final class MaintenanceChecker implements Checker {
     /** Instants of covered jobs up to these must never start, even after the suspension has ended. */
     private final Map<Suspension, Instant> closedThrough = new HashMap<>();
 
-    private final Set<Suspension> expiredAtTakeover = new HashSet<>();
     private final Map<String, Instant> resumeAsked = new HashMap<>();
     private final Map<String, Long> failedInARow = new HashMap<>(); // by job uid; at least so many
 
@@ -71,8 +69,10 @@ final class MaintenanceChecker implements Checker {
                         .keySet()
                         .removeIf(each -> each.jobs().equals(old.name().value())));
         for (Execution execution : commit.put()) {
-            boolean starts = states.put(execution.key(), execution.state()) != ExecutionState.RUNNING
-                    && execution.state() == ExecutionState.RUNNING;
+            ExecutionState was = states.put(execution.key(), execution.state());
+            boolean starts = execution.state() == ExecutionState.RUNNING
+                    && was != ExecutionState.RUNNING
+                    && was != ExecutionState.LOST;
             if (starts && isCordoned(before, execution) && isCordoned(records, execution)) {
                 history.violation("P30 started on a cordoned node: " + execution);
             }
@@ -91,10 +91,6 @@ final class MaintenanceChecker implements Checker {
     public void handling(Event event) {
         if (event instanceof Event.Resume resume) {
             resumeAsked.merge(resume.id(), resume.now(), (a, b) -> a.isBefore(b) ? a : b);
-        } else if (event instanceof Event.Elected) {
-            records.of(StoredKinds.SUSPENSIONS).values().stream()
-                    .filter(each -> each.window().isOver(event.now()))
-                    .forEach(expiredAtTakeover::add);
         }
     }
 
@@ -132,15 +128,7 @@ final class MaintenanceChecker implements Checker {
             history.violation("P30 started though suspended: " + first);
         }
         closedThrough.forEach((suspension, end) -> {
-            // A queued run survives if the leader dies before it drops it, and none leads until the suspension is over.
-            boolean survives = expiredAtTakeover.contains(suspension)
-                    && first.input()
-                            .ticket()
-                            .queuedAt()
-                            .filter(suspension.window().since()::isAfter)
-                            .isPresent();
-            if (!survives
-                    && suspension.covers(job.definition())
+            if (suspension.covers(job.definition())
                     && first.scheduledAt().filter(end::isAfter).isPresent()) {
                 history.violation("P30 replayed what fell due in " + suspension + ": " + first);
             }

@@ -35,7 +35,7 @@ final class NodeSlotWorkload implements Workload {
     public void verify() {
         long free = cluster.probe(
                 Bench.manual("slot-probe").set(JobFields.WEIGHT, SLOTS).build());
-        if (free != cluster.agents.size()) {
+        if (free != cluster.agents.stream().filter(agent -> !agent.node.gone).count()) {
             cluster.history.violation("P29 slots leaked: only " + free + " nodes are free");
         }
     }

@@ -2,12 +2,15 @@ package io.dkron.core.engine;
 
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.OnLost;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.maintenance.Suspension;
@@ -53,12 +56,41 @@ record ObservedCommit(
 
     /** Such an execution only records that no node or worker was found. It takes no slots, and overlaps nothing. */
     static boolean ranNowhere(Execution execution) {
-        return execution.termination().reason().equals(Optional.of(Termination.Reason.NO_TARGET));
+        return endedFor(execution, Termination.Reason.NO_TARGET);
+    }
+
+    static boolean endedFor(Execution execution, Termination.Reason reason) {
+        return execution.termination().reason().equals(Optional.of(reason));
+    }
+
+    static boolean cancelledByUser(Execution execution) {
+        return execution.cancelAsked() && !execution.cancelledBy().equals("a newer run");
+    }
+
+    /** Whether {@code on_lost} runs it again if it is lost, unless the store was rolled back. */
+    static boolean hasRepeatLeft(Execution execution, JobDefinition job) {
+        return job.get(JobFields.ON_LOST) == OnLost.RETRY
+                && execution.repeats() < RepeatChecker.MAX_REPEATS
+                && !execution.cancelAsked()
+                && (execution.input().task().isPresent() || !job.disabledOrRetired());
     }
 
     Optional<Job> job(JobName name, String uid) {
         return Optional.ofNullable(jobs.get(name.value()))
                 .filter(job -> job.state().uid().equals(uid));
+    }
+
+    /** Whether it repeats an attempt of its task that ended in this batch, with the same slots of pools (protocol P45). */
+    boolean inheritsSlots(Execution first) {
+        Optional<Long> task = first.input().task().map(TaskInput::sequence);
+        Map<String, Integer> pools = first.input().ticket().pools();
+        return task.isPresent()
+                && !pools.isEmpty()
+                && put.stream()
+                        .anyMatch(lost -> lost.job().equals(first.job())
+                                && lost.input().task().map(TaskInput::sequence).equals(task)
+                                && lost.repeats() == first.repeats() - 1
+                                && lost.input().ticket().pools().equals(pools));
     }
 
     Job previous(Job job) {

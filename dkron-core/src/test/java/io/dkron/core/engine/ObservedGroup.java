@@ -56,11 +56,12 @@ final class ObservedGroup {
         return executions().allMatch(e -> e.state().ended());
     }
 
-    /** Nodes that a failed wave left out do not count. */
+    /** A user's cancellation counts whatever the result is. Nodes that a failed wave left out do not count. */
     boolean cancelled() {
-        return executions()
-                .anyMatch(e -> e.state() == ExecutionState.CANCELLED
-                        && !e.termination().reason().equals(Optional.of(Termination.Reason.NOT_STARTED)));
+        return executions().anyMatch(ObservedCommit::cancelledByUser)
+                || executions()
+                        .anyMatch(e -> e.state() == ExecutionState.CANCELLED
+                                && !e.termination().reason().equals(Optional.of(Termination.Reason.NOT_STARTED)));
     }
 
     boolean succeeded() {

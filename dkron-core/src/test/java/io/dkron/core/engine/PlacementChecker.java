@@ -147,7 +147,10 @@ final class PlacementChecker implements Checker {
     private boolean hasTooManyFailures(Execution member) {
         Stream<Execution> failed = history.group(member)
                 .lastAttempts()
-                .filter(e -> e.state() == ExecutionState.FAILED || e.state() == ExecutionState.LOST);
+                .filter(e -> e.state() == ExecutionState.FAILED
+                        || (e.state() == ExecutionState.LOST
+                                && !ObservedCommit.hasRepeatLeft(
+                                        e, history.jobs().get(e.job().value()).definition())));
         return rules.get(ObservedCommit.groupOf(member))
                 .wave()
                 .filter(wave -> failed.count() > wave.maxFailures())

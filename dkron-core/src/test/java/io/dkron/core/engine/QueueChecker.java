@@ -102,7 +102,7 @@ final class QueueChecker implements Checker {
             }
             if (isForced(first)) {
                 history.saw(Situation.FORCED_START);
-            } else if (!ObservedCommit.ranNowhere(first)) {
+            } else if (!ObservedCommit.ranNowhere(first) && !commit.inheritsSlots(first)) {
                 checkSlots(first, poolsBefore, starts.values(), commit);
                 checkTurn(first, Optional.ofNullable(left.get(id)), added, poolsBefore, commit);
             }
@@ -258,6 +258,16 @@ final class QueueChecker implements Checker {
         return queue.values().stream()
                 .sorted(Comparator.comparing(QueuedRun::id))
                 .toList();
+    }
+
+    /** The unsettled executions of deleted jobs. */
+    Stream<Execution> orphans() {
+        return orphans.values().stream().map(OrphanedRun::execution);
+    }
+
+    /** The deleted jobs with an alert, as readers of the store show them. */
+    List<Job> alertedOrphans() {
+        return OrphanedRun.alerted(orphans.values());
     }
 
     int slots(String pool) {

@@ -41,6 +41,8 @@ record RecordSaboteur(Store inner, SimulatedCluster cluster, Rule broken) implem
         GAPS_ARE_STORED,
         /** The end of a parent counts for its own period or round, not for the next. */
         INSTANTS_OF_ENDS,
+        /** A job has the alert {@code run_lost}. */
+        ALERTS_ARE_STORED,
         // A new leader reads each of the following.
         ROUNDS,
         CURSOR,
@@ -64,6 +66,12 @@ record RecordSaboteur(Store inner, SimulatedCluster cluster, Rule broken) implem
             Rule needed = value.isPresent() ? Rule.ENDS_ARE_KEPT : Rule.ENDS_ARE_USED_ONCE;
             if (broken == Rule.TASK_PARTITIONS && is(StoredKinds.TASK_PARTITIONS, key)) {
                 changed.delete(key);
+            } else if (broken == Rule.ALERTS_ARE_STORED && is(StoredKinds.JOBS, key) && value.isPresent()) {
+                changed.put(
+                        key,
+                        new String(value.get(), StandardCharsets.UTF_8)
+                                .replace("run_lost", "unknown")
+                                .getBytes(StandardCharsets.UTF_8));
             } else if (broken != needed || !is(StoredKinds.PENDING_JOINS, key)) {
                 value.ifPresentOrElse(bytes -> changed.put(key, bytes), () -> changed.delete(key));
             }

@@ -11,6 +11,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MisfirePolicy;
+import io.dkron.core.job.OnLost;
 import io.dkron.core.job.OverlapScope;
 import io.dkron.core.job.TaskPolicy;
 import io.dkron.core.job.Wave;
@@ -40,8 +41,8 @@ class SabotagedSimulationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "FENCE, EDITS RESTARTS, 1, P4 a batch of",
-        "BINDING, RETRIES, 7, P11 runs though another took its place",
+        "FENCE, EDITS RESTARTS, 3, P4 a batch of",
+        "BINDING, RETRIES, 12, P11 runs though another took its place",
         "JOURNAL_NAMES, RETRIES, 2, P2 started twice",
         "RESULT_ONCE, EDITS, 1, counters are not the results",
         "TODO, EDITS NOTIFICATIONS, 1, P5 a target is lost",
@@ -49,6 +50,8 @@ class SabotagedSimulationTest {
         "PENDING, EDITS, 1, P18 started",
         "MEMORY, EDITS, 1, P18 given up though its nodes may come back",
         "NODE_SLOTS, NODE_SLOTS, 1, P29 overfull",
+        "FOUND, RETRIES, 2, P12 still lost though it runs in reach",
+        "CANCEL, ON_LOST, 9, 'P45 superseded, but not stopped'",
         "CLAIM, WORKERS RESTARTS, 1, P34 started twice",
         "OFFER, WORKERS RESTARTS, 1, P34 started twice"
     })
@@ -95,6 +98,7 @@ class SabotagedSimulationTest {
         "ROUNDS, PERIODS, 3, 'P39 parents succeeded, but did not join'",
         "INSTANTS_OF_ENDS, PERIODS, 3, P39 inputs of different rounds",
         "INSTANTS_OF_ENDS, PERIODS RERUNS, 1, P39 inputs of different periods",
+        "ALERTS_ARE_STORED, POOLS, 2, P46 no alert though it holds",
         "CURSOR, BACKFILLS, 1, P32 an instant ran twice",
         "OPEN_INSTANTS, BACKFILLS, 1, P32 more than parallel",
         "PLAN, BACKFILLS, 1, P32 not an instant of the plan",
@@ -125,7 +129,9 @@ class SabotagedSimulationTest {
         OVERLAP_SCOPE,
         INHERIT,
         PARALLEL,
-        RATE
+        RATE,
+        /** It is told the opposite. */
+        ON_LOST
     }
 
     @ParameterizedTest
@@ -138,7 +144,10 @@ class SabotagedSimulationTest {
         "OVERLAP_SCOPE, CHAIN_OVERLAP PIPELINES, 2, P40 chain runs overlap",
         "INHERIT, RERUNS, 1, P39 did not inherit",
         "PARALLEL, TASKS, 1, P42 more than parallel",
-        "RATE, TASKS, 1, P42 faster than its rate"
+        "RATE, TASKS, 1, P42 faster than its rate",
+        "ON_LOST, ON_LOST, 1, P45 not repeated",
+        "ON_LOST, ON_LOST, 1, P45 repeated without consent",
+        "ON_LOST, ON_LOST, 11, P46 waits though it could run elsewhere"
     })
     void anIgnoredFieldIsNoticed(Omitted rule, String options, long first, String expected) {
         assertNoticed(rule, first, expected, seed -> {
@@ -159,6 +168,10 @@ class SabotagedSimulationTest {
             case RATE ->
                 job.with()
                         .set(JobFields.TASKS, tasks.map(t -> new TaskPolicy(t.parallel(), "", t.limit())))
+                        .build();
+            case ON_LOST ->
+                job.with()
+                        .set(JobFields.ON_LOST, job.isSet(JobFields.ON_LOST) ? OnLost.WAIT : OnLost.RETRY)
                         .build();
             case JITTER -> job.with().set(JobFields.JITTER, "").build();
             case JOIN_PERIOD ->

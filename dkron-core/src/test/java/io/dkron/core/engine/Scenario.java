@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /** The cluster and the features of one simulation. */
 record Scenario(long seed, int servers, int agents, Limits limits, Set<Option> options) {
@@ -38,12 +39,16 @@ record Scenario(long seed, int servers, int agents, Limits limits, Set<Option> o
         /** Runs for a chosen instant, resumes from a step, repeated failures of backfills, and inherited parameters. */
         RERUNS,
         CHAIN_OVERLAP,
-        TASKS
+        TASKS,
+        /** Most agents say that they will not come back. During the faults they do all the same. */
+        REPLACEABLE,
+        /** Jobs with {@code on_lost: retry}, and requests to settle lost runs. */
+        ON_LOST
     }
 
     static Scenario of(long seed) {
         SplittableRandom random = new SplittableRandom(seed).split();
-        Set<Option> options = EnumSet.complementOf(EnumSet.of(Option.TASKS));
+        Set<Option> options = EnumSet.range(Option.EDITS, Option.CHAIN_OVERLAP);
         options.removeIf(
                 option -> random.nextInt(3) < (option == Option.RESTARTS || option == Option.ROLLBACKS ? 2 : 1));
         options.remove(Option.FOREIGN_WRITES);
@@ -52,11 +57,13 @@ record Scenario(long seed, int servers, int agents, Limits limits, Set<Option> o
         } else if (options.contains(Option.PERIODS)) {
             options.add(Option.RERUNS); // the schedules alone end only one hour
         }
-        if (new SplittableRandom(~seed)
-                .split()
-                .nextBoolean()) { // a source of its own keeps the other options of a seed
+        SplittableRandom later = new SplittableRandom(~seed).split(); // keeps the other options of a seed
+        if (later.nextBoolean()) {
             options.add(Option.TASKS);
         }
+        Stream.of(Option.REPLACEABLE, Option.ON_LOST)
+                .filter(any -> later.nextInt(3) > 0)
+                .forEach(options::add);
         if (seed % 8 == 5) { // Dkron 1.x erases the fields of all other features when it writes a job (P21)
             options = EnumSet.of(Option.FOREIGN_WRITES, Option.EDITS, Option.RETRIES, Option.NOTIFICATIONS);
         }

@@ -11,6 +11,7 @@ import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.RunVariables;
+import io.dkron.core.execution.Termination;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +55,8 @@ final class SimulatedAgent {
     private record Disk(Map<RunKey, Run> journal, List<String> ids, long highest) {}
 
     final SimulatedNode node;
+    final boolean replaceable;
+    private final String place; // its tag "n", which a successor inherits
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private final Map<RunKey, Run> journal = new LinkedHashMap<>();
@@ -64,7 +67,9 @@ final class SimulatedAgent {
     private long highest;
     private int slots;
 
-    SimulatedAgent(SimulatedCluster cluster, SimulatedNode node) {
+    SimulatedAgent(SimulatedCluster cluster, SimulatedNode node, String place, boolean replaceable) {
+        this.place = place;
+        this.replaceable = replaceable;
         this.cluster = cluster;
         this.simulation = cluster.simulation;
         this.node = node;
@@ -77,13 +82,25 @@ final class SimulatedAgent {
         return shown.computeIfAbsent(status, this::describe);
     }
 
+    /** An agent with the same settings, under a new name. */
+    SimulatedAgent successor() {
+        SimulatedAgent next =
+                new SimulatedAgent(cluster, new SimulatedNode(simulation, node.name + "b", false), place, replaceable);
+        next.limitTo(slots);
+        next.node.changed();
+        return next;
+    }
+
     void limitTo(int count) {
         slots = count;
         shown.clear();
     }
 
     private Member describe(MemberStatus status) {
-        TreeMap<String, String> tags = new TreeMap<>(Map.of("role", "dkron", "n", node.name));
+        TreeMap<String, String> tags = new TreeMap<>(Map.of("role", "dkron", "n", place));
+        if (replaceable) {
+            tags.put(Member.REPLACEABLE_TAG, "true");
+        }
         if (slots > 0) {
             tags.put(Member.SLOTS_TAG, Integer.toString(slots));
         }
@@ -100,7 +117,7 @@ final class SimulatedAgent {
                 .withTasks(runsTasks());
     }
 
-    private boolean runsTasks() {
+    boolean runsTasks() {
         return !node.name.equals("server1");
     }
 
@@ -118,6 +135,18 @@ final class SimulatedAgent {
     /** Whether something runs here, or ended and is not acknowledged. */
     boolean busy() {
         return journal.values().stream().anyMatch(r -> !r.acknowledged);
+    }
+
+    boolean hasProcess(RunKey key) {
+        return journal.containsKey(key) && journal.get(key).report.isEmpty();
+    }
+
+    /** Its drain has timed out, so it ends all processes. */
+    void interrupt() {
+        journal.values().stream().filter(run -> run.report.isEmpty()).forEach(run -> {
+            cluster.history.processEnded(run.order.key());
+            run.report = Optional.of(interrupted(run));
+        });
     }
 
     /** A process begins with this journal. */
@@ -185,7 +214,7 @@ final class SimulatedAgent {
             if (cluster.network.faulty && simulation.oneIn(40)) {
                 takes = takes.plus(simulation.millis(1, 120_000));
             }
-            simulation.after(takes.plus(cluster.runsTake), () -> end(run));
+            simulation.after(takes.plus(cluster.runsTake).plus(node.runsTake), () -> end(run));
         }
         return new Handover(order.key(), Handover.Result.ACCEPTED, "");
     }
@@ -199,10 +228,33 @@ final class SimulatedAgent {
         boolean fails = cluster.jobsFail && simulation.random.nextInt(10) < 3;
         ExecutionState state =
                 run.cancelled ? ExecutionState.CANCELLED : fails ? ExecutionState.FAILED : ExecutionState.SUCCESS;
-        run.report = Optional.of(report(run, state, fails ? "exit status 1" : ""));
+        run.report = Optional.of(
+                isAlwaysInterrupted(run) ? interrupted(run) : report(run, state, fails ? "exit status 1" : ""));
         if (node.works()) {
             cluster.report(this, List.of(run.report.get()));
         }
+    }
+
+    /** A few runs and tasks meet a shutdown in each attempt, so that they use up their repeats. */
+    private boolean isAlwaysInterrupted(Run run) {
+        String payload = run.order.variables().payload();
+        return cluster.network.faulty
+                && cluster.scenario.has(Scenario.Option.ON_LOST)
+                && (payload.isEmpty() ? run.order.key().cause() : payload).hashCode() % 23 == 0;
+    }
+
+    private RunReport interrupted(Run run) {
+        return new RunReport(
+                run.order.id(),
+                run.order.key(),
+                run.order.job(),
+                ExecutionState.FAILED,
+                run.started,
+                run.started.plusMillis(500),
+                "the node stopped",
+                OutputTail.EMPTY,
+                "",
+                Termination.of(Termination.Reason.NODE_STOPPED));
     }
 
     private static RunReport report(Run run, ExecutionState state, String error) {
@@ -242,13 +294,18 @@ final class SimulatedAgent {
                 0,
                 List.copyOf(ids),
                 journal.values().stream()
-                        .map(r -> new Event.KnownRun(r.order.key(), r.report.isPresent()))
+                        .map(r -> new Event.KnownRun(
+                                r.order.key(),
+                                r.report.isPresent() || cluster.sabotage == SimulatedCluster.Sabotage.FOUND))
                         .toList()));
     }
 
     void cancel(Fence fence, RunKey key) {
         Run run = journal.get(key);
-        if (fence.term() >= highest && run != null && run.report.isEmpty()) {
+        if (fence.term() >= highest
+                && run != null
+                && run.report.isEmpty()
+                && cluster.sabotage != SimulatedCluster.Sabotage.CANCEL) {
             run.cancelled = true;
             end(run);
         }

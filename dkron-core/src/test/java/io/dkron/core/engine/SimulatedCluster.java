@@ -63,7 +63,11 @@ final class SimulatedCluster {
         /** Nodes do not announce their slots. */
         NODE_SLOTS,
         /** A member that takes nothing new is taken for one that is away. */
-        DRAINING
+        DRAINING,
+        /** Agents list their running processes as ended. */
+        FOUND,
+        /** Agents ignore cancellations. */
+        CANCEL
     }
 
     private static final Duration FORWARD = Duration.ofSeconds(10);
@@ -79,6 +83,7 @@ final class SimulatedCluster {
     final HistoryChecker history;
     final List<SimulatedServer> servers = new ArrayList<>();
     final List<SimulatedAgent> agents = new ArrayList<>();
+    final List<SimulatedWorker> workers = new ArrayList<>();
     final EngineSettings settings;
     final Sabotage sabotage;
     /** So that few jobs are enough to have full batches wait. */
@@ -118,7 +123,8 @@ final class SimulatedCluster {
         for (int i = 1; i <= scenario.servers() + scenario.agents(); i++) {
             boolean server = i <= scenario.servers();
             SimulatedNode node = new SimulatedNode(simulation, (server ? "server" : "agent") + i, server);
-            agents.add(new SimulatedAgent(this, node));
+            agents.add(new SimulatedAgent(
+                    this, node, node.name, !server && scenario.has(Scenario.Option.REPLACEABLE) && i % 3 != 0));
             if (server) {
                 servers.add(new SimulatedServer(this, node));
             }

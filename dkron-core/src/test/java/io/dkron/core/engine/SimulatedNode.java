@@ -13,6 +13,8 @@ final class SimulatedNode {
     boolean removed;
     boolean draining; // takes nothing new, and ends when its runs have
     boolean left; // for good, as far as anybody knows
+    boolean gone; // and really never comes back
+    Duration runsTake = Duration.ZERO; // at least, if they start now
     private long changed;
     private final Simulation simulation;
     private final List<Runnable> backlog = new ArrayList<>();

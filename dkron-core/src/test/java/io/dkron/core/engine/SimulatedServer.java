@@ -178,13 +178,9 @@ final class SimulatedServer {
         if (cluster.raftLeader != this && !simulation.oneIn(4)) {
             return;
         }
+        Claim claim = Claim.of(node.name, gap);
         Takeover.Result result = TakeoverAttempt.run(
-                replicated(),
-                cluster.layout,
-                node.name,
-                cluster.rolledBack ? Reason.ROLLBACK : gap,
-                cluster::uid,
-                now());
+                replicated(), cluster.layout, cluster.rolledBack ? claim.accept() : claim, cluster::uid, now());
         if (result instanceof Takeover.Result.Taken taken) {
             leads = true;
             term = taken.takeover().record().term();

@@ -30,6 +30,7 @@ final class SimulatedWorker {
     private final WorkerChecker checker;
     private final Set<String> held = new LinkedHashSet<>();
     private final Set<String> started = new LinkedHashSet<>();
+    private final Set<String> executing = new LinkedHashSet<>();
     private final Set<String> cancelling = new LinkedHashSet<>();
     private Map<String, Object> registration = Map.of();
     private String refillToken = "";
@@ -42,11 +43,13 @@ final class SimulatedWorker {
         this.simulation = cluster.simulation;
         this.checker = checker;
         process = new SimulatedNode(simulation, id, false);
+        cluster.workers.add(this);
     }
 
     /** Kills the process, and starts it again with these declarations. */
     void restart(Map<String, Object> deployment, Duration after) {
         process.kill();
+        executing.clear();
         long mine = ++life;
         simulation.after(after, () -> mine == life, () -> {
             process.up = true;
@@ -71,6 +74,28 @@ final class SimulatedWorker {
         } else {
             process.later(Duration.ofSeconds(1), () -> replace(deployment));
         }
+    }
+
+    /** Starts a worker with the same declarations, under a new id. */
+    void startSuccessor(Duration after) {
+        new SimulatedWorker(cluster, checker, process.name + "b").restart(registration, after);
+    }
+
+    /** Drains for that time, and then leaves, whatever still runs. */
+    void leave(Duration drain, Runnable then) {
+        draining = true;
+        process.later(drain, () -> {
+            process.changed();
+            repeat(Kind.LEAVE, Map.of(), left -> then.run());
+        });
+    }
+
+    boolean isCancelling(String run) {
+        return cancelling.contains(run);
+    }
+
+    boolean isExecuting(String run) {
+        return process.up && executing.contains(run);
     }
 
     private void register() {
@@ -140,7 +165,10 @@ final class SimulatedWorker {
         held.add(run);
         started.add(run);
         checker.started(run, process.name, payload);
-        process.later(simulation.oneIn(12) ? simulation.millis(20_000, 90_000) : simulation.millis(0, 2_000), () -> {
+        executing.add(run);
+        Duration takes = simulation.oneIn(12) ? simulation.millis(20_000, 90_000) : simulation.millis(0, 2_000);
+        process.later(takes.plus(process.runsTake), () -> {
+            executing.remove(run);
             String failed = cluster.jobsFail && simulation.oneIn(6) ? "failed" : "success";
             String state = cancelling.contains(run) ? "cancelled" : failed;
             checker.ended(run, state);

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Runs one scenario: its workloads under faults, then a recovery, then until all runs have ended. All checkers watch. */
+/** Runs one scenario: its workloads under faults, a recovery, a replacement of machines, then until all runs have ended. All checkers watch. */
 final class SimulationRunner {
     private static final Duration FAULTY_TIME = Duration.ofMinutes(5);
     private static final Duration RECOVERY_TIME = Duration.ofMinutes(2);
@@ -30,6 +30,7 @@ final class SimulationRunner {
     private final SimulatedClient client;
     private final JobWorkload jobs;
     private final BackfillChecker backfills;
+    private final ProgressChecker progress;
     private final List<Workload> workloads = new ArrayList<>();
 
     SimulationRunner(Scenario scenario, SimulatedCluster.Sabotage sabotage) {
@@ -48,6 +49,8 @@ final class SimulationRunner {
         LateChangeChecker changes = new LateChangeChecker(cluster.layout.keys(), history::violation);
         ChainOverlapChecker turns = new ChainOverlapChecker(history, joins, generator::intended);
         TaskChecker tasks = new TaskChecker(cluster, generator::intended);
+        RepeatChecker repeats = new RepeatChecker(history, generator::intended);
+        progress = new ProgressChecker(cluster, joins, repeats);
         int slots = scenario.has(Option.NODE_SLOTS) ? NodeSlotWorkload.SLOTS : Integer.MAX_VALUE;
         history.checkers.addAll(List.of(
                 new RetentionChecker(cluster), // first, since it marks the groups that the others cannot judge
@@ -63,6 +66,8 @@ final class SimulationRunner {
                 turns,
                 tasks,
                 new OutcomeChecker(history),
+                repeats,
+                progress,
                 new GraceChecker(cluster)));
         history.queue.awaitsChain = turns::mayWait;
         history.queue.checksOrder = !scenario.has(Option.NODE_SLOTS);
@@ -78,6 +83,7 @@ final class SimulationRunner {
         add(Option.WORKERS, new WorkerWorkload(cluster, workers));
         add(Option.LATE_CHANGES, lateChanges);
         add(Option.TASKS, new TaskWorkload(cluster, tasks)); // drains only once the others hold nothing back
+        add(Option.ON_LOST, new LostRunWorkload(cluster));
         workloads.add(jobs); // last, since jobs refer to the pools and secrets of the others
     }
 
@@ -92,6 +98,7 @@ final class SimulationRunner {
         workloads.forEach(Workload::setUp);
         runWithFaults();
         recover();
+        replaceMachines();
         drain();
         client.check();
         history.checkDelivered();
@@ -165,6 +172,25 @@ final class SimulationRunner {
                 .filter(execution -> execution.state() == ExecutionState.WAITING)
                 .forEach(execution -> waiting.add("P29 starves: " + execution));
         return waiting;
+    }
+
+    /** Most seeds end their schedules early. That is cheaper, and shows that no alert depends on a later firing. */
+    private void replaceMachines() {
+        MachineReplacement replacement = new MachineReplacement(cluster, progress);
+        replacement.prepare();
+        workloads.forEach(Workload::occupy);
+        simulation.runFor(simulation.millis(3_000, 13_000));
+        replacement.replace();
+        long deadline = simulation.nanos() + ProgressChecker.LIMIT.toNanos();
+        simulation.runFor(Duration.ofSeconds(20));
+        if (!simulation.oneIn(4)) {
+            jobs.endSchedules();
+        }
+        simulation.runFor(Duration.ofNanos(deadline - simulation.nanos()));
+        progress.checkNothingIsBlockedInSilence();
+        replacement.followAlerts();
+        progress.checkNothingIsBlockedInSilence(); // now that no alert is open, nothing may be blocked
+        replacement.removeNodes();
     }
 
     private void drain() {

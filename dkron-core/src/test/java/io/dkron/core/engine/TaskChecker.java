@@ -251,7 +251,13 @@ final class TaskChecker implements Checker {
             case SCHEDULED ->
                 !succeeded && (old.state() != TaskState.FAILED || askedSince(retriedIn, job, task.key(), 0));
         };
-        if (old.state() == TaskState.SUCCESS || old.state() == TaskState.CANCELLED) {
+        boolean retried = old.isRetriable() && askedSince(retriedIn, job, task.key(), 0);
+        if (task.state() == TaskState.CANCELLED
+                && !task.isRetriable()
+                && !askedSince(cancelledIn, job, task.key(), 0)) {
+            history.violation("P41 cancelled through its run, but cannot be retried: " + what);
+        }
+        if (old.state() == TaskState.SUCCESS || (old.state() == TaskState.CANCELLED && !retried)) {
             history.violation("P41 a second outcome: " + what);
         } else if (!justified && last.filter(group -> group.endUnknown).isEmpty()) {
             history.violation("P41 a wrong outcome: " + what + " after "
@@ -295,6 +301,9 @@ final class TaskChecker implements Checker {
                 first.startedAt(),
                 commit.job(first.job(), uid).orElseThrow().state().revision(),
                 history.stepsBack);
+        if (commit.inheritsSlots(first)) {
+            return; // it goes on in the place of the lost attempt
+        }
         Start last = lastStarts.remove(uid);
         if (policy.isEmpty()) {
             return;

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Adds, replaces, cancels and retries tasks, singly and in bulk (protocol P41 to P43). */
 final class TaskWorkload implements Workload {
@@ -80,6 +81,17 @@ final class TaskWorkload implements Workload {
         cluster.anyJob(job -> job.isSet(JobFields.TASKS)).ifPresent(this::actOn);
     }
 
+    @Override
+    public void occupy() {
+        cluster.history.jobs().values().stream()
+                .filter(job -> job.definition().isSet(JobFields.TASKS))
+                .forEach(job -> add(
+                        job,
+                        new LinkedHashSet<>(
+                                Stream.generate(cluster::uid).limit(6).toList()),
+                        false));
+    }
+
     private void actOn(Job job) {
         Optional<TaskTotals> totals = checker.totals(job);
         if (totals.filter(its -> its.held() > 0).isPresent() && simulation.oneIn(3)) {
@@ -90,7 +102,7 @@ final class TaskWorkload implements Workload {
             case 0, 1 ->
                 send(job, new TaskRequest.Cancel(key(job, task -> !task.state().ended())));
             case 2 -> send(job, new TaskRequest.Cancel(key(job, task -> simulation.oneIn(2))));
-            case 3, 4 -> send(job, new TaskRequest.Retry(key(job, task -> task.state() == TaskState.FAILED)));
+            case 3, 4 -> send(job, new TaskRequest.Retry(key(job, Task::isRetriable)));
             case 5 -> send(job, new TaskRequest.Bulk(simulation.any(List.of(BulkChange.values()))));
             case 6, 7 -> add(job, Set.of(key(job, task -> task.state() == TaskState.RUNNING)), true);
             case 8, 9, 10 -> {

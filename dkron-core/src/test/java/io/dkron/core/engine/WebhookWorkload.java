@@ -51,6 +51,11 @@ final class WebhookWorkload implements Workload {
     }
 
     @Override
+    public void occupy() {
+        act();
+    }
+
+    @Override
     public void act() {
         cluster.anyJob(job -> job.isSet(JobFields.HOOK)).ifPresent(job -> {
             Request request = Request.system(cluster.uid(), true);

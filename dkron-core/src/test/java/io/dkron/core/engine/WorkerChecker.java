@@ -71,7 +71,7 @@ final class WorkerChecker implements Checker {
     private void checkRetry(Execution retry, JobDefinition job) {
         RunKey key = retry.key();
         Execution before = byKey.get(new RunKey(key.jobUid(), key.cause(), key.node(), key.attempt() - 1));
-        if (before != null && isUnknown(before) && !RetryCauses.namesLost(job)) {
+        if (before != null && isUnknown(before) && retry.repeats() == before.repeats() && !RetryCauses.namesLost(job)) {
             violation("P34 retried after an unknown outcome: " + retry);
         }
     }

@@ -16,6 +16,9 @@ interface Workload {
     /** Removes what would hold runs back for ever. Called after the faults, and again when the schedules have ended. */
     default void release() {}
 
+    /** Requests work, so that the machines that are about to be replaced have some. */
+    default void occupy() {}
+
     /** Checks what only a last request or the final state can show. Called when nothing runs or waits. */
     default void verify() {}
 }
