@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(90)
 @Tag("system")
 class SmallDiskTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
     @TempDir
     Path base;
 
@@ -53,27 +55,73 @@ class SmallDiskTest {
         }
     }
 
+    /** Starts a job that prints a line and exits with 7 once the file {@code end} exists. It holds {@code lock}. */
+    private RunOrder startBystander(TestNode node) {
+        RunOrder order = shell(
+                "exec 9> lock; flock 9; echo before; touch started;"
+                        + " while [ -e started ] && [ ! -e end ]; do sleep 0.05; done; exit 7",
+                "cwd",
+                base.toString());
+        node.accept(order);
+        await("its start").atMost(PATIENCE).until(() -> Files.exists(base.resolve("started")));
+        return order;
+    }
+
+    private static void assertBystanderReported(RunReport report) {
+        assertThat(report.error()).isEqualTo("exit status 7");
+        assertThat(text(report)).isEqualTo("before\n");
+    }
+
+    private static void assertTakesNewRuns(TestNode node) {
+        await("free space").atMost(PATIENCE).until(() -> node.journal.full().isEmpty());
+        RunReport report = node.run(shell("echo after"));
+        assertThat(text(report)).isEqualTo("after\n");
+        assertThat(report.lost()).isEmpty();
+    }
+
     @Test
-    @DisplayName("a job prints twice the size of its disk of 300 MB, and other jobs run on")
-    void aFloodDoesNotFillTheDisk() throws Exception {
+    @DisplayName("a job prints twice the size of its disk of 300 MB at full speed, and no result is lost")
+    void aFloodLosesNoResult() throws Exception {
         mount("300m");
         try (TestNode node = new TestNode(disk)) {
-            // It pauses below 100 MB of free space, or this would test whether the node is faster than the job.
-            RunOrder flood = shell("exec 2> /dev/null; while :; do if [ $(($(stat -f -c '%a * %S' " + disk
-                    + "))) -gt 100000000 ]; then yes | head -c 50000000; else sleep 0.05; fi; done");
+            RunOrder bystander = startBystander(node);
+            // On a busy machine the disk can fill between two checks, and that ends yes.
+            RunOrder flood = shell("exec 2> /dev/null; while :; do yes; done");
             node.accept(flood);
             await("twice the disk")
-                    .atMost(Duration.ofSeconds(60))
+                    .atMost(PATIENCE)
                     .until(() -> node.runner
                             .output(flood.key(), 0, 0)
                             .filter(part -> part.size() > 600_000_000L)
                             .isPresent());
-            assertThat(text(node.run(shell("echo other")))).isEqualTo("other\n");
+            Files.createFile(base.resolve("end"));
+            assertBystanderReported(node.result(bystander));
             node.runner.cancel(TestNode.FENCE, List.of(flood.key()));
             RunReport report = node.result(flood);
             assertThat(report.state()).isEqualTo(ExecutionState.CANCELLED);
-            assertThat(report.lost()).doesNotContain("full while");
             assertThat(text(report)).hasSize(256_000).matches("(?s)\n?(y\n)+y?");
+            node.runner.acknowledge(List.of(flood.key()));
+            assertTakesNewRuns(node);
+        }
+    }
+
+    @Test
+    @DisplayName("a job fills the disk while the node stalls: no result is lost, and the node frees the space")
+    void aFloodDuringAStallLosesNoResult() throws Exception {
+        mount("100m");
+        try (TestNode node = new TestNode(disk)) {
+            RunOrder bystander = startBystander(node);
+            long jvm = ProcessHandle.current().pid();
+            RunReport report = node.run(shell(
+                    "kill -STOP " + jvm + "; timeout 30 yes 2> /dev/null; status=$?;"
+                            + " touch end; flock -w 30 lock true; kill -CONT " + jvm + "; exit $status",
+                    "cwd",
+                    base.toString()));
+            assertThat(report.error()).isEqualTo("exit status 1");
+            assertThat(report.lost()).contains("only the last");
+            assertThat(text(report)).isEqualTo("y\n".repeat(128_000));
+            assertBystanderReported(node.result(bystander));
+            assertTakesNewRuns(node);
         }
     }
 
