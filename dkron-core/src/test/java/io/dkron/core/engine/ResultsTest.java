@@ -176,6 +176,16 @@ class ResultsTest {
     }
 
     @Test
+    void aJobDisabledWhileItRunsIsNotRetried() {
+        bench.save(Bench.manual("a").retry(retries(1, "0s")));
+        bench.run("a");
+        bench.toggle("a");
+        bench.finishAll(ExecutionState.FAILED);
+        assertThat(bench.executions("a")).extracting(Execution::state).containsExactly(ExecutionState.FAILED);
+        assertThat(bench.orders).isEmpty();
+    }
+
+    @Test
     void aRetryOfAJobDeletedMeanwhileIsDroppedAndLogged() {
         bench.save(Bench.manual("a").retry(retries(1, "10s")));
         bench.run("a");

@@ -258,6 +258,18 @@ class ApiConformanceIT {
         assertThat(past.text()).isEqualTo("[]");
     }
 
+    @Test
+    void aPageOfExecutionsCountsThemAll() {
+        bench.save(Api.base("paged"));
+        bench.run("paged");
+        bench.awaitEnded("paged", 1);
+        bench.run("paged");
+        JsonNode oldest = bench.awaitEnded("paged", 2).get(1);
+        Answer page = api.get("/v1/jobs/paged/executions?_start=1&_end=2");
+        assertThat(page.json()).extracting(execution -> execution.path("id")).containsExactly(oldest.path("id"));
+        assertThat(page.header("X-Total-Count")).hasValue("2");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"-1", "x"})
     void c023AnOutputLimitThatIsNoneIsIgnoredAsEver(String limit) {
