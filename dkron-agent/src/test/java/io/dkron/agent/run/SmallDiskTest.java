@@ -154,4 +154,28 @@ class SmallDiskTest {
                 .startsWith("3456789abcde\n")
                 .endsWith("e\nend");
     }
+
+    @Test
+    @DisplayName("a job prints twice the size of its disk of 300 MB, and other jobs run on")
+    void aFloodThatTheNodeKeepsUpWithDoesNotFillTheDisk() throws Exception {
+        mount("300m");
+        try (TestNode node = new TestNode(disk)) {
+            // It pauses below 100 MB of free space, or this would test whether the node is faster than the job.
+            RunOrder flood = shell("exec 2> /dev/null; while :; do if [ $(($(stat -f -c '%a * %S' " + disk
+                    + "))) -gt 100000000 ]; then yes | head -c 50000000; else sleep 0.05; fi; done");
+            node.accept(flood);
+            await("twice the disk")
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> node.runner
+                            .output(flood.key(), 0, 0)
+                            .filter(part -> part.size() > 600_000_000L)
+                            .isPresent());
+            assertThat(text(node.run(shell("echo other")))).isEqualTo("other\n");
+            node.runner.cancel(TestNode.FENCE, List.of(flood.key()));
+            RunReport report = node.result(flood);
+            assertThat(report.state()).isEqualTo(ExecutionState.CANCELLED);
+            assertThat(report.lost()).doesNotContain("full while");
+            assertThat(text(report)).hasSize(256_000).matches("(?s)\n?(y\n)+y?");
+        }
+    }
 }
