@@ -13,6 +13,7 @@ import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.worker.WorkerRequest.Kind;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -248,6 +249,28 @@ class WorkerProfilesTest {
 
         assertThat(bench.job(JOB).state().missedCount()).isZero();
         assertThat(bench.executions(JOB)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateProfileDoesNotCatchUpOnWhatWasSuspendedOrDisabled(boolean suspended) {
+        batch.register("1", SUM);
+        batch.leave();
+        web.register("2", CACHE);
+        if (suspended) {
+            bench.step(MaintenanceSamples.suspend(
+                    bench.now, bench.request(), JOB, Optional.of(bench.now.plusSeconds(305))));
+            web.live(310);
+        } else {
+            bench.toggle(JOB);
+            web.live(310);
+            bench.toggle(JOB);
+        }
+
+        batch.register("2", SUM);
+
+        assertThat(bench.executions(JOB)).isEmpty();
+        assertThat(bench.job(JOB).state().next()).contains(Bench.START.plusSeconds(600));
     }
 
     private void live(int seconds, WorkerBench one, WorkerBench another) {

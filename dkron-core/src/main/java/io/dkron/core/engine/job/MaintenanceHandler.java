@@ -131,6 +131,7 @@ public final class MaintenanceHandler implements LeaderTask {
 
     private void miss(JobEntry entry, Instant through) {
         firing.missSuspended(entry, through);
+        jobs.excludeFromCatchUp(entry, through);
         new RunWatch(jobs, writes).excuse(entry, through);
         writes.endStep();
     }

@@ -214,7 +214,11 @@ public final class Saving {
             writes.put(merged);
             return jobs.add(merged, KeptExecutions.none());
         }
+        boolean wasDisabled = stored.get().definition().disabled();
         jobs.change(stored.get(), merged);
+        if (wasDisabled) {
+            jobs.excludeFromCatchUp(stored.get(), now);
+        }
         jobs.liftQuarantine(stored.get(), now);
         stored.get().unsettled().forEach(e -> lostNodes.expire(e));
         if (definition.disabled()) {

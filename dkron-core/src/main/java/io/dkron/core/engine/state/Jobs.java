@@ -10,6 +10,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
@@ -260,6 +261,20 @@ public final class Jobs {
         Optional<Instant> next = entry.nextAfter(after).filter(due -> !due.isAfter(now));
         if (next.isPresent()) {
             change(entry, entry.job().with(entry.state().with().next(next).build()));
+        }
+    }
+
+    /** The job was suspended or disabled until then. If it is retired, it has no verdicts that would bound a {@link #catchUp}. */
+    public void excludeFromCatchUp(JobEntry entry, Instant through) {
+        Instant after = entry.undecidedFrom(entry.state().anchor());
+        if (WorkerTarget.isRetired(entry.definition()) && after.isBefore(through)) {
+            quarantine.guard(entry.name(), () -> {
+                Timetable.Span held = entry.timetable().between(after, through);
+                if (held.count() > 0) {
+                    entry.set(entry.state().with().lastDue(Optional.of(held.last())));
+                    writes.put(entry.job());
+                }
+            });
         }
     }
 
