@@ -110,6 +110,8 @@
                                     <target>
                                         <!-- The libraries are compressed already. Times are fixed, so that equal content is an equal file. -->
                                         <mkdir dir="${project.build.directory}/backend"/>
+                                        <!-- Ant reads an existing archive, and fails on one that an interrupted build left. -->
+                                        <delete file="${project.build.directory}/backend.zip"/>
                                         <zip destfile="${project.build.directory}/backend.zip" compress="false" modificationtime="${project.build.outputTimestamp}">
                                             <fileset dir="${project.build.directory}/backend"/>
                                             <fileset file="${project.build.directory}/${project.build.finalName}.jar"/>
