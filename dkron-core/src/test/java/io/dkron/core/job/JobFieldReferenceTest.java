@@ -79,7 +79,8 @@ class JobFieldReferenceTest {
             case CONCURRENCY ->
                 "[concurrency](jobs.md#concurrency), [overlap](queues.md#overlap), [misfires](schedules.md#misfires)";
             case QUEUE -> "[queues, pools and priorities](queues.md), [tasks](jobs.md#tasks)";
-            case RETRIES -> "[retries and timeout](jobs.md#retries-and-timeout), [when a machine fails](machine-failures.md)";
+            case RETRIES ->
+                "[retries and timeout](jobs.md#retries-and-timeout), [when a machine fails](machine-failures.md)";
             case ALERTS -> "[alerts](alerts.md)";
             case OUTPUT -> "[processors](output.md#processors), [whole outputs](output.md#whole-outputs)";
             case NOTIFICATIONS -> "[notifications](notifications.md)";
