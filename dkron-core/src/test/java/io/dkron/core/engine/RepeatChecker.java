@@ -46,7 +46,13 @@ final class RepeatChecker implements Checker {
     boolean isOwed(Execution attempt, JobDefinition job) {
         return ObservedCommit.hasRepeatLeft(attempt, intended.apply(job))
                 && !rolledBack.contains(attempt.key())
-                && !lastOpen.getOrDefault(attempt.key(), attempt).startedAt().isBefore(rollback);
+                && !lastOpen.getOrDefault(attempt.key(), attempt).startedAt().isBefore(rollback)
+                && !wasMovedBeforeRollback(attempt);
+    }
+
+    /** A takeover can move an attempt to a clock that was set back, and end it in the same batch. */
+    private boolean wasMovedBeforeRollback(Execution attempt) {
+        return !rollback.isAfter(ambiguousUntil) && attempt.startedAt().isBefore(rollback);
     }
 
     /** The store has only the time of a rollback, so a clock that was set back hides which runs came before it. */
