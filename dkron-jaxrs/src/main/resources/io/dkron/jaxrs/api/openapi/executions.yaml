@@ -307,9 +307,6 @@ components:
         node_name: {type: string}
         group: {type: integer, format: int64}
         attempt: {type: integer, minimum: 1}
-        lost_attempts:
-          type: integer
-          description: earlier attempts that were lost and repeated, which do not count against retries; absent if none
         output_truncated: {type: boolean}
         scheduled_at: {type: string, format: date-time, nullable: true}
         trigger: {type: string, enum: [schedule, manual, dependent, retry, create, backfill, hook, task]}
@@ -334,6 +331,9 @@ components:
         cancelled_by: {type: string, description: the first caller who asked to cancel it; absent otherwise}
         backfill: {type: string, description: 'id of the backfill that asked for it, or for the root of its chain run'}
         task: {type: string, description: the key of the task that it is an attempt of}
+        lost_attempts:
+          type: integer
+          description: earlier attempts that were lost and repeated, which do not count against retries; absent if none
         wave: {type: integer, description: 'the number of its wave, from 1; absent if the run has no waves'}
         first_node: {type: string, description: 'the node of the first attempt, if this is a retry on another node'}
         not_before:

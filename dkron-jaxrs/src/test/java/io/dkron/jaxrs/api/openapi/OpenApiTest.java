@@ -104,7 +104,7 @@ class OpenApiTest {
                         .withBackfill("b")
                         .withTask(new TaskInput("order-17", 1, 1, ""))
                         .withParams(new TreeMap<>(Map.of("limit", "5")))
-                        .withTicket(new RunTicket(new TreeMap<>(Map.of("db", 1)), Optional.of(Instant.EPOCH))))
+                        .withTicket(new RunTicket(new TreeMap<>(Map.of("db", 1)), Optional.of(Instant.EPOCH), 1)))
                 .result(new TreeMap<>(Map.of("rows", "42")))
                 .wave(1)
                 .journal(new WorkerClaim("w1", "12345678").journal())
