@@ -29,6 +29,7 @@ import java.util.SortedMap;
  * @param record the leader record as this leader wrote it
  * @param version its version in the store
  * @param gap why firings that fell due before now were not handled
+ * @param claimedGap the same, unless the gap is only that of an earlier rollback or restore
  * @param executions all executions of unfinished groups; for jobs of Dkron 1.x, all unfinished executions
  * @param broken jobs whose records cannot be read, with their versions; ignored until a job of that name is saved
  * @param requests the remembered requests, by the key of their record
@@ -44,6 +45,7 @@ public record Takeover(
         LeaderRecord record,
         long version,
         MissedFirings.Reason gap,
+        MissedFirings.Reason claimedGap,
         List<Stored<Job>> jobs,
         List<Execution> executions,
         Map<JobName, Long> broken,

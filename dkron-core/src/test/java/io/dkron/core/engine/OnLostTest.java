@@ -6,10 +6,12 @@ import static io.dkron.core.execution.ExecutionState.SUCCESS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.engine.leader.TakeoverAttempt;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.OnLost;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -225,5 +227,34 @@ class OnLostTest extends MachineBench {
         bench.passInSeconds(2);
 
         assertThat(take().key().node()).isEqualTo("b");
+    }
+
+    /** A job with jitter keeps an instant from before the rollback undecided. */
+    @Test
+    void workThatBeganAfterARollbackGoesOnUnderTheNextLeader() {
+        runs.save("late", "'schedule':'@every 1h'", "'jitter':'59m'");
+        bench.pass(Duration.between(bench.now, bench.job("late").state().next().orElseThrow()));
+        bench.step(new Event.Elected(bench.now, acceptRollback()));
+        bench.passInSeconds(1);
+        RunOrder first = start("a", ANY, AGAIN, POOL);
+        runs.save("rival", POOL);
+        runs.queue.enqueue("rival");
+        join("b");
+        bench.passInSeconds(1);
+
+        runs.restart();
+        assertThat(bench.job("late").state().next().orElseThrow()).isBefore(bench.now);
+        interrupt(first);
+        bench.passInSeconds(2);
+
+        bench.finish(take(), SUCCESS);
+        assertThat(runs.queue.running()).containsExactly("rival");
+    }
+
+    private Takeover acceptRollback() {
+        Claim claim = Claim.of("node1", MissedFirings.Reason.STORE).accept();
+        return ((Takeover.Result.Taken)
+                        TakeoverAttempt.run(bench.store, bench.layout, claim, () -> "accepted", bench.now))
+                .takeover();
     }
 }

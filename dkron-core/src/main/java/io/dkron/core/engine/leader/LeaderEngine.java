@@ -86,7 +86,9 @@ public final class LeaderEngine implements Engine {
                     .orElse(true);
             // A takeover that failed hands on its gap, or the next one would not know of a rollback (protocol P14).
             openGap = Optional.of(
-                    event instanceof Event.Elected elected ? gapOf(elected.takeover()) : MissedFirings.Reason.MISFIRE);
+                    event instanceof Event.Elected elected
+                            ? claimedGap(elected.takeover())
+                            : MissedFirings.Reason.MISFIRE);
             leadership = Optional.empty(); // the step may have changed half of its state
             wake = Optional.empty();
             open.clear();
@@ -95,9 +97,9 @@ public final class LeaderEngine implements Engine {
         }
     }
 
-    private MissedFirings.Reason gapOf(Takeover takeover) {
-        return openGap.filter(any -> takeover.gap() == MissedFirings.Reason.STORE)
-                .orElse(takeover.gap());
+    private MissedFirings.Reason claimedGap(Takeover takeover) {
+        return openGap.filter(any -> takeover.claimedGap() == MissedFirings.Reason.STORE)
+                .orElse(takeover.claimedGap());
     }
 
     private String versionOf(JobName job, Event failed) {
@@ -245,7 +247,8 @@ public final class LeaderEngine implements Engine {
                 random,
                 takeover.record().fence(),
                 event.now(),
-                gapOf(takeover),
+                takeover.gap() == MissedFirings.Reason.ROLLBACK ? takeover.gap() : claimedGap(takeover),
+                claimedGap(takeover) == MissedFirings.Reason.ROLLBACK,
                 takeover.restoredAt());
         quarantine = faults.quarantine(takeover, event.now());
         Leadership begun = new Leadership(context, takeover, quarantine, members, timetables, uids, () -> ++tickets);

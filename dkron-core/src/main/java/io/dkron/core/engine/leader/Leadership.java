@@ -105,7 +105,7 @@ final class Leadership {
                 clock.now());
         parts.maintenance.recover(clock.now());
         parts.backfills.recover(backfill -> context.mayHaveLost(backfill.createdAt()), clock.now());
-        parts.tasks.recover(context.afterRollback(), clock.now());
+        parts.tasks.recover(context.acceptedRollback(), clock.now());
         parts.admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
         parts.commits.found(UnrecordedFeatures.in(takeover));
         parts.commits.endStep();

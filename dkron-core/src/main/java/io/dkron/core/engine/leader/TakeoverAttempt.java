@@ -39,7 +39,7 @@ public final class TakeoverAttempt {
      * @param uids random texts, for the nonce and for the id of a new cluster
      */
     public static Takeover.Result run(Store store, Layout layout, Claim claim, Supplier<String> uids, Instant now) {
-        MissedFirings.Reason gap = claim.gap();
+        MissedFirings.Reason gap = claim.accepted() ? MissedFirings.Reason.ROLLBACK : claim.gap();
         try {
             Optional<Entry> found = store.get(layout.keys().leader());
             Optional<LeaderRecord> stored = found.map(e -> LeaderRecords.JSON.read(e.value()));

@@ -104,6 +104,7 @@ final class TakeoverReader {
                 mine,
                 version,
                 RestoreGap.isOpen(loaded, jobs, mine) ? MissedFirings.Reason.ROLLBACK : gap,
+                gap,
                 jobs,
                 executions,
                 broken,

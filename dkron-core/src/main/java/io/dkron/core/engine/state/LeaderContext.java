@@ -21,6 +21,7 @@ import java.util.random.RandomGenerator;
  * @param random chooses targets and spreads retries
  * @param fence the term; every order to an agent carries it
  * @param gap why firings that fell due before the election were not handled
+ * @param acceptedRollback this leadership is the first after a rollback
  * @param restoredAt the last restore or accepted rollback, also under an earlier leader
  */
 public record LeaderContext(
@@ -30,6 +31,7 @@ public record LeaderContext(
         Fence fence,
         Instant electedAt,
         MissedFirings.Reason gap,
+        boolean acceptedRollback,
         Optional<Instant> restoredAt) {
     /** How long after an election some members may not have been heard of yet. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
@@ -54,7 +56,7 @@ public record LeaderContext(
 
     /** Whether the store may lack what became of work that an earlier leader recorded at this time (protocol P14, P27). */
     public boolean mayHaveLost(Instant recorded) {
-        return afterRollback() || restoredAt.filter(recorded::isBefore).isPresent();
+        return acceptedRollback || restoredAt.filter(recorded::isBefore).isPresent();
     }
 
     /** Whether this node has led all along, and only read the store again for a quarantine (protocol P36). */
