@@ -105,6 +105,7 @@ final class HistoryChecker {
     private final Map<String, Notice> notices = new TreeMap<>(); // that wait in the store
     private final Map<String, String> promisedTo = new HashMap<>(); // messages to the key of their notice
     private final Map<String, Integer> alertsTold = new HashMap<>(); // how often, by message
+    private final Map<String, Long> alertsOpened = new HashMap<>();
     private final Map<String, Integer> alertsOfUid = new HashMap<>(); // the same, by the job's uid and the message
     private final Map<String, Long> stepsAtAlert = new HashMap<>(); // steps back until it was last told
     private final Set<String> due = new HashSet<>(); // messages of which one is to arrive
@@ -418,11 +419,16 @@ final class HistoryChecker {
         int times = alertsTold.merge(message, 1, Integer::sum);
         promisedTo.put(message + " " + times, key);
         owe(message + " " + times);
-        long opened = Optional.ofNullable(jobs.get(about.job().value())).stream()
+        long opened = Stream.concat(
+                        Optional.ofNullable(jobs.get(about.job().value())).stream(),
+                        queue.alertedOrphans().stream()
+                                .filter(deleted -> deleted.name().equals(about.job())))
                 .flatMap(job -> job.state().watch().alerts().stream())
                 .filter(alert ->
                         new ExecutionId(Nanos.of(alert.opened()), alert.kind().text()).equals(about.execution()))
                 .count();
+        // The alert of a deleted job is gone by the time that its end is told.
+        long mostOpened = alertsOpened.merge(about.job() + " " + about.execution(), opened, Math::max);
         String name = about.job().value();
         String uid = Optional.ofNullable(jobs.getOrDefault(name, oldJobs.get(name)))
                 .map(job -> job.state().uid())
@@ -437,7 +443,7 @@ final class HistoryChecker {
             String alert = uid + " " + about.job() + " " + about.execution() + " " + notice.channel();
             alertsOfUid.keySet().removeIf(told -> told.startsWith(alert));
         }
-        if (alertsOfUid.merge(uid + " " + message, 1, Integer::sum) > Math.max(1, opened)) {
+        if (alertsOfUid.merge(uid + " " + message, 1, Integer::sum) > Math.max(1, mostOpened)) {
             violation("P24 an alert is told twice: " + notice);
         }
     }

@@ -42,7 +42,7 @@ final class IndependentJoinChecker implements Checker {
         }
         Collection<JobName> parents = job.definition().parents();
         List<ObservedGroup> ended = commit.put().stream()
-                .filter(e -> parents.contains(e.job()))
+                .filter(e -> parents.contains(e.job()) && e.input().task().isEmpty()) // a task starts no followers
                 .map(history::group)
                 .filter(ObservedGroup::ended)
                 .toList();

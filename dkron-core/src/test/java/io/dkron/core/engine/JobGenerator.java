@@ -130,11 +130,13 @@ final class JobGenerator {
     JobDefinition draw(JobName name) {
         JobDefinition.Builder job =
                 fixed.containsKey(name.value()) ? fixed.get(name.value()).with().tags(tags()) : freeJob(name);
+        // A run that finds no node waits a grace for each retry, and must end within the simulation.
+        String longGrace = job.build().tags().containsKey("nobody") ? "2m" : "10m";
         job.concurrency(simulation.oneIn(3) ? Concurrency.FORBID : Concurrency.ALLOW)
                 .misfire(new MisfirePolicy(
                         simulation.any(List.of(Misfire.values())),
                         simulation.random.nextInt(20),
-                        simulation.any(List.of("", "1s", "10m"))));
+                        simulation.any(List.of("", "1s", longGrace))));
         if (simulation.oneIn(4)) {
             job.processors(Map.of("log", new TreeMap<>()));
         }

@@ -147,7 +147,7 @@ final class Mischief {
     }
 
     private void back(SimulatedNode node) {
-        if (node.up) {
+        if (node.up || node.gone) {
             return;
         }
         node.removed = false;
