@@ -13,6 +13,7 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.OnLost;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,6 +62,22 @@ class OnLostTest extends MachineBench {
                 .contains("does not count: success", "hello");
         assertThat(bench.acknowledged).contains(first.key());
         assertThat(bench.orders).isEmpty();
+    }
+
+    @Test
+    void aLateResultKeepsTheRecordOfTheNotification() {
+        RunOrder first = start("a", ANY, AGAIN);
+        runs.cancel("job", false, false);
+        lose("a");
+        bench.all(Effect.Notify.class)
+                .forEach(sent -> bench.step(new Event.Notified(bench.now, sent.key(), Optional.empty())));
+        runs.restart();
+
+        join("a");
+        bench.finish(first, SUCCESS);
+
+        assertThat(bench.executions("job").get(0).output().bytes()).asString().contains("does not count");
+        assertThat(bench.executions("job").get(0).notifications()).hasSize(1);
     }
 
     @Test

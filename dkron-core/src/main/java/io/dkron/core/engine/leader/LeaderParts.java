@@ -144,7 +144,7 @@ final class LeaderParts {
                 new MemoryLimit(settings.jobsHeap(), members),
                 quarantine,
                 commits);
-        outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune);
+        outbox = new Outbox(context, tickets, jobs, timers, commits, this::prune, this::notified);
         retention = new Retention(settings.executionsKept(), tickets, jobs, timers, commits, outbox);
         NotificationPolicy notifications = new NotificationPolicy(settings.notices(), commits, outbox);
         quarantines = new QuarantineRecorder(jobs, commits, notifications);
@@ -351,5 +351,9 @@ final class LeaderParts {
 
     private void prune(JobEntry entry) {
         retention.review(entry);
+    }
+
+    private void notified(Execution execution) {
+        runs.superseded().notified(execution);
     }
 }

@@ -74,6 +74,7 @@ public final class Outbox {
     private final Timers timers;
     private final Writes writes;
     private final Consumer<JobEntry> settled;
+    private final Consumer<Execution> recorded;
     private final Map<String, Open> all = new HashMap<>();
     private final NavigableMap<Ref, List<Open>> byExecution = new TreeMap<>();
     private final Map<Ref, List<Notification>> told =
@@ -92,6 +93,7 @@ public final class Outbox {
     /**
      * @param tickets numbers for questions to the store, never the same twice
      * @param settled called when the last notification of an execution is settled: the execution may be pruned now
+     * @param recorded gets an execution that is written with the outcome of a notification
      */
     public Outbox(
             LeaderContext context,
@@ -99,13 +101,15 @@ public final class Outbox {
             Jobs jobs,
             Timers timers,
             Writes writes,
-            Consumer<JobEntry> settled) {
+            Consumer<JobEntry> settled,
+            Consumer<Execution> recorded) {
         this.context = context;
         this.tickets = tickets;
         this.jobs = jobs;
         this.timers = timers;
         this.writes = writes;
         this.settled = settled;
+        this.recorded = recorded;
     }
 
     /** How many notifications wait. */
@@ -372,6 +376,7 @@ public final class Outbox {
             jobs.find(ref.job()).ifPresent(e -> e.update(written));
         }
         writes.put(written);
+        recorded.accept(written);
         done(open);
     }
 

@@ -58,6 +58,15 @@ public final class SupersededRunTracker {
         timers.at(execution.finishedAt().orElse(execution.startedAt()).plus(KEEP), now -> remove(ref));
     }
 
+    /** A late result is written over the copy kept here, so the copy needs the outcomes of the notifications. */
+    public void notified(Execution written) {
+        runs.computeIfPresent(new Ref(written.job(), written.id()), (ref, run) -> {
+            SupersededRun updated = new SupersededRun(run.execution().told(written.notifications()));
+            writes.put(StoredKinds.SUPERSEDED_RUNS, updated.name(), updated);
+            return updated;
+        });
+    }
+
     public boolean isEmpty() {
         return runs.isEmpty();
     }
