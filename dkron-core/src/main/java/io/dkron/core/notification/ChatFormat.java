@@ -185,7 +185,11 @@ public enum ChatFormat {
 
     /** The JSON to post. Texts are cut; links that do not fit are left out, the last first. */
     public byte[] render(NoticeSummary summary) {
-        return render(summary, TextExcerpts.lastLines(String.join("\n", summary.output()), MAX_LINES, MAX_OUTPUT));
+        // An alert has no output, and its title may end with the command that helps.
+        boolean titleIsCut = !TextExcerpts.start(summary.title(), MAX_TITLE).equals(summary.title());
+        String output =
+                summary.output().isEmpty() && titleIsCut ? summary.title() : String.join("\n", summary.output());
+        return render(summary, TextExcerpts.lastLines(output, MAX_LINES, MAX_OUTPUT));
     }
 
     private byte[] render(NoticeSummary summary, List<String> output) {

@@ -153,6 +153,16 @@ class NoticeSummaryTest {
                 .contains("Copies the database.", RUN_PAGE, "https://wiki.example.com/backup");
     }
 
+    @ParameterizedTest
+    @EnumSource(ChatFormat.class)
+    void aTitleThatIsCutAlsoAppearsWhole(ChatFormat format) {
+        String title = "Alert: backup has " + "many ".repeat(60) + "lost runs. Free them with: dkron job settle backup";
+        NoticeSummary alert =
+                new NoticeSummary(title, ExecutionState.FAILED, List.of(), List.of(), "", Optional.empty(), List.of());
+
+        assertThat(String.join("\n", strings(body(format, alert), ""))).contains(title);
+    }
+
     /** The characters that grow most: by JSON, by UTF-8, by Markdown's escapes, and by Slack's. */
     @ParameterizedTest
     @ValueSource(strings = {"x", "\"", "€", "😀", "*", "&", "x\n"})
