@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** An open run and what its executor is given. Safe for many threads. */
 final class ActiveRun implements RunContext {
+    private static final String SIGTERM = "signal: terminated";
+
     private final AcceptedRun accepted;
     private final RunOrder order;
     private final BufferedOutput output;
@@ -84,15 +86,20 @@ final class ActiveRun implements RunContext {
     /**
      * The result with the reason {@code node-stopped} if the node's stop made it fail. A plug-in may report that as an
      * error or a cancellation, which {@code on_lost} would not repeat.
+     *
+     * @param nodeStops if so, a SIGTERM counts as part of the shutdown, whoever sent it
      */
-    RunResult withStopReason(RunResult result) {
+    RunResult withStopReason(RunResult result, boolean nodeStops) {
+        boolean terminated = nodeStops
+                && result.termination().isAnyOf(Reason.SIGNAL)
+                && result.error().equals(SIGTERM);
         // A run that outlives the node may have been cancelled before a restart, which only its executor knows.
         boolean interrupted = stopWanted.equals(Optional.of(Run.StopReason.NODE_STOP))
                 && result.termination()
                         .reason()
                         .filter(reason -> outlivesNode ? reason == Reason.ERROR : reason != Reason.TIMEOUT)
                         .isPresent();
-        if (!interrupted) {
+        if (!interrupted && !terminated) {
             return result;
         }
         Termination stopped = new Termination(

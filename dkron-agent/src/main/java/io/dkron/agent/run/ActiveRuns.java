@@ -49,6 +49,8 @@ final class ActiveRuns {
     private final ResultWriter results;
     private final Map<RunKey, ActiveRun> runs = new ConcurrentHashMap<>();
     /** The executors may be closed. A run that has not begun stays open in the journal, for the node's next start. */
+    private volatile boolean stopping;
+
     private volatile boolean stopped;
 
     /**
@@ -206,7 +208,7 @@ final class ActiveRuns {
     }
 
     private void ended(ActiveRun run, RunResult reported) {
-        RunResult result = run.withStopReason(reported);
+        RunResult result = run.withStopReason(reported, stopping);
         RunOrder order = run.order();
         run.endOutput();
         outputs.ended(run);
@@ -258,6 +260,7 @@ final class ActiveRuns {
      * @return whether all ended by themselves
      */
     boolean end(Predicate<ActiveRun> which, Duration patience) {
+        stopping = true;
         await(which.or(ActiveRun::isStarting), patience);
         boolean ended = matching(which).isEmpty();
         if (!ended) {

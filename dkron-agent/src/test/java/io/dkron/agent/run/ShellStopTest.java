@@ -131,6 +131,32 @@ class ShellStopTest {
         assertStoppedWithZero(node.result(order));
     }
 
+    @Test
+    void aTermFromOutsideDuringTheDrainIsPartOfTheShutdown() throws IOException {
+        node.close();
+        node = node(LONG_GRACE, LONG_GRACE);
+        RunOrder order = start(order("exec sh work"), "trap - TERM; kill $$");
+        Thread drain = new Thread(() -> node.runner.stop(Runner.StopMode.WAIT));
+        drain.start();
+        await("the drain").atMost(TIMEOUT).until(() -> drain.getState() == Thread.State.TIMED_WAITING);
+
+        program.orElseThrow().destroy();
+
+        assertThat(node.result(order).termination().reason()).contains(Reason.NODE_STOPPED);
+        await("the stop").atMost(TIMEOUT).until(() -> !drain.isAlive());
+    }
+
+    /** As when a machine shuts down, or a unit with systemd's default {@code KillMode} stops. */
+    @Test
+    void aScriptThatExitsWithZeroAfterATermToAllProcessesIsNoSuccess() throws IOException {
+        RunOrder order = start(order("exec sh work"), "exit 0");
+
+        program.flatMap(ProcessHandle::parent).orElseThrow().destroy();
+        program.orElseThrow().destroy();
+
+        assertThat(node.result(order).termination().reason()).contains(Reason.OUTCOME_UNKNOWN);
+    }
+
     private static void assertStoppedWithZero(RunReport report) {
         assertThat(report.state()).isEqualTo(ExecutionState.FAILED);
         assertThat(report.termination())
@@ -248,7 +274,10 @@ class ShellStopTest {
     }
 
     private TestNode node(Duration killGrace) {
-        Duration drain = Duration.ofMillis(1);
+        return node(killGrace, Duration.ofMillis(1));
+    }
+
+    private TestNode node(Duration killGrace, Duration drain) {
         return new TestNode(
                 directory,
                 new RunnerSettings(
