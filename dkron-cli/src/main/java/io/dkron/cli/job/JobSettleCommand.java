@@ -48,7 +48,7 @@ final class JobSettleCommand extends ApiCommand {
                 api.ask(Call.post(Call.job(name, "/settle" + query))).objects();
         if (settled.isEmpty()) {
             failed(Safe.text("job " + name + " has no lost execution"
-                    + execution.map(id -> " " + id).orElse("")));
+                    + execution.map(id -> " " + id).orElse("") + " that you may settle"));
             return FAILED;
         }
         settled.forEach(run -> out().println(Safe.text("settled " + Runs.id(run))));

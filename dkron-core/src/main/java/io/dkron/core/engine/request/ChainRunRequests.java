@@ -83,7 +83,7 @@ public record ChainRunRequests(Replies replies, Jobs jobs, ChainResumer resumer,
                             + (caller.may(Role.READ, lost.get().definition())
                                     ? lost.get().name()
                                     : "another job")
-                            + " is lost, and may still succeed. Wait for its result, or settle it (cancel --settle) if you know that its process has ended.");
+                            + " is lost, and may still succeed. Wait for its result, or settle it (dkron job settle) if you know that its process has ended.");
         }
         resumer.resume(event.records(), from, caller);
         changes.note(
