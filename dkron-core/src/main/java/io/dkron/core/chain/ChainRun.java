@@ -1,5 +1,6 @@
 package io.dkron.core.chain;
 
+import io.dkron.core.execution.RunClass;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobName;
 import java.time.Instant;
@@ -121,6 +122,11 @@ public record ChainRun(
     /** Whether somebody asked for its instant to be run, or to be run again. */
     public boolean isRerun() {
         return origin.rerun() || resumes() > 0 || backfill().isPresent();
+    }
+
+    /** That of the runs that it starts from now on. */
+    public RunClass runClass() {
+        return backfill().isPresent() ? RunClass.BACKFILL : isRerun() ? RunClass.RERUN : RunClass.REGULAR;
     }
 
     public ChainRun ended(Collection<ChainStep> all, Instant now) {

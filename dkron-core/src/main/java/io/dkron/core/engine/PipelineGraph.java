@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -122,6 +123,11 @@ public record PipelineGraph(Function<JobName, Optional<Job>> jobs, Function<Job,
                 .flatMap(root -> onlyInstant(root, JoinPeriod.DAY.around(at, zoneOf(root))).stream())
                 .findFirst()
                 .orElse(at);
+    }
+
+    /** The scheduled instant that a run with this input, which works for {@code at}, stands for. */
+    public Instant standsFor(JobName job, RunInput input, Instant at) {
+        return input.rerun() ? scheduledFor(job, at) : at;
     }
 
     /** Whether the job's run for one instant does older work than that for another, and not the same day's or period's. */

@@ -220,6 +220,10 @@ public record Execution(
         return key.attempt();
     }
 
+    public RunClass runClass() {
+        return input.runClass();
+    }
+
     /** See {@link RunTicket#repeats}. */
     public int repeats() {
         return input.ticket().repeats();

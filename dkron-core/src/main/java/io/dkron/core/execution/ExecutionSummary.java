@@ -13,22 +13,10 @@ import java.util.stream.Collectors;
  *
  * @param endedMillis never before its number, which stays in order when the clock is set back
  * @param failed and no retry of it succeeded
+ * @param bucket see {@link RunClass#retainedWith}
  */
-public record ExecutionSummary(long number, String node, long group, long endedMillis, boolean failed, Kind kind) {
-    /** Each kind has limits of its own. */
-    public enum Kind {
-        REGULAR,
-        BACKFILL,
-        TASK;
-
-        static Kind of(RunInput input) {
-            if (input.backfill().isPresent()) {
-                return BACKFILL;
-            }
-            return input.task().isPresent() ? TASK : REGULAR;
-        }
-    }
-
+public record ExecutionSummary(
+        long number, String node, long group, long endedMillis, boolean failed, RunClass bucket) {
     private record Attempts(long group, String firstNode) {
         static Attempts of(Execution one) {
             return new Attempts(one.group(), one.origin());
@@ -60,13 +48,18 @@ public record ExecutionSummary(long number, String node, long group, long endedM
                 execution.state() == ExecutionState.FAILED
                         && execution.replacement().isEmpty()
                         && !recovered,
-                Kind.of(execution.input()));
+                execution.runClass().retainedWith());
     }
 
     /** Of a record that cannot be read. It is deleted in its turn. */
     public static ExecutionSummary unreadable(ExecutionId id) {
         return new ExecutionSummary(
-                id.number(), id.node(), id.number(), Nanos.instant(id.number()).toEpochMilli(), false, Kind.REGULAR);
+                id.number(),
+                id.node(),
+                id.number(),
+                Nanos.instant(id.number()).toEpochMilli(),
+                false,
+                RunClass.REGULAR);
     }
 
     public ExecutionId id() {

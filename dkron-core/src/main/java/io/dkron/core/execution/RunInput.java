@@ -96,6 +96,13 @@ public record RunInput(
         return new RunInput(at, params, chain, alone, backfill, upstream, ticket, Optional.of(value), rerun, task);
     }
 
+    public RunClass runClass() {
+        if (backfill.isPresent()) {
+            return RunClass.BACKFILL;
+        }
+        return task.isPresent() ? RunClass.TASK : rerun ? RunClass.RERUN : RunClass.REGULAR;
+    }
+
     public RunInput withRerun(boolean value) {
         return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, value, task);
     }

@@ -114,6 +114,11 @@ public record JobState(
                 Collections.emptySortedMap());
     }
 
+    /** Whether this is the newest of the {@link #recent} groups, whose status the job has. */
+    public boolean isNewestRecent(long group) {
+        return !recent.isEmpty() && recent.get(recent.size() - 1).group() == group;
+    }
+
     /** The last groups including reruns, newest last: for lists of runs, not for the job's health. */
     public List<RecentGroup> lastGroups() {
         if (reruns.isEmpty()) {

@@ -57,6 +57,14 @@ public final class LostRunText {
                 .map(names -> "tasks that need the parallel slot or the partition of " + names);
     }
 
+    /** Empty if no run is a backfill's. */
+    public static Optional<String> backfill(List<Execution> runs) {
+        return runs.stream()
+                .flatMap(run -> run.input().backfill().stream())
+                .findAny()
+                .map(id -> "its backfill");
+    }
+
     private static String names(Stream<String> names) {
         List<String> all = names.distinct().sorted().toList();
         return all.stream().limit(MAX_NAMED).map(LostRunText::shortened).collect(Collectors.joining(", "))

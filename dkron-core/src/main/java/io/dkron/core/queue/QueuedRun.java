@@ -3,6 +3,7 @@ package io.dkron.core.queue;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.PendingRunJson;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.json.Json;
@@ -57,6 +58,23 @@ public record QueuedRun(
         /** As {@link #IN_TURN}, but after all runs of the other lanes, and without limit or timeout. */
         BACKFILL;
 
+        /**
+         * @param inTurn a manual run has asked to wait for the other runs of its job
+         * @param scoped whether other chain runs of its root wait for the end of this run's
+         * @param hasRerunLane false while a server lacks the feature {@code run-lifecycle}
+         */
+        public static Lane of(PendingRun run, boolean inTurn, boolean scoped, boolean hasRerunLane) {
+            Lane usual = run.isRequested() && !inTurn ? IGNORES_OVERLAP : IN_TURN;
+            return switch (run.input().runClass()) {
+                case REGULAR -> usual;
+                case RERUN ->
+                    hasRerunLane && (inTurn || scoped || !run.input().chain().isEmpty()) ? RERUN : usual;
+                // A follower that yielded to all, and waited without limit, would hold up the fresh runs of its root.
+                case BACKFILL -> run.trigger() == Trigger.DEPENDENT && scoped ? RERUN : BACKFILL;
+                case TASK -> BACKFILL;
+            };
+        }
+
         String text() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -68,8 +86,8 @@ public record QueuedRun(
      */
     public record Rank(boolean yields, long key, String id) implements Comparable<Rank> {
         /** @param position see {@link QueuedRun#position} */
-        public static Rank of(JobDefinition job, boolean backfill, long position, String id) {
-            return new Rank(backfill, position - job.get(JobFields.PRIORITY) * AGING_STEP.toNanos(), id);
+        public static Rank of(JobDefinition job, boolean yields, long position, String id) {
+            return new Rank(yields, position - job.get(JobFields.PRIORITY) * AGING_STEP.toNanos(), id);
         }
 
         @Override
@@ -105,6 +123,11 @@ public record QueuedRun(
     /** Whether it cannot start while this reason holds. */
     public boolean isHeldBy(WaitReason reason) {
         return WaitPolicy.inQueue(kind(), reason) != WaitPolicy.Action.PROCEED;
+    }
+
+    /** A backfill only pauses, but its followers in a disabled job are left out. */
+    public boolean outlastsDisabling() {
+        return evenDisabled || run.trigger() == Trigger.BACKFILL;
     }
 
     /** The job's priority, plus what the run has gained by waiting. */

@@ -117,7 +117,7 @@ final class InstantExplainer {
         // A task that was due at the same time is not the scheduled run.
         reasons.addAll(runs(
                 job,
-                run -> window.has(run.worksFor()) && (run.input().task().isEmpty() || notDue.isPresent()),
+                run -> window.has(run.worksFor()) && (run.runClass().servesSchedule() || notDue.isPresent()),
                 chains));
         Predicate<MissedFirings> exact = miss ->
                 window.has(miss.worksFor().orElse(miss.first())) || (miss.count() > 1 && window.has(miss.last()));

@@ -74,7 +74,7 @@ final class WaitExplainer {
                         .map(item -> item.run().run().input())
                         .anyMatch(input -> !input.alone()
                                 && input.chain().isEmpty()
-                                && input.backfill().isEmpty());
+                                && !input.runClass().yieldsSlots());
     }
 
     /** Oldest first. */
@@ -213,7 +213,7 @@ final class WaitExplainer {
 
     private SituationReason ofRunning(Job job, List<Execution> running) {
         Execution oldest = running.get(0);
-        boolean past = oldest.input().rerun() || oldest.input().backfill().isPresent();
+        boolean past = !oldest.runClass().isFresh();
         long groups = running.stream().map(Execution::group).distinct().count();
         return new SituationReason(
                         RUNNING,

@@ -6,6 +6,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.ExecutionSummary;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunClass;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.TaskInput;
@@ -112,9 +113,8 @@ class ExecutionRepositoryTest {
         store.commit(batch);
 
         assertThat(executions.summaries(JOB))
-                .extracting(ExecutionSummary::kind)
-                .containsExactly(
-                        ExecutionSummary.Kind.REGULAR, ExecutionSummary.Kind.BACKFILL, ExecutionSummary.Kind.TASK);
+                .extracting(ExecutionSummary::bucket)
+                .containsExactly(RunClass.REGULAR, RunClass.BACKFILL, RunClass.TASK);
     }
 
     @Test

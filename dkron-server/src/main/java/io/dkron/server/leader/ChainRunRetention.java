@@ -1,21 +1,23 @@
 package io.dkron.server.leader;
 
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.RetentionLimits;
 import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
 
 /** Applies the {@code keep} of one root to its ended chain runs. For one pass. */
 final class ChainRunRetention {
     private static final int DEFAULT_LIMIT = 100;
 
     private final Instant oldestEnd;
-    private final Quota regular;
-    private final Quota backfilled; // apart, so that a backfill does not evict last night's runs
+    private final RetentionLimits keep;
+    private final Map<RunClass, Quota> quotas = new EnumMap<>(RunClass.class);
 
     ChainRunRetention(RetentionLimits keep, Instant now) {
         oldestEnd = keep.age().map(now::minus).orElse(Instant.MIN);
-        regular = new Quota(keep);
-        backfilled = new Quota(keep);
+        this.keep = keep;
     }
 
     /** Call it once for each ended chain run, newest first. */
@@ -24,7 +26,8 @@ final class ChainRunRetention {
             return false;
         }
         boolean failed = run.state() == ChainRun.State.FAILED || run.state() == ChainRun.State.INCOMPLETE;
-        return (run.backfill().isPresent() ? backfilled : regular).take(failed);
+        return quotas.computeIfAbsent(run.runClass().retainedWith(), any -> new Quota(keep))
+                .take(failed);
     }
 
     private static final class Quota {

@@ -47,7 +47,7 @@ public final class JobMetrics {
     synchronized void ended(Execution run) {
         if (!hasPlace(run.job())
                 || run.state() == ExecutionState.CANCELLED
-                || run.input().backfill().isPresent()) {
+                || !run.runClass().countsInMetrics()) {
             return;
         }
         Runs before = places.get(run.job());

@@ -11,6 +11,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.dkron.agent.process.Programs;
+import io.dkron.core.execution.RunClass;
+import io.dkron.core.execution.RunInput;
 import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.Shared;
 import java.io.IOException;
@@ -323,6 +325,31 @@ class ArrowsIT {
                     .resideInAnyPackage(ENGINE_PACKAGES.stream().skip(i + 1L).toArray(String[]::new))
                     .check(all);
         }
+    }
+
+    /** Other code asks {@link RunClass} what a run counts for. */
+    @Test
+    void onlyTheTablesAndItsOwnFeatureCheckTheClassOfARun() {
+        String tables = "RunClass|RunInput|ExecutionSummary|QueuedRun";
+        String features = "Backfill\\w*|Task\\w*|ChainRun|ChainRunner|ChainRunExplainer|PipelineGraph";
+        // These store, copy or show the id of a backfill or the key of a task.
+        String values =
+                "RunInputJson|ExecutionJson|ExecutionRepository|RemainingWork|SupersededRun|SizeLimits|RunVariables"
+                        + "|RunGrant|WorkOwner|DroppedWorkCounter|RunAdmission|LostRunText|WaitExplainer|InstantExplainer"
+                        + "|LostRunExplainer|QueueResource|AllExecutionsResource";
+        // Older agents and workers cannot run tasks.
+        String upgrades = "Placement|OpenRun";
+        noClasses()
+                .that()
+                .haveNameNotMatching(".*\\.(" + String.join("|", tables, features, values, upgrades) + ")(\\$.*)?")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "tells the class of a run",
+                        access -> access.getTargetOwner().isEquivalentTo(RunInput.class)
+                                ? access.getName().matches("backfill|task|rerun")
+                                : access.getTargetOwner().isEquivalentTo(RunClass.class)
+                                        && access.getName().matches("[A-Z]+|ordinal")))
+                .check(all);
     }
 
     /** Classes of the other packages are public for the engine alone. */

@@ -115,7 +115,7 @@ record AdmissionRule(
                 && (queue.size(entry.name(), Lane.IN_TURN) > 0
                         || OverlapRule.hasFreshRun(entry)
                         || locks.holders(entry.name())
-                                .anyMatch(chain -> !chain.run().isRerun()));
+                                .anyMatch(chain -> chain.run().runClass().isFresh()));
     }
 
     /**

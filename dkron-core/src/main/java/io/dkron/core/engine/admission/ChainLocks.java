@@ -78,7 +78,7 @@ public final class ChainLocks {
 
     /** A join that is repeated waits for its period's earlier run, which could otherwise write its outdated result last. */
     private boolean isPeriodBusy(PendingRun run) {
-        return (run.input().rerun() || run.input().backfill().isPresent())
+        return !run.input().runClass().isFresh()
                 && jobs.find(run.job())
                         .filter(entry ->
                                 !entry.groups().isEmpty() && entry.definition().isSet(JobFields.JOIN_PERIOD))

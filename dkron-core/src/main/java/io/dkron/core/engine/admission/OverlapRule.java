@@ -25,16 +25,16 @@ final class OverlapRule {
                 && entry.definition().isExclusive();
     }
 
-    /** Whether a run of the job is under way that is neither a backfill's nor a rerun. Only such a one makes another run skip. */
+    /** Whether a run of the job is under way that makes another one skip. */
     static boolean hasFreshRun(JobEntry entry) {
         return entry.hasOrphans()
                 || entry.groups().values().stream()
-                        .anyMatch(group -> !group.isBackfill() && !group.input().rerun());
+                        .anyMatch(group -> group.runClass().isFresh());
     }
 
     /** Whether the waiting run ends this chain run, if its job has {@code overlap: replace} for the whole chain. */
     static boolean replaces(QueuedRun waiting, ChainRun chain) {
-        return chain.backfill().isEmpty() && !chain.startedAt().isAfter(waiting.queuedAt());
+        return chain.runClass().isReplaceable() && !chain.startedAt().isAfter(waiting.queuedAt());
     }
 
     static List<Execution> toCancel(JobEntry entry, Predicate<RunGroup> replaced) {
@@ -56,7 +56,8 @@ final class OverlapRule {
                 && Stream.concat(
                                 waiting.map(queued -> queued.run().worksFor()).stream(),
                                 entry.groups().values().stream()
-                                        .filter(group -> overlap == Overlap.REPLACE && !group.isBackfill())
+                                        .filter(group -> overlap == Overlap.REPLACE
+                                                && group.runClass().isReplaceable())
                                         .map(RunGroup::worksFor))
                         .anyMatch(at -> at.isAfter(run.worksFor()) && !at.isAfter(now));
     }

@@ -19,7 +19,6 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunTicket;
-import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Overlap;
@@ -371,8 +370,7 @@ public final class QueueDispatcher implements LeaderTask {
         }
         Overlap overlap = entry.definition().get(JobFields.OVERLAP);
         if (entry.definition().disabledOrRetired()) {
-            Predicate<QueuedRun> ends = run -> !run.evenDisabled() && run.run().trigger() != Trigger.BACKFILL;
-            dropAll(waiting.all().stream().filter(ends), DropReason.JOB_DISABLED, now);
+            dropAll(waiting.all().stream().filter(run -> !run.outlastsDisabling()), DropReason.JOB_DISABLED, now);
         }
         if (jobs.isSuspended(entry)) {
             suspend(waiting, now);
@@ -417,7 +415,7 @@ public final class QueueDispatcher implements LeaderTask {
     }
 
     private void replace(JobEntry entry, QueuedRun newest, Instant now) {
-        cancel(entry, group -> !group.isBackfill() && !group.at().isAfter(newest.queuedAt()), now);
+        cancel(entry, group -> group.runClass().isReplaceable() && !group.at().isAfter(newest.queuedAt()), now);
         for (ChainLocks.Chain chain : locks.holders(entry.name())
                 .filter(each -> OverlapRule.replaces(newest, each.run()))
                 .toList()) {

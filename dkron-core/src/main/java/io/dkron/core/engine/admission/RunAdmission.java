@@ -81,22 +81,11 @@ public final class RunAdmission {
     /** Judges the run, and changes nothing. */
     public AdmissionDecision decide(JobEntry entry, PendingRun run, Instant now) {
         dispatcher.refresh();
-        return WorkOwner.of(run).call(() -> rule.decide(entry, run, laneOf(run), now));
+        return WorkOwner.of(run).call(() -> rule.decide(entry, run, laneOf(run, false), now));
     }
 
-    private Lane laneOf(PendingRun run) {
-        if (run.input().backfill().isPresent()) {
-            // A follower that yielded to all, and waited without limit, would hold up the fresh runs of its root.
-            return run.trigger() == Trigger.DEPENDENT && locks().isScoped(run) ? Lane.RERUN : Lane.BACKFILL;
-        }
-        if (isRerun(run) && (!run.input().chain().isEmpty() || locks().isScoped(run))) {
-            return Lane.RERUN;
-        }
-        return run.isRequested() ? Lane.IGNORES_OVERLAP : Lane.IN_TURN;
-    }
-
-    private boolean isRerun(PendingRun run) {
-        return run.input().rerun() && feature.isOn();
+    private Lane laneOf(PendingRun run, boolean inTurn) {
+        return Lane.of(run, inTurn, locks().isScoped(run), feature.isOn());
     }
 
     /**
@@ -104,12 +93,12 @@ public final class RunAdmission {
      * stored as pending.
      */
     public AdmissionResult submit(JobEntry entry, PendingRun run, Instant now) {
-        return WorkOwner.of(run).call(() -> submit(entry, run, laneOf(run), now));
+        return WorkOwner.of(run).call(() -> submit(entry, run, laneOf(run, false), now));
     }
 
     /** As {@link #submit}, for a manual run that waits for its job's other runs if they may not overlap. */
     public AdmissionResult submitInTurn(JobEntry entry, PendingRun run, Instant now) {
-        return WorkOwner.of(run).call(() -> submit(entry, run, isRerun(run) ? Lane.RERUN : Lane.IN_TURN, now));
+        return WorkOwner.of(run).call(() -> submit(entry, run, laneOf(run, true), now));
     }
 
     private AdmissionResult submit(JobEntry entry, PendingRun asked, Lane lane, Instant now) {
@@ -152,7 +141,7 @@ public final class RunAdmission {
         if (!dispatcher.isOpen()) {
             return "The feature queues is not in use yet, and hold-features or an older server keeps it off.";
         }
-        return queue.whyFull(entry, queue.draft(entry, run, laneOf(run), now), reader);
+        return queue.whyFull(entry, queue.draft(entry, run, laneOf(run, false), now), reader);
     }
 
     /** Whether each backfill should have only one instant under way for now. */

@@ -96,7 +96,7 @@ public final class Removal implements RunListener {
     public void ended(RunOutcome outcome, Instant now) {
         if (outcome instanceof RunOutcome.Succeeded run
                 && run.entry().definition().ephemeral()
-                && !run.group().isBackfill()
+                && run.group().runClass().advancesJob()
                 && !new SuspensionGuard(jobs).keepsEphemeral(run.entry())
                 && jobs.childrenOf(run.entry().name()).isEmpty()
                 && admission.queued(run.entry().name()).stream()

@@ -238,7 +238,7 @@ public final class Saving {
 
     /** Gives up a waiting retry, as its job is disabled. */
     public void drop(JobEntry entry, Execution waiting, Instant now) {
-        if (waiting.input().task().isPresent()) { // a cancelled attempt would cancel its task, which must only wait
+        if (waiting.runClass().retriesAsNewRun()) { // a cancelled attempt would cancel its task, which must only wait
             results.end(
                     waiting, ExecutionState.FAILED, Termination.Reason.NOT_STARTED, "the job was disabled", false, now);
             return;

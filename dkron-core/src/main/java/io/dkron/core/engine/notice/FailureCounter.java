@@ -17,7 +17,7 @@ public record FailureCounter(RunWatch watches) {
         JobWatch watch = entry.state().watch();
         if ((limit == 0 && watch.failedRuns() == 0)
                 || status == JobStatus.CANCELLED
-                || !entry.isCurrent(group)
+                || !entry.affectsHealth(group)
                 || watch.isOpen(Alert.Kind.SUSPEND_AFTER)) {
             return;
         }

@@ -47,7 +47,7 @@ public final class NotificationPolicy {
 
     /** Notifies that an execution started, which the present step records. */
     public void started(JobEntry entry, Execution execution, Instant now) {
-        if (execution.input().task().isPresent()) {
+        if (!execution.runClass().isNotified()) {
             return;
         }
         if (!execution.notifications().isEmpty() || outbox.isOpen(entry.name(), execution.id())) {
@@ -55,7 +55,7 @@ public final class NotificationPolicy {
         }
         Optional.ofNullable(entry.groups().get(execution.group())).ifPresent(group -> {
             tell(Channel.PRE_WEBHOOK, Moment.START, execution, group, now);
-            if (entry.isCurrent(group)) {
+            if (entry.affectsHealth(group)) {
                 tell(Channel.CRONITOR, Moment.START, execution, group, now);
             }
         });
@@ -67,7 +67,7 @@ public final class NotificationPolicy {
      * @param lost it was lost until now
      */
     public void ended(JobEntry entry, RunGroup group, Execution execution, boolean lost, Instant now) {
-        if (execution.input().task().isPresent()) {
+        if (!execution.runClass().isNotified()) {
             return; // see tasksFailed
         }
         // One that was found again has been reported as lost too, but its failure would be news.
@@ -78,7 +78,7 @@ public final class NotificationPolicy {
             return; // it never ran, or there is nothing new to say
         }
         Moment moment = wasLost ? Moment.LATE : Moment.END;
-        if (!entry.isCurrent(group)) {
+        if (!entry.affectsHealth(group)) {
             endedForThePast(entry, group, execution, moment, now);
             return;
         }
@@ -101,13 +101,14 @@ public final class NotificationPolicy {
                         now));
     }
 
-    /** A success for an older instant is no all-clear, and those of a backfill may be thousands. */
+    /** The message names the instant, so that a success is not taken for an all-clear. */
     private void endedForThePast(JobEntry entry, RunGroup group, Execution execution, Moment moment, Instant now) {
         boolean urgent = failed(execution) || moment == Moment.LATE;
-        if (urgent || (!group.isBackfill() && entry.definition().notifyOn() == NotifyOn.ALWAYS)) {
+        if (urgent
+                || (group.runClass().notifiesOfSuccess() && entry.definition().notifyOn() == NotifyOn.ALWAYS)) {
             String outcome = failed(execution) ? "Failed" : execution.success() ? "Succeeded" : "Cancelled";
             String headline =
-                    outcome + ": " + entry.name() + ", the " + (group.isBackfill() ? "backfill" : "rerun") + " for "
+                    outcome + ": " + entry.name() + ", the " + group.runClass().text() + " for "
                             + WatchRules.localTime(
                                     execution.worksFor(),
                                     execution

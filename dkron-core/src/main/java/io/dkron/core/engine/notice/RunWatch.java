@@ -67,20 +67,18 @@ public record RunWatch(Jobs jobs, Writes writes) {
                 .toList();
     }
 
-    /** Nothing is expected of a rerun. */
     public void followerDue(JobEntry entry, RunInput input, Instant now) {
-        if (!input.rerun()) {
+        if (input.runClass().isFresh()) {
             change(entry, now, rules -> rules.followerDue(input.at().orElse(now)));
         }
     }
 
     /** A node has taken the execution, or reports its end. */
     public void started(JobEntry entry, Execution run, Instant now) {
-        // A task says nothing about whether the schedule is kept.
-        if (run.input().task().isEmpty()
+        if (run.runClass().servesSchedule()
                 && Optional.ofNullable(entry.groups().get(run.group()))
-                        .map(entry::isCurrent)
-                        .orElse(run.input().backfill().isEmpty())) {
+                        .map(entry::affectsHealth)
+                        .orElse(run.runClass().countsInTotals(entry.definition()))) {
             change(entry, now, rules -> rules.started(run));
         }
     }
@@ -89,11 +87,7 @@ public record RunWatch(Jobs jobs, Writes writes) {
         change(
                 entry,
                 now,
-                rules -> rules.settled(
-                        group,
-                        group.input().rerun()
-                                ? jobs.graph().scheduledFor(entry.name(), group.worksFor())
-                                : group.worksFor()));
+                rules -> rules.settled(group, jobs.graph().standsFor(entry.name(), group.input(), group.worksFor())));
     }
 
     /** The job is suspended: it need not start, nor meet a deadline up to this instant. */

@@ -7,7 +7,6 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.job.Alert.Ending;
 import io.dkron.core.job.Alert.Kind;
 import io.dkron.core.job.Expectations;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.time.GoDuration;
@@ -89,7 +88,7 @@ record WatchRules(JobEntry job, Instant now) {
 
     /** All of a group has ended. What broke while no server looked is told now. */
     JobWatch settled(RunGroup group, Instant worksFor) {
-        if (!isTimed(group)) {
+        if (!group.runClass().isTimed(job.definition())) {
             return watch();
         }
         JobWatch watch = watch();
@@ -106,7 +105,7 @@ record WatchRules(JobEntry job, Instant now) {
         if (!hasOverlongRun()) { // otherwise the end of that other group closes the alert
             watch = watch.changing(Kind.LONGEST, alert -> alert.closedAt(now).endedWith(ending));
         }
-        if (!job.isCurrent(group)) {
+        if (!job.affectsHealth(group)) {
             return watch;
         }
         watch = watch.with(watch.alerts().stream()
@@ -246,18 +245,11 @@ record WatchRules(JobEntry job, Instant now) {
     }
 
     private Stream<RunGroup> watchedGroups() {
-        return job.groups().values().stream().filter(job::isCurrent);
+        return job.groups().values().stream().filter(job::affectsHealth);
     }
 
     private Stream<RunGroup> timedGroups() {
-        return job.groups().values().stream().filter(this::isTimed);
-    }
-
-    /** Whether {@code longest} applies. It does to a run of a backfill that can keep the job's fresh runs waiting. */
-    private boolean isTimed(RunGroup group) {
-        return !group.isBackfill()
-                || job.definition().isExclusive()
-                || job.definition().isSet(JobFields.POOLS);
+        return job.groups().values().stream().filter(group -> group.runClass().isTimed(job.definition()));
     }
 
     private Duration stretched(Duration time) {

@@ -59,9 +59,7 @@ public record BlockedWorkRule(LeaderContext context, Members members, Runs runs,
         }
         LostRunText.pools(holders).ifPresent(blocked::add);
         LostRunText.tasks(holders).ifPresent(blocked::add);
-        if (holders.stream().anyMatch(run -> run.input().backfill().isPresent())) {
-            blocked.add("its backfill");
-        }
+        LostRunText.backfill(holders).ifPresent(blocked::add);
         if (holders.stream().anyMatch(run -> !run.input().chain().isEmpty())) {
             blocked.add("its pipeline");
         }

@@ -56,7 +56,7 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
 
     /** The success of such a run must not clear the failure of a newer instant. */
     private boolean isOutdated(JobEntry entry, RunGroup group) {
-        return group.input().rerun()
+        return !group.runClass().isFresh()
                 && entry.state()
                         .newestInstant()
                         .filter(newest -> jobs.graph().isOlder(entry.name(), group.worksFor(), newest))
@@ -67,15 +67,16 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
     public void ended(RunOutcome outcome, Instant now) {
         if (outcome instanceof RunOutcome.Started run && run.isFinal()) {
             watch.settled(run.entry(), run.group(), now);
-            if (!run.entry().isSideWork(run.group())) {
+            if (run.entry().countsInTotals(run.group())) {
                 count(run.entry(), run.group(), now);
             }
-            if (!run.group().isBackfill() || run.entry().state().next().isEmpty()) {
+            if (run.group().runClass().advancesJob()
+                    || run.entry().state().next().isEmpty()) {
                 follow(run.entry(), now);
             }
             if (run instanceof RunOutcome.Succeeded
                     && run.group().input().at().isPresent()
-                    && run.group().input().task().isEmpty()
+                    && run.group().runClass().servesSchedule()
                     && !run.entry().state().missed().isEmpty()) {
                 makeUp(run.entry(), run.group());
             }
@@ -85,9 +86,7 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
 
     private void makeUp(JobEntry entry, RunGroup group) {
         Set<Instant> served = new TreeSet<>(List.of(group.worksFor()));
-        if (group.input().rerun()) {
-            served.add(jobs.graph().scheduledFor(entry.name(), group.worksFor()));
-        }
+        served.add(jobs.graph().standsFor(entry.name(), group.input(), group.worksFor()));
         if (entry.definition().isSet(JobFields.JOIN_PERIOD)) {
             jobs.graph().period(entry.job(), group.worksFor()).ifPresent(period -> served.add(period.from()));
         }
@@ -108,7 +107,7 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
 
     private void count(JobEntry entry, RunGroup group, Instant now) {
         JobStatus status = group.status();
-        if (group.input().task().isEmpty()) { // a task counts once, after its last attempt
+        if (!group.runClass().retriesAsNewRun()) { // a task counts once, after its last attempt
             new FailureCounter(watch).count(entry, group, now);
         }
         Tally.Sums sums = entry.state().tally().sums();
@@ -126,7 +125,7 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
         first.scheduledAt()
                 .filter(due -> hadNode)
                 .ifPresent(due -> sums.add(Times.LATENESS, Duration.between(due, first.startedAt())));
-        if (entry.definition().expect().any() && entry.isCurrent(group)) {
+        if (entry.definition().expect().any() && entry.affectsHealth(group)) {
             sums.add(kept(entry, first.scheduledAt().orElse(group.at()), status) ? Count.KEPT : Count.BROKEN, 1);
         }
         entry.set(entry.state().with().tally(sums.tally()));

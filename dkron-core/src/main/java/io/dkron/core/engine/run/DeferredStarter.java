@@ -178,13 +178,13 @@ final class DeferredStarter implements LeaderTask {
     private boolean awaitsOtherNode(JobEntry entry, Execution waiting) {
         boolean retried = waiting.attempt() > 1
                 || (waiting.trigger() != Trigger.SCHEDULE && RetryCauses.coverMissingNode(entry.definition()));
-        return retried && waiting.input().task().isEmpty() && placement.isMovable(entry, waiting);
+        return retried && !waiting.runClass().retriesAsNewRun() && placement.isMovable(entry, waiting);
     }
 
     /** A repeat waits on, unless there is a node that has seen its run key, and can only take a further attempt (protocol P45). */
     private boolean outlastsGrace(JobEntry entry, Execution waiting) {
         return waiting.repeats() > 0
-                && waiting.input().task().isEmpty()
+                && !waiting.runClass().retriesAsNewRun()
                 && (placement.isMovable(entry, waiting)
                         ? !placement.hasNodeForRepeat(entry, waiting)
                         : entry.definition().lostAfter().isEmpty());

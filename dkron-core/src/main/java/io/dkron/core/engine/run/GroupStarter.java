@@ -230,7 +230,7 @@ public final class GroupStarter {
 
     private void started(JobEntry entry, RunGroup group, Instant now) {
         entry.set(entry.state().with().live(entry.live()));
-        if (!entry.isSideWork(group)) {
+        if (entry.countsInTotals(group)) {
             results.books().started(entry, group, now);
             entry.set(
                     entry.state().with().lastGroup(group.number()).lastNodes(Placement.nodesToRemember(entry, group)));

@@ -205,7 +205,7 @@ public final class LostNodes {
     /** If a repeat could only wait for the same node, it is better to ask that node first: the run may be alive. */
     private boolean canMoveOn(JobEntry entry, Execution lost) {
         return !OnLostRule.hasRepeatLeft(entry, lost)
-                || lost.input().task().isPresent()
+                || lost.runClass().retriesAsNewRun()
                 || placement.hasNodeForRepeat(entry, lost)
                 || members.find(lost.node())
                         .filter(node -> node.present() || (node.away() && !node.isReplaceable()))

@@ -18,10 +18,11 @@ public record MissRecorder(Jobs jobs, Writes writes, MissedRunReporter misses, I
         implements RunListener {
     @Override
     public void ended(RunOutcome outcome, Instant now) {
-        if (outcome instanceof RunOutcome.NotStarted dropped && !countsInBackfill(dropped)) {
+        if (outcome instanceof RunOutcome.NotStarted dropped) {
             PendingRun run = dropped.run();
             dropped.reason()
                     .missedAs()
+                    .filter(any -> counts(dropped))
                     .ifPresent(reason -> record(jobs.find(run.job()).orElseThrow(), run, reason, now));
         }
     }
@@ -35,9 +36,13 @@ public record MissRecorder(Jobs jobs, Writes writes, MissedRunReporter misses, I
         }
     }
 
-    /** Such a run leaves the queue only if it is cancelled or its backfill stops, which says nothing about the job's health. */
-    private static boolean countsInBackfill(RunOutcome.NotStarted dropped) {
-        return dropped.queued() && dropped.run().input().backfill().isPresent();
+    /** A backfill's run leaves the queue only if it is cancelled or its backfill stops, which says nothing about the job. */
+    private boolean counts(RunOutcome.NotStarted dropped) {
+        PendingRun run = dropped.run();
+        return !dropped.queued()
+                || run.input()
+                        .runClass()
+                        .countsInTotals(jobs.find(run.job()).orElseThrow().definition());
     }
 
     private void record(JobEntry entry, PendingRun run, MissedFirings.Reason reason, Instant now) {

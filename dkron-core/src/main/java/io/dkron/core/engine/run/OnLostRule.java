@@ -29,7 +29,7 @@ public record OnLostRule(LeaderContext context) {
         return entry.definition().get(JobFields.ON_LOST) == OnLost.RETRY
                 && attempt.repeats() < OnLost.MAX_REPEATS
                 && !attempt.cancelAsked()
-                && (attempt.input().task().isPresent() || !entry.definition().disabledOrRetired());
+                && (attempt.runClass().retriesAsNewRun() || !entry.definition().disabledOrRetired());
     }
 
     /**

@@ -128,8 +128,8 @@ public final class Results implements ExecutionFinisher {
         group.put(running);
         writes.put(running);
         writes.info("execution found again job=" + entry.name() + " execution=" + running.id());
-        if (!entry.isSideWork(group)) {
-            count(entry, true, running, entry.isCurrent(group));
+        if (entry.countsInTotals(group)) {
+            count(entry, true, running, entry.affectsHealth(group));
         }
         settle(entry, group, now);
     }
@@ -147,10 +147,10 @@ public final class Results implements ExecutionFinisher {
         if (sequel.stop()) {
             superseded.add(ended);
         }
-        if (!entry.isSideWork(group)) {
-            count(entry, wasLost, ended, entry.isCurrent(group));
+        if (entry.countsInTotals(group)) {
+            count(entry, wasLost, ended, entry.affectsHealth(group));
         }
-        if (ended.input().task().isPresent()) {
+        if (ended.runClass().retriesAsNewRun()) {
             lifecycle.taskAttemptEnded(
                     entry,
                     ended,

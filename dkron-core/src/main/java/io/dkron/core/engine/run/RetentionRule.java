@@ -1,6 +1,7 @@
 package io.dkron.core.engine.run;
 
 import io.dkron.core.execution.ExecutionSummary;
+import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.RetentionLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,18 +20,18 @@ record RetentionRule(RetentionLimits keep, int defaultLimit) {
     /** @param ended oldest first, and those of one group together */
     List<ExecutionSummary> excess(List<ExecutionSummary> ended) {
         List<ExecutionSummary> excess = new ArrayList<>();
-        for (ExecutionSummary.Kind kind : ExecutionSummary.Kind.values()) {
-            collect(ended, kind, excess);
+        for (RunClass bucket : RunClass.values()) {
+            collect(ended, bucket, excess);
         }
         return excess;
     }
 
-    private void collect(List<ExecutionSummary> ended, ExecutionSummary.Kind kind, List<ExecutionSummary> excess) {
+    private void collect(List<ExecutionSummary> ended, RunClass bucket, List<ExecutionSummary> excess) {
         Quota runs = new Quota(keep.runs(), defaultLimit);
         Quota failures = new Quota(keep.failures(), defaultLimit);
         for (int i = ended.size() - 1; i >= 0; i--) {
             ExecutionSummary each = ended.get(i);
-            if (each.kind() == kind) {
+            if (each.bucket() == bucket) {
                 boolean recent = runs.take(each);
                 boolean recentFailure = each.failed() && failures.take(each);
                 if (!recent && !recentFailure) {

@@ -4,6 +4,7 @@ import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionSummary;
+import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Footprint;
@@ -14,7 +15,6 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.job.ParameterValues;
-import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.Tally;
 import io.dkron.core.problem.Validated;
 import java.time.Instant;
@@ -143,23 +143,21 @@ public final class JobEntry {
         }
     }
 
-    /** Whether the job's status and counts leave the group out. A task's success must not hide a failed scheduled run. */
-    public boolean isSideWork(RunGroup group) {
-        return group.isBackfill()
-                || (group.input().task().isPresent() && definition().startsByItself());
+    /** See {@link RunClass#countsInTotals}. */
+    public boolean countsInTotals(RunGroup group) {
+        return group.runClass().countsInTotals(definition());
     }
 
-    /** Whether the group says something about the job's health: neither side work, nor a rerun beside newer work. */
-    public boolean isCurrent(RunGroup group) {
-        return !isSideWork(group) && (!group.input().rerun() || isNewestRecent(group));
+    /** See {@link RunClass#affectsHealth}. */
+    public boolean affectsHealth(RunGroup group) {
+        return group.runClass().affectsHealth(job, group.number());
     }
 
     /** Whether the job's status is that of this group. */
     public boolean isNewestRecent(RunGroup group) {
-        List<RecentGroup> recent = state().recent();
-        return recent.isEmpty()
-                ? state().lastGroup() == group.number() && !group.input().rerun()
-                : recent.get(recent.size() - 1).group() == group.number();
+        return state().recent().isEmpty()
+                ? state().lastGroup() == group.number() && group.runClass().isFresh()
+                : state().isNewestRecent(group.number());
     }
 
     /** Takes a new execution, or one that was read from the store, into its group. */

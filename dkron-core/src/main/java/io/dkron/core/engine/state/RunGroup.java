@@ -4,6 +4,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.GroupResult;
 import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunClass;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.ExecutionId;
@@ -105,9 +106,8 @@ public final class RunGroup {
         return executions.get(executions.firstKey()).worksFor();
     }
 
-    /** Whether a backfill asked for it, or for the root of its chain run. Then it says nothing about the job's health. */
-    public boolean isBackfill() {
-        return input().backfill().isPresent();
+    public RunClass runClass() {
+        return input().runClass();
     }
 
     /** Every execution has a result, though that of a lost one may change. */

@@ -86,10 +86,11 @@ final class DeadRunHandler {
         JobEntry entry = jobs.find(run.job).orElseThrow();
         boolean retired = WorkerTarget.isRetired(entry.definition());
         boolean mayFindWorker = !retired && !run.method.isEmpty();
-        boolean unlimited = mayFindWorker && !run.isTask && execution.repeats() > 0;
+        boolean waitsHere = !execution.runClass().retriesAsNewRun();
+        boolean unlimited = mayFindWorker && waitsHere && execution.repeats() > 0;
         // A deployment is no failure. But a cancelled attempt would cancel its task, while one without a target lets it
         // wait.
-        if (retired && !run.isTask) {
+        if (retired && waitsHere) {
             String reason = "its method was removed before it started";
             results.end(execution, ExecutionState.CANCELLED, Reason.CANCELLED, reason, false, now);
             writes.endStep();

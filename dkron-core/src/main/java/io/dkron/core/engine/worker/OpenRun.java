@@ -42,8 +42,7 @@ final class OpenRun {
                 .filter(any -> execution.attempt() == 1)
                 .map(Nanos::of)
                 .orElse(execution.id().number());
-        this.rank = QueuedRun.Rank.of(
-                definition, isTask || execution.input().backfill().isPresent(), position, id);
+        this.rank = QueuedRun.Rank.of(definition, execution.runClass().yieldsSlots(), position, id);
     }
 
     /** Frees the slot that an offer of this run takes. */

@@ -50,7 +50,7 @@ final class ChainLockReader {
         if (input.chain().isEmpty()) {
             return isScoped(job) && isBusy(job);
         }
-        boolean mayBeResumed = input.rerun() || input.backfill().isPresent();
+        boolean mayBeResumed = !input.runClass().isFresh();
         if (mayBeResumed
                 && job.definition().isSet(JobFields.JOIN_PERIOD)
                 && !job.state().live().isEmpty()) {
