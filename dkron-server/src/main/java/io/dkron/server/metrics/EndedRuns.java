@@ -39,7 +39,8 @@ public final class EndedRuns {
         }
     }
 
-    public void ended(Execution run) {
+    /** @param job as it is now; empty if it was deleted */
+    public void ended(Execution run, Optional<Job> job) {
         if (run.replacement().isPresent()) {
             return; // another node runs it
         }
@@ -62,7 +63,7 @@ public final class EndedRuns {
                                     ? run.termination().reasonText()
                                     : reason));
         }
-        jobs.ended(run);
+        jobs.ended(run, job);
         traces.output(run);
     }
 

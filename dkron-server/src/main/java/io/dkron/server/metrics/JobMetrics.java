@@ -44,18 +44,30 @@ public final class JobMetrics {
         return places.containsKey(job);
     }
 
-    synchronized void ended(Execution run) {
+    /** @param job as the commit of this result left it; empty if it was deleted */
+    synchronized void ended(Execution run, Optional<Job> job) {
         if (!hasPlace(run.job())
                 || run.state() == ExecutionState.CANCELLED
                 || !run.runClass().countsInMetrics()) {
             return;
         }
         Runs before = places.get(run.job());
+        boolean isLast =
+                job.map(its -> run.runClass().affectsHealth(its, run.group())).orElse(true);
+        places.put(
+                run.job(),
+                new Runs(
+                        before.succeeded() + (run.success() ? 1 : 0),
+                        before.failed() + (run.success() ? 0 : 1),
+                        isLast ? Optional.of(last(run, before.last())) : before.last()));
+    }
+
+    private static Last last(Execution run, Optional<Last> before) {
         Optional<Duration> late = run.scheduledAt()
                 .filter(due -> run.attempt() == 1 && run.wave() <= 1)
                 .map(due -> Duration.between(due, run.startedAt()))
-                .or(() -> before.last().flatMap(Last::late));
-        Last last = new Last(
+                .or(() -> before.flatMap(Last::late));
+        return new Last(
                 Duration.between(run.startedAt(), run.finishedAt().orElseThrow()),
                 late,
                 run.success()
@@ -64,12 +76,6 @@ public final class JobMetrics {
                                 .filter(code -> code != 0)
                                 .findFirst()
                                 .orElse(-1));
-        places.put(
-                run.job(),
-                new Runs(
-                        before.succeeded() + (run.success() ? 1 : 0),
-                        before.failed() + (run.success() ? 0 : 1),
-                        Optional.of(last)));
     }
 
     synchronized void deleted(JobName job) {

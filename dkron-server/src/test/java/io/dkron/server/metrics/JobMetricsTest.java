@@ -3,10 +3,19 @@ package io.dkron.server.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.agent.metrics.MetricSet;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.OutputTail;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.RunKey;
+import io.dkron.core.execution.TaskInput;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Alert;
+import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Expectations;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
@@ -131,5 +140,46 @@ class JobMetricsTest {
         assertThat(out.toString().lines())
                 .contains("dkron_alerts_open{kind=\"run_lost\"} 1", "dkron_jobs_without_metrics 0")
                 .noneMatch(line -> line.contains("\"gone\""));
+    }
+
+    @Test
+    void onlyARunThatDecidesTheStatusSetsTheExitCode() {
+        Job job = new Job(
+                JobDefinition.named("a").schedule("@daily").build(),
+                ran(JobStatus.FAILED).build());
+        JobMetrics metrics = new JobMetrics(1);
+        metrics.ended(ended(1, ExecutionState.FAILED, RunInput.NONE), Optional.of(job));
+
+        metrics.ended(
+                ended(2, ExecutionState.SUCCESS, RunInput.NONE.withTask(new TaskInput("k", 1, 1, ""))),
+                Optional.of(job));
+        metrics.ended(ended(3, ExecutionState.SUCCESS, RunInput.NONE.withRerun(true)), Optional.of(job));
+
+        MetricSet out = new MetricSet();
+        metrics.write(out, Stream.of(job), Stream.empty(), TaskMetrics.none());
+        assertThat(out.toString().lines())
+                .contains(
+                        "dkron_job_exit_code{job_name=\"a\"} -1",
+                        "dkron_job_executions_succeeded_total{job_name=\"a\"} 2");
+    }
+
+    private static Execution ended(long group, ExecutionState state, RunInput input) {
+        return new Execution(
+                        new ExecutionId(group, "n1"),
+                        new JobName("a"),
+                        new RunKey("u", "request:" + group, "n1", 1),
+                        group,
+                        Trigger.MANUAL,
+                        Optional.empty(),
+                        Optional.empty(),
+                        state,
+                        AT,
+                        Optional.of(AT),
+                        "",
+                        false,
+                        OutputTail.EMPTY)
+                .with()
+                .input(input)
+                .build();
     }
 }

@@ -411,11 +411,12 @@ public final class ReadModel implements BatchListener {
         Set<Map.Entry<JobName, Long>> groups = new HashSet<>();
         for (Execution each : results) {
             parts.metrics.executionEnded(each.state());
-            watch.ended(each);
+            Optional<Job> job = catalog.find(each.job()).map(CatalogJob::job);
+            watch.ended(each, job);
             if (watch.wantsGroups()
                     && !runs(each.job(), each.group())
                     && groups.add(Map.entry(each.job(), each.group()))) {
-                watch.groupEnded(each, catalog.find(each.job()).map(CatalogJob::job));
+                watch.groupEnded(each, job);
             }
         }
     }
