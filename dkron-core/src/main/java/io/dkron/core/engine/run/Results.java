@@ -6,6 +6,7 @@ import io.dkron.core.engine.dispatch.ExecutionFinisher;
 import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.placement.Placement;
+import io.dkron.core.engine.run.RunOutcome.LastAttempt;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
@@ -16,6 +17,8 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.OnLost;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Optional;
 
 /** Records how executions ended, with all that follows: the job's counters, a retry, the end of the group. */
@@ -150,9 +153,9 @@ public final class Results implements ExecutionFinisher {
         if (entry.countsInTotals(group)) {
             count(entry, wasLost, ended, entry.affectsHealth(group));
         }
+        LastAttempt last = LastAttempt.withoutSequel(ended);
         if (ended.runClass().retriesAsNewRun()) {
-            lifecycle.taskAttemptEnded(
-                    entry,
+            last = new LastAttempt(
                     ended,
                     sequel.mayRetry() ? retries.taskPause(entry, ended, now) : Optional.empty(),
                     sequel.repeat());
@@ -161,12 +164,11 @@ public final class Results implements ExecutionFinisher {
         } else if (sequel.mayRetry() && retries.wanted(entry, ended)) {
             retries.retry(entry, ended, now);
             jobs.lookNow(entry); // it may wait for a missing node
-
         } else if (!neverStarted || !ended.isLeftOut() || group.ended()) { // not one message for each node left out
             notifications.ended(entry, group, ended, wasLost, now);
         }
         waves.review(entry, ended);
-        settle(entry, group, now);
+        settle(entry, group, last, now);
     }
 
     /** Counts each execution once. A lost one was counted as failed; that is taken back if it turns out otherwise. */
@@ -195,6 +197,11 @@ public final class Results implements ExecutionFinisher {
      * memory while something of it is lost.
      */
     public void settle(JobEntry entry, RunGroup group, Instant now) {
+        Execution newest = Collections.max(group.executions(), Comparator.comparing(Execution::id));
+        settle(entry, group, LastAttempt.withoutSequel(newest), now);
+    }
+
+    private void settle(JobEntry entry, RunGroup group, LastAttempt last, Instant now) {
         JobStatus status = group.status();
         boolean ended = group.ended();
         if (group.settled()) {
@@ -211,7 +218,7 @@ public final class Results implements ExecutionFinisher {
         retention.review(entry);
         writes.put(entry.job());
         if (ended) {
-            lifecycle.ended(RunOutcome.of(entry, group), now);
+            lifecycle.ended(RunOutcome.of(entry, group, last), now);
         }
     }
 }

@@ -4,13 +4,10 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.state.JobEntry;
-import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunInput;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 
 /** The one way in which parts of the engine learn that a run has started or ended (protocol P38). */
 public final class RunLifecycle {
@@ -29,10 +26,6 @@ public final class RunLifecycle {
             group = input.equals(group.input()) ? group : group.withInput(input);
         }
         return group;
-    }
-
-    void taskAttemptEnded(JobEntry entry, Execution ended, Optional<Duration> retry, boolean repeat) {
-        listeners.forEach(listener -> listener.taskAttemptEnded(entry, ended, retry, repeat));
     }
 
     public void ended(RunOutcome outcome, Instant now) {

@@ -4,12 +4,9 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.state.JobEntry;
-import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunInput;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Optional;
 
 /**
  * Follows runs from their start to their outcome. Each method is called in the step that stores the change, and may write a
@@ -24,14 +21,6 @@ public interface RunListener {
     default RunInput starting(JobEntry entry, RemainingWork.Start group) {
         return group.input();
     }
-
-    /**
-     * Called before the outcome that follows from it, with the output that the group no longer has.
-     *
-     * @param retry how long to wait before its next attempt, if it is a task's and has one. The listener must arrange that
-     * @param repeat it was lost, and runs again at once without using a retry
-     */
-    default void taskAttemptEnded(JobEntry entry, Execution ended, Optional<Duration> retry, boolean repeat) {}
 
     void ended(RunOutcome outcome, Instant now);
 

@@ -2,9 +2,13 @@ package io.dkron.core.engine.run;
 
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.queue.DropReason;
+import java.time.Duration;
+import java.util.Optional;
 
 /** How a run ended, whatever started it. Each accepted run gets exactly one that is not {@link Lost} (protocol P38). */
 public sealed interface RunOutcome {
@@ -14,20 +18,36 @@ public sealed interface RunOutcome {
 
         RunGroup group();
 
+        LastAttempt last();
+
         default boolean isFinal() {
             return !(this instanceof Lost);
         }
     }
 
-    record Succeeded(JobEntry entry, RunGroup group) implements Started {}
+    /**
+     * The attempt whose end has ended the group. A run that {@linkplain RunClass#retriesAsNewRun retries as a new run} leaves
+     * its next attempt to a listener.
+     *
+     * @param execution with the output that the group no longer has
+     * @param retry how long to wait before the next attempt; empty if there is none
+     * @param repeat it was lost, and runs again at once without using a retry
+     */
+    record LastAttempt(Execution execution, Optional<Duration> retry, boolean repeat) {
+        static LastAttempt withoutSequel(Execution execution) {
+            return new LastAttempt(execution, Optional.empty(), false);
+        }
+    }
 
-    record Failed(JobEntry entry, RunGroup group) implements Started {}
+    record Succeeded(JobEntry entry, RunGroup group, LastAttempt last) implements Started {}
+
+    record Failed(JobEntry entry, RunGroup group, LastAttempt last) implements Started {}
 
     /** One of its executions was cancelled, whatever the others did. */
-    record Cancelled(JobEntry entry, RunGroup group) implements Started {}
+    record Cancelled(JobEntry entry, RunGroup group, LastAttempt last) implements Started {}
 
     /** All executions have a result, but one of them may still run. Another outcome follows. */
-    record Lost(JobEntry entry, RunGroup group) implements Started {
+    record Lost(JobEntry entry, RunGroup group, LastAttempt last) implements Started {
         public boolean retryRemains() {
             return !group.cancelled()
                     && group.executions().stream().anyMatch(each -> RetryHandler.awaitsRetry(entry, each));
@@ -38,13 +58,13 @@ public sealed interface RunOutcome {
     record NotStarted(PendingRun run, DropReason reason, boolean queued) implements RunOutcome {}
 
     /** The outcome of a group that has {@linkplain RunGroup#ended ended}. */
-    static Started of(JobEntry entry, RunGroup group) {
+    static Started of(JobEntry entry, RunGroup group, LastAttempt last) {
         if (!group.settled()) {
-            return new Lost(entry, group);
+            return new Lost(entry, group, last);
         }
         if (group.cancelled()) {
-            return new Cancelled(entry, group);
+            return new Cancelled(entry, group, last);
         }
-        return group.status() == JobStatus.SUCCESS ? new Succeeded(entry, group) : new Failed(entry, group);
+        return group.status() == JobStatus.SUCCESS ? new Succeeded(entry, group, last) : new Failed(entry, group, last);
     }
 }

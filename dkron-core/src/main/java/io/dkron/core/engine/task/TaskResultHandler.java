@@ -4,15 +4,12 @@ import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
-import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskResult;
 import io.dkron.core.task.TaskState;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.Optional;
 
 /** Gives a task the outcome of its attempt, in the step that stores that outcome (protocol P24). */
@@ -27,9 +24,6 @@ final class TaskResultHandler implements RunListener {
     private final TaskSweeper sweeper;
     private final TaskReporter reporter;
     private final FeatureSwitch keptPayloads;
-    private Optional<Ended> last = Optional.empty();
-
-    private record Ended(Execution execution, Optional<Duration> retry, boolean repeat) {}
 
     TaskResultHandler(
             TaskLedger ledger,
@@ -45,14 +39,7 @@ final class TaskResultHandler implements RunListener {
     }
 
     @Override
-    public void taskAttemptEnded(JobEntry entry, Execution ended, Optional<Duration> retry, boolean repeat) {
-        last = Optional.of(new Ended(ended, retry, repeat));
-    }
-
-    @Override
     public void ended(RunOutcome outcome, Instant now) {
-        Optional<Ended> reported = last;
-        last = Optional.empty();
         if (!(outcome instanceof RunOutcome.Started run) || !run.isFinal()) {
             return;
         }
@@ -64,33 +51,32 @@ final class TaskResultHandler implements RunListener {
                     Task task = tasks.running.get(input.key());
                     // Recovery closes the runs that a restore ended. Their tasks are held afterwards (protocol P43).
                     if (task != null && task.sequence() == input.sequence() && !ledger.isNewlyRestored(tasks)) {
-                        Ended ended = reported.filter(its ->
-                                        run.group().find(its.execution().id()).isPresent())
-                                .orElseGet(() -> new Ended(
-                                        Collections.max(run.group().executions(), Comparator.comparing(Execution::id)),
-                                        Optional.empty(),
-                                        false));
-                        Task next = after(task, run, ended, now);
-                        if (ended.repeat()
-                                && !next.state().ended()
-                                && dispatcher.restart(
-                                        tasks,
-                                        run.entry(),
-                                        task,
-                                        next.attempts(),
-                                        ended.execution().input(),
-                                        now)) {
-                            return;
-                        }
-                        settle(tasks, task, next);
-                        if (next.state().ended()) {
-                            reporter.ended(run.entry(), run.group(), now);
-                        }
+                        attemptEnded(tasks, task, run, now);
                     }
                 }));
     }
 
-    private Task after(Task task, RunOutcome.Started run, Ended ended, Instant now) {
+    private void attemptEnded(JobTasks tasks, Task task, RunOutcome.Started run, Instant now) {
+        Task next = after(task, run, now);
+        if (run.last().repeat()
+                && !next.state().ended()
+                && dispatcher.restart(
+                        tasks,
+                        run.entry(),
+                        task,
+                        next.attempts(),
+                        run.last().execution().input(),
+                        now)) {
+            return;
+        }
+        settle(tasks, task, next);
+        if (next.state().ended()) {
+            reporter.ended(run.entry(), run.group(), now);
+        }
+    }
+
+    private Task after(Task task, RunOutcome.Started run, Instant now) {
+        RunOutcome.LastAttempt ended = run.last();
         Task.Attempts made = task.attempts();
         Task.Attempts counted = made.ended(Optional.of(TaskResult.of(ended.execution())));
         boolean unstarted =
