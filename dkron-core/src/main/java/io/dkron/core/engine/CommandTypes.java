@@ -13,7 +13,7 @@ import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.maintenance.Suspension;
-import io.dkron.core.task.TaskJson;
+import io.dkron.core.task.TaskRequestJson;
 import io.dkron.core.worker.WorkerRequest;
 import java.util.HashMap;
 import java.util.List;
@@ -216,12 +216,13 @@ public final class CommandTypes {
                     .dependsOn(change -> Stream.empty())
                     .sentAs(
                             "change-tasks",
-                            change -> Map.of("job", change.job().value(), "wanted", TaskJson.json(change.wanted())),
+                            change -> Map.of(
+                                    "job", change.job().value(), "wanted", TaskRequestJson.json(change.wanted())),
                             (now, request, in) -> new Event.ChangeTasks(
                                     now,
                                     request,
                                     new JobName(Json.text(in, "job")),
-                                    TaskJson.request(Json.object(in.get("wanted"))))),
+                                    TaskRequestJson.request(Json.object(in.get("wanted"))))),
             repeatable(Event.Note.class).dependsOn(note -> Stream.empty()).sentInOwnMessage(),
             repeatable(Event.Work.class)
                     .needs(work -> work.work().kind() == WorkerRequest.Kind.DESCRIBE ? Role.READ : Role.WORK)
