@@ -44,6 +44,7 @@ public final class RunAdmission {
     private final AdmissionRule rule;
     private final PendingRuns pending;
     private final QueueDispatcher dispatcher;
+    private final QueueIndex index;
     private final RunQueue queue;
     private Instant lastFullWarning = Instant.EPOCH;
 
@@ -62,25 +63,26 @@ public final class RunAdmission {
         this.feature = feature;
         this.pending = pending;
         this.dispatcher = dispatcher;
-        this.queue = dispatcher.queue();
+        this.index = dispatcher.index();
+        this.queue = index.queue;
         this.rule = new AdmissionRule(
                 jobs,
                 placement,
                 new NodeWaitRule(context, placement),
                 queue,
-                dispatcher.scheduler(),
-                dispatcher.locks(),
+                index.scheduler,
+                index.locks,
                 feature,
                 dispatcher::isOpen);
     }
 
     public ChainLocks locks() {
-        return dispatcher.locks();
+        return index.locks;
     }
 
     /** Judges the run, and changes nothing. */
     public AdmissionDecision decide(JobEntry entry, PendingRun run, Instant now) {
-        dispatcher.refresh();
+        index.refresh();
         return WorkOwner.of(run).call(() -> rule.decide(entry, run, laneOf(run, false), now));
     }
 
@@ -103,7 +105,7 @@ public final class RunAdmission {
 
     private AdmissionResult submit(JobEntry entry, PendingRun asked, Lane lane, Instant now) {
         PendingRun run = jobs.quarantine().contains(entry.name()) ? asked : asked.withDefaults(entry.definition());
-        dispatcher.refresh();
+        index.refresh();
         if (queue.of(entry.name()).isPresent() && queue.find(run.id()).isPresent()) {
             return new AdmissionResult.Queued(run.id());
         }
@@ -151,13 +153,13 @@ public final class RunAdmission {
 
     /** The queued run with this id. */
     public Optional<PendingRun> find(String id) {
-        dispatcher.refresh();
+        index.refresh();
         return queue.find(id).map(QueuedRun::run);
     }
 
     /** The queued runs of the job. */
     public List<PendingRun> queued(JobName job) {
-        dispatcher.refresh();
+        index.refresh();
         return queue.of(job).map(JobQueue::all).orElse(List.of()).stream()
                 .map(QueuedRun::run)
                 .toList();
@@ -165,7 +167,7 @@ public final class RunAdmission {
 
     /** The queued runs of the backfill, with their followers in other jobs. */
     public List<PendingRun> queuedFor(String backfill) {
-        dispatcher.refresh();
+        index.refresh();
         return queue.jobs().stream()
                 .filter(waiting -> waiting.size(Lane.BACKFILL) + waiting.size(Lane.RERUN) > 0)
                 .flatMap(waiting -> waiting.all().stream())
@@ -176,14 +178,14 @@ public final class RunAdmission {
 
     /** Drops the queued run with this id in the present step, if there is one. */
     public void cancel(String id, Instant now) {
-        dispatcher.refresh();
-        queue.find(id).ifPresent(run -> dispatcher.drop(run, DropReason.CANCELLED, now));
+        index.refresh();
+        queue.find(id).ifPresent(run -> index.drop(run, DropReason.CANCELLED, now));
     }
 
     /** Whether the caller may exceed the limits that {@link #force} would exceed now. */
     public boolean mayForce(Caller caller, JobEntry entry, String id, Map<String, Pool> pools) {
         QueuedRun.Rank rank = queue.find(id).orElseThrow().rank(entry.definition());
-        SlotScheduler scheduler = dispatcher.scheduler();
+        SlotScheduler scheduler = index.scheduler;
         return ForcedStartRule.allows(
                 caller,
                 entry.definition(),
@@ -203,7 +205,7 @@ public final class RunAdmission {
 
     /** Has the job's queued runs judged again, after a change that does not write the job. */
     public void review(JobEntry entry) {
-        dispatcher.jobChanged(entry.name());
+        index.jobChanged(entry.name());
     }
 
     /** Ends a run that is not in the queue, in the present step. */
@@ -247,6 +249,6 @@ public final class RunAdmission {
     /** Has all pending runs judged again. */
     public void membersChanged() {
         pending.all().forEach(run -> jobs.schedule(run.job(), Optional.of(run.dueAt())));
-        dispatcher.membersChanged();
+        index.membersChanged();
     }
 }

@@ -8,6 +8,7 @@ import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.admission.PendingRuns;
 import io.dkron.core.engine.admission.QueueDispatcher;
 import io.dkron.core.engine.admission.RunAdmission;
+import io.dkron.core.engine.admission.TaskAdmission;
 import io.dkron.core.engine.backfill.BackfillRegistry;
 import io.dkron.core.engine.backfill.BackfillRunner;
 import io.dkron.core.engine.chain.ChainRunner;
@@ -193,7 +194,17 @@ final class LeaderParts {
         backfills = new BackfillRunner(registry, jobs, commits, admission, runs.placement());
 
         tasks = new TaskCoordinator(
-                context, takeover, jobs, commits, sizes, runs, queue, notifications, tickets, uids, lostRuns);
+                context,
+                takeover,
+                jobs,
+                commits,
+                sizes,
+                runs,
+                new TaskAdmission(runs, queue),
+                notifications,
+                tickets,
+                uids,
+                lostRuns);
         firing = new Firing(context, jobs, commits, admission, pending, misses);
         ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
         removal = new Removal(

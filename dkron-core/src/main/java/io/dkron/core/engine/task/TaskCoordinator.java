@@ -3,7 +3,7 @@ package io.dkron.core.engine.task;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Takeover;
-import io.dkron.core.engine.admission.QueueDispatcher;
+import io.dkron.core.engine.admission.TaskAdmission;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.run.ExecutionCanceller;
@@ -50,7 +50,7 @@ public final class TaskCoordinator implements LeaderTask {
             Writes writes,
             SizeLimits sizes,
             Runs runs,
-            QueueDispatcher queue,
+            TaskAdmission admission,
             NotificationPolicy notifications,
             LongSupplier tickets,
             Supplier<String> uids,
@@ -64,7 +64,7 @@ public final class TaskCoordinator implements LeaderTask {
                 Math.min(context.settings().jobsHeap() / WINDOW_SHARE, 32 << 20));
         ledger = new TaskLedger(takeover, jobs, writes, window);
         TaskReporter reporter = new TaskReporter(jobs, writes, ledger, notifications);
-        dispatcher = new TaskDispatcher(jobs, ledger, window, queue, reporter, uids);
+        dispatcher = new TaskDispatcher(jobs, ledger, window, admission, reporter, uids);
         sweeper = new TaskSweeper(jobs, ledger, window, dispatcher.agenda);
         results = new TaskResultHandler(ledger, dispatcher, sweeper, reporter, keptPayloads);
         requests = new TaskRequestHandler(

@@ -1,7 +1,7 @@
 package io.dkron.core.engine.task;
 
 import io.dkron.core.engine.StoredKinds;
-import io.dkron.core.engine.admission.QueueDispatcher;
+import io.dkron.core.engine.admission.TaskAdmission;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.task.RecordWindow.Listed;
@@ -46,7 +46,7 @@ final class TaskDispatcher {
     private final TaskLedger ledger;
     private final RecordWindow window;
     private final TaskPrefetcher prefetcher;
-    private final QueueDispatcher starter;
+    private final TaskAdmission starter;
     private final TaskReporter reporter;
     private final Supplier<String> uids;
     private final Set<JobTasks> withoutSlots = new LinkedHashSet<>();
@@ -56,7 +56,7 @@ final class TaskDispatcher {
             Jobs jobs,
             TaskLedger ledger,
             RecordWindow window,
-            QueueDispatcher starter,
+            TaskAdmission starter,
             TaskReporter reporter,
             Supplier<String> uids) {
         this.jobs = jobs;
@@ -237,7 +237,7 @@ final class TaskDispatcher {
             ledger.change(tasks, Optional.of(task), running);
             prefetcher.started(tasks, TaskIndexEntry.of(task));
         };
-        if (starter.startTask(entry, run(entry, running, payload.get(), RunTicket.NONE, now), record, now)) {
+        if (starter.start(entry, run(entry, running, payload.get(), RunTicket.NONE, now), record, now)) {
             agenda.by(tasks, now);
         } else {
             withoutSlots.add(tasks);
@@ -261,7 +261,7 @@ final class TaskDispatcher {
         Task running = task.become(TaskState.RUNNING, task.time(), made.started());
         TaskPayload payload =
                 new TaskPayload(lost.params(), lost.task().orElseThrow().payload());
-        return starter.restartTask(
+        return starter.restart(
                 entry,
                 run(entry, running, payload, lost.ticket(), now),
                 () -> ledger.change(tasks, Optional.of(task), running),
