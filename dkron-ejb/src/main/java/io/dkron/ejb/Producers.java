@@ -25,6 +25,7 @@ import io.dkron.server.service.job.ReportingService;
 import io.dkron.server.service.output.ClientWriters;
 import io.dkron.server.service.pipeline.BackfillService;
 import io.dkron.server.service.pipeline.ChainRunService;
+import io.dkron.server.service.queue.ManualRunService;
 import io.dkron.server.service.queue.PlacementService;
 import io.dkron.server.service.queue.QueueService;
 import io.dkron.server.service.route.Consistency;
@@ -200,6 +201,11 @@ public class Producers {
     @Produces
     QueueService queue() {
         return node.server().queue();
+    }
+
+    @Produces
+    ManualRunService manualRuns() {
+        return node.server().manualRuns();
     }
 
     @Produces

@@ -8,6 +8,7 @@ import io.dkron.agent.process.ProcessBridge;
 import io.dkron.agent.process.RepeatedTask;
 import io.dkron.agent.time.ClockService;
 import io.dkron.agent.web.HealthStatus;
+import io.dkron.core.access.Caller;
 import io.dkron.core.cluster.LeaderRecord;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.config.Setting;
@@ -56,7 +57,9 @@ import io.dkron.server.service.output.OutputFollower;
 import io.dkron.server.service.pipeline.BackfillService;
 import io.dkron.server.service.pipeline.ChainRunService;
 import io.dkron.server.service.pipeline.PlanningGate;
+import io.dkron.server.service.queue.ManualRunService;
 import io.dkron.server.service.queue.PlacementService;
+import io.dkron.server.service.queue.QueueMetrics;
 import io.dkron.server.service.queue.QueueService;
 import io.dkron.server.service.route.Consistency;
 import io.dkron.server.service.route.Deadlines;
@@ -69,6 +72,7 @@ import io.dkron.server.service.task.TaskBacklogReader;
 import io.dkron.server.service.task.TaskService;
 import io.dkron.server.service.worker.WorkerOutputs;
 import io.dkron.server.service.worker.WorkerService;
+import io.dkron.server.situation.JobFactsReader;
 import io.dkron.server.situation.SituationService;
 import io.dkron.server.store.StoreGuard;
 import io.grpc.BindableService;
@@ -117,6 +121,7 @@ public final class Server {
     private final DirectRoute direct;
     private final WorkerService workers;
     private final QueueService queue;
+    private final ManualRunService manualRuns;
     private final SituationService situations;
     private final HookReceiver hooks;
     private final BackfillService backfills;
@@ -258,30 +263,18 @@ public final class Server {
         metrics.add(out -> placement.writeMetrics(out, clocks.engine().instant()));
         ServerGauges.register(metrics, jobs, records, copy.model(), readiness, cluster, leading);
         ServerGauges.registerMaintenance(metrics, records);
+        JobFactsReader facts = new JobFactsReader(jobs, records, placement, backfills, clocks.engine());
         queue = new QueueService(
-                copy.queue(),
-                copy.model(),
-                records,
-                executions,
-                store.chainRuns().stored(),
-                parts.answers(),
-                parts.limits());
-        metrics.add(queue::writeMetrics);
+                copy.queue(), copy.model(), records, store.chainRuns().stored(), () -> facts.read(Caller.SYSTEM));
+        manualRuns = new ManualRunService(
+                copy.queue(), copy.model(), records.leader(), executions, parts.answers(), parts.limits());
+        metrics.add(out -> QueueMetrics.write(out, queue.snapshot()));
         TaskBacklogReader backlogs =
                 new TaskBacklogReader(tasks, () -> guard.trouble().isEmpty(), clocks.engine());
         metrics.tasks(
                 () -> new TaskMetrics(backlogs.backlogs(1), clocks.engine().instant()));
-        situations = new SituationService(
-                jobs,
-                records,
-                queue,
-                placement,
-                executions,
-                store.history(),
-                backfills,
-                backlogs,
-                copy.chainRuns(),
-                clocks.engine());
+        situations =
+                new SituationService(facts, queue, placement, executions, store.history(), backlogs, copy.chainRuns());
     }
 
     /**
@@ -396,6 +389,10 @@ public final class Server {
 
     public QueueService queue() {
         return queue;
+    }
+
+    public ManualRunService manualRuns() {
+        return manualRuns;
     }
 
     public SituationService situations() {

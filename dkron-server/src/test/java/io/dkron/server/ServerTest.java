@@ -36,7 +36,7 @@ import io.dkron.server.service.cluster.Installed;
 import io.dkron.server.service.execution.RunAnswer;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.model.JobQuery;
-import io.dkron.server.service.queue.QueueService.Progress;
+import io.dkron.server.service.queue.ManualRunService.Progress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -176,7 +176,7 @@ class ServerTest {
 
     private CompletionStage<Progress> runInTurn(String key, Duration wait) {
         Request request = Request.system(key, true);
-        return server.queue()
+        return server.manualRuns()
                 .run(request, now -> new Event.Run(now, request, new JobName("a"), false, RunInput.NONE, true), wait);
     }
 

@@ -145,6 +145,13 @@ public final class JobDefinition {
         return hasParents() || !schedule().equals("@manually");
     }
 
+    /** Whether it is enabled, and within {@code starts_at} and {@code expires_at}. */
+    public boolean isActiveAt(Instant now) {
+        return !disabledOrRetired()
+                && startsAt().filter(now::isBefore).isEmpty()
+                && expiresAt().filter(now::isAfter).isEmpty();
+    }
+
     public Concurrency concurrency() {
         return get(JobFields.CONCURRENCY);
     }

@@ -19,12 +19,14 @@ public enum RunKind {
     RERUN,
     /** An instant of a backfill, or a follower of one. */
     BACKFILL,
+    /** The next attempt of a task. It waits in the store, and not in the queue. */
+    TASK,
     /** An execution of a run that has begun: a retry, a later wave, or one that its node or a worker has not taken yet. */
     EXECUTION;
 
     public static RunKind of(PendingRun run, QueuedRun.Lane lane) {
         if (lane == QueuedRun.Lane.BACKFILL) {
-            return BACKFILL;
+            return run.trigger() == Trigger.TASK ? TASK : BACKFILL;
         }
         if (run.trigger() == Trigger.MANUAL && run.input().chain().isEmpty()) {
             return lane == QueuedRun.Lane.IGNORES_OVERLAP ? MANUAL : MANUAL_IN_TURN;
@@ -37,7 +39,8 @@ public enum RunKind {
             case DEPENDENT -> FOLLOWER;
             case HOOK -> WEBHOOK;
             case MANUAL, CREATE -> IMPLIED;
-            case BACKFILL, TASK -> BACKFILL;
+            case BACKFILL -> BACKFILL;
+            case TASK -> TASK;
             case RETRY -> EXECUTION;
         };
     }

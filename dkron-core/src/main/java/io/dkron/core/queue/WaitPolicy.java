@@ -27,10 +27,14 @@ public final class WaitPolicy {
 
     /** For a run that is submitted now. */
     public static Action onArrival(RunKind kind, WaitReason reason) {
-        if (kind == RunKind.BACKFILL) {
+        if (kind == RunKind.TASK && reason == WaitReason.OVERLAP) {
+            return Action.PROCEED; // its job has parallel instead
+        }
+        if (kind == RunKind.BACKFILL || kind == RunKind.TASK) {
             return Action.WAIT;
         }
         return switch (reason) {
+            case QUARANTINE, INACTIVE -> kind == RunKind.EXECUTION ? Action.PROCEED : Action.DROP;
             case SUSPENSION -> isAutomatic(kind) || kind == RunKind.RERUN ? Action.DROP : Action.PROCEED;
             case OVERLAP -> onOverlap(kind);
             case POOL -> kind == RunKind.EXECUTION ? Action.PROCEED : Action.QUEUE;
@@ -45,7 +49,7 @@ public final class WaitPolicy {
         return switch (kind) {
             case SCHEDULED, FOLLOWER, WEBHOOK -> Action.BY_OVERLAP;
             case MANUAL_IN_TURN, RESUME, RERUN, BACKFILL -> Action.QUEUE;
-            case MANUAL, IMPLIED, EXECUTION -> Action.PROCEED;
+            case MANUAL, IMPLIED, TASK, EXECUTION -> Action.PROCEED;
         };
     }
 
@@ -62,13 +66,14 @@ public final class WaitPolicy {
     /** As {@link #onArrival}, while a server lacks the feature {@code run-lifecycle}. */
     public static Action duringUpgrade(RunKind kind, WaitReason reason) {
         return switch (reason) {
-            case SUSPENSION, OVERLAP, POOL, NODE_FULL -> onArrival(kind, reason);
+            case QUARANTINE, INACTIVE, SUSPENSION, OVERLAP, POOL, NODE_FULL -> onArrival(kind, reason);
             case CORDON ->
                 kind == RunKind.SCHEDULED || kind == RunKind.BACKFILL ? onArrival(kind, reason) : Action.DROP;
             case NODE_AWAY, NO_WORKER ->
                 switch (kind) {
                     case SCHEDULED, EXECUTION -> Action.GRACE;
                     case FOLLOWER, RERUN, WEBHOOK, BACKFILL -> Action.PROCEED;
+                    case TASK -> Action.WAIT;
                     case MANUAL, MANUAL_IN_TURN, IMPLIED, RESUME -> Action.DROP;
                 };
             case WORKERS_UNKNOWN -> Action.PROCEED;

@@ -2,6 +2,9 @@ package io.dkron.core.queue;
 
 /** Why a run cannot start now. */
 public enum WaitReason {
+    QUARANTINE("quarantine", DropReason.QUARANTINED),
+    /** The job is disabled. Tasks also wait while it is outside its {@code starts_at} and {@code expires_at}. */
+    INACTIVE("disabled", DropReason.INACTIVE),
     SUSPENSION("suspension", DropReason.SUSPENDED),
     OVERLAP("overlap", DropReason.OVERLAP),
     POOL("pool", DropReason.QUEUE_FULL),
@@ -26,6 +29,11 @@ public enum WaitReason {
     /** Its form in the API's {@code waits_for}. */
     public String text() {
         return text;
+    }
+
+    /** Whether it is a state of the job itself. Nothing else is then worth saying about a run that it holds. */
+    public boolean stopsJob() {
+        return this == QUARANTINE || this == INACTIVE || this == SUSPENSION;
     }
 
     /** What a run ends with that does not wait for this. */

@@ -5,14 +5,13 @@ import static io.dkron.core.situation.SituationState.WAITING;
 
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillHistory;
-import io.dkron.core.cluster.TargetSelector;
-import io.dkron.core.engine.Exclusion;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.QueueSnapshot.Item;
+import io.dkron.core.queue.RunKind;
 import io.dkron.core.queue.WaitReason;
+import io.dkron.core.queue.WaitRule;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
@@ -59,21 +58,12 @@ public final class BackfillExplainer {
                         .flatMap(this::obstacleAtCursor);
     }
 
-    /** Why the leader does not submit the next instant; the counterpart of {@code BackfillRunner.canRun}. */
+    /** Why the leader does not submit the next instant. Only it knows the workers, so they are blamed if nothing else is. */
     private Optional<String> obstacleAtCursor(Job job) {
-        JobDefinition definition = job.definition();
-        if (facts.quarantineOf(job).isPresent()) {
-            return Optional.of("quarantine");
-        } else if (definition.disabled()) {
-            return Optional.of("disabled");
-        } else if (!facts.suspensionsOf(job).isEmpty()) {
-            return Optional.of(WaitReason.SUSPENSION.text());
-        } else if (WorkerTarget.of(definition).isPresent()) {
-            return Optional.of(WaitReason.NO_WORKER.text()); // by elimination: only the leader knows the workers
-        }
-        boolean hasNode = TargetSelector.wantsMoreThan(0, definition.tags())
-                && facts.nodes().apply(definition).containsValue(Optional.<Exclusion>empty());
-        return hasNode ? Optional.empty() : Optional.of(WaitReason.NODE_AWAY.text());
+        return WaitRule.ofBacklog(facts, job, RunKind.BACKFILL, facts.now()).stream()
+                .findFirst()
+                .or(() -> WorkerTarget.of(job.definition()).map(any -> WaitReason.NO_WORKER))
+                .map(WaitReason::text);
     }
 
     /** @param queued the runs in the queue, by the id of their backfill */

@@ -3,6 +3,7 @@ package io.dkron.core.situation;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
 import io.dkron.core.backfill.BackfillHistory;
+import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.engine.Exclusion;
 import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.engine.Timetable;
@@ -16,7 +17,10 @@ import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Join;
 import io.dkron.core.job.Need;
 import io.dkron.core.job.RecentGroup;
+import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.queue.JobView;
+import io.dkron.core.queue.WaitReason;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -49,7 +53,8 @@ public record JobFacts(
         Function<JobDefinition, Map<String, Optional<Exclusion>>> nodes,
         Set<String> unreachable,
         Function<String, BackfillHistory> backfills,
-        BooleanSupplier inTime) {
+        BooleanSupplier inTime)
+        implements JobView {
     static final ScheduleTimetables SCHEDULES = new ScheduleTimetables(ZoneId.systemDefault());
 
     static Optional<RecentGroup> lastRun(Job job) {
@@ -117,6 +122,46 @@ public record JobFacts(
         return quarantine.isEmpty()
                 ? Optional.empty()
                 : Optional.ofNullable(quarantine.get(WorkOwner.of(job.name()).key()));
+    }
+
+    @Override
+    public boolean isQuarantined(Job job) {
+        return quarantineOf(job).isPresent();
+    }
+
+    @Override
+    public boolean isSuspended(Job job) {
+        return Suspension.isSuspended(job, suspensions);
+    }
+
+    @Override
+    public Optional<WaitReason> absence(Job job) {
+        return absence(nodes.apply(job.definition()).values());
+    }
+
+    /** Empty if one of these nodes is available, or none is expected back. */
+    static Optional<WaitReason> absence(Collection<Optional<Exclusion>> nodes) {
+        if (nodes.contains(Optional.<Exclusion>empty())) {
+            return Optional.empty();
+        }
+        return nodes.contains(Optional.of(Exclusion.AWAY))
+                ? Optional.of(WaitReason.NODE_AWAY)
+                : Optional.of(WaitReason.CORDON).filter(any -> nodes.contains(Optional.of(Exclusion.CORDONED)));
+    }
+
+    @Override
+    public boolean expectsNoNode(Job job) {
+        JobDefinition definition = job.definition();
+        return WorkerTarget.of(definition).isEmpty()
+                && (!TargetSelector.wantsMoreThan(0, definition.tags())
+                        || nodes.apply(definition).values().stream()
+                                .allMatch(node ->
+                                        node.filter(why -> !why.isTemporary()).isPresent()));
+    }
+
+    @Override
+    public boolean workersAreBusy(Job job) {
+        return false;
     }
 
     boolean isVisible(JobName name) {

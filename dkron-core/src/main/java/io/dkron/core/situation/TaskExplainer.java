@@ -8,6 +8,9 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.TaskPolicy;
 import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.queue.RunKind;
+import io.dkron.core.queue.WaitReason;
+import io.dkron.core.queue.WaitRule;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
 import java.time.Duration;
@@ -94,35 +97,31 @@ public final class TaskExplainer {
 
     /** What keeps every task of the job from starting. */
     private Optional<Cause> stop(Job job, TaskTotals totals) {
-        JobDefinition definition = job.definition();
+        Optional<WaitReason> reason = WaitRule.ofBacklog(facts, job, RunKind.TASK, facts.now()).stream()
+                .findFirst();
+        if (reason.filter(WaitReason::stopsJob).isPresent()) {
+            return Optional.of(new Cause("tasks-inactive", inactivity(job), ""));
+        }
+        return totals.bulk()
+                .filter(bulk -> bulk.change().pausesStarts())
+                .map(bulk ->
+                        new Cause("tasks-change", "the change " + bulk.change().text() + " is under way", ""))
+                .or(() -> reason.map(any -> ofNodes(job, "no node can take the job")))
+                .or(() -> Optional.of(
+                                new Cause("tasks-nodes", "none of its available nodes supports tasks", "Upgrade them."))
+                        .filter(any -> source.nodes(job.definition()) == TaskSource.Nodes.UNSUPPORTED));
+    }
+
+    private String inactivity(Job job) {
         OutcomeExplainer outcomes = new OutcomeExplainer(facts, times);
         return outcomes.ofQuarantine(job)
                 .or(() -> outcomes.ofInactivity(job).stream().findFirst())
                 .map(reason -> "the job is " + reason.state().text())
-                .or(() -> definition
+                .or(() -> job.definition()
                         .startsAt()
                         .filter(facts.now()::isBefore)
                         .map(at -> "the job starts at " + times.format(job, at)))
-                .or(() -> Optional.of("the job has lost its field tasks")
-                        .filter(any -> !definition.isSet(JobFields.TASKS)))
-                .map(text -> new Cause("tasks-inactive", text, ""))
-                .or(() -> totals.bulk()
-                        .filter(bulk -> bulk.change().pausesStarts())
-                        .map(bulk -> new Cause(
-                                "tasks-change", "the change " + bulk.change().text() + " is under way", "")))
-                .or(() -> absence(job));
-    }
-
-    private Optional<Cause> absence(Job job) {
-        if (WorkerTarget.of(job.definition()).isPresent()) {
-            return Optional.empty();
-        }
-        return switch (source.nodes(job.definition())) {
-            case NONE -> Optional.of(ofNodes(job, "no node can take the job"));
-            case UNSUPPORTED ->
-                Optional.of(new Cause("tasks-nodes", "none of its available nodes supports tasks", "Upgrade them."));
-            case READY, FULL -> Optional.empty();
-        };
+                .orElse("the job has lost its field tasks");
     }
 
     /** What lets tasks start more slowly than they become due. A shortage counts only once a task is late. */

@@ -5,7 +5,6 @@ import static io.dkron.core.situation.SituationState.RETRYING;
 import static io.dkron.core.situation.SituationState.RUNNING;
 import static io.dkron.core.situation.SituationState.WAITING;
 
-import io.dkron.core.engine.Exclusion;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.ExecutionWait;
@@ -19,11 +18,11 @@ import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.queue.QueueSnapshot.Item;
+import io.dkron.core.queue.QueueSnapshot.Obstacle;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.WaitReason;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +33,6 @@ import java.util.stream.Collectors;
 /** Explains runs that have not ended: those in the queue, executions, and a firing that is overdue. For one request. */
 final class WaitExplainer {
     private static final Duration ON_TIME = Duration.ofSeconds(5);
-    private static final String POOL = WaitReason.POOL.text() + ":";
 
     private final JobFacts facts;
     private final TimeFormatter times;
@@ -84,24 +82,17 @@ final class WaitExplainer {
 
     /** One reason for each cause, about the first run that it holds. */
     List<SituationReason> ofQueued(List<Item> items) {
-        Map<String, SituationReason> byCause = new LinkedHashMap<>();
+        Map<Obstacle, SituationReason> byCause = new LinkedHashMap<>();
         items.forEach(item ->
-                item.waitsFor().forEach(cause -> byCause.computeIfAbsent(cause, any -> ofQueued(item, cause))));
+                item.obstacles().forEach(cause -> byCause.computeIfAbsent(cause, any -> ofQueued(item, cause))));
         return List.copyOf(byCause.values());
     }
 
-    private SituationReason ofQueued(Item item, String cause) {
+    private SituationReason ofQueued(Item item, Obstacle cause) {
         QueuedRun run = item.run();
         Job job = item.job();
         String head = "Queued" + MessageText.lasting(run.queuedAt(), facts.now());
-        SituationReason reason = switch (cause) {
-            case "quarantine" -> new SituationReason(QUEUED, cause, head + ": the job is quarantined.");
-            case "suspension" -> held(QUEUED, head, job, WaitReason.SUSPENSION, "");
-            case "overlap" -> held(QUEUED, head, job, WaitReason.OVERLAP, "");
-            case "nodes" -> held(QUEUED, head, job, absence(job).orElse(WaitReason.NODE_FULL), "");
-            case "workers" -> held(QUEUED, head, job, WaitReason.NO_WORKER, "");
-            default -> held(QUEUED, head, job, WaitReason.POOL, cause.substring(POOL.length()));
-        };
+        SituationReason reason = held(QUEUED, head, job, cause.reason(), cause.pool());
         return reason.with("since", run.queuedAt())
                 .withOptional("until", run.expiresAt(job.definition()))
                 .with("queue_id", run.id())
@@ -113,6 +104,8 @@ final class WaitExplainer {
         String nodes = head + (subject.isEmpty() ? ": its nodes are " : ": node " + subject + " is ");
         String seeNodes = "See each node's state: dkron job nodes " + MessageText.argument(job.name());
         return switch (why) {
+            case QUARANTINE -> new SituationReason(state, "quarantine", head + ": the job is quarantined.");
+            case INACTIVE -> new SituationReason(state, "disabled", head + ": the job is disabled.");
             case SUSPENSION -> new SituationReason(state, "suspension", head + ": the job is suspended.");
             case OVERLAP ->
                 new SituationReason(
@@ -174,19 +167,6 @@ final class WaitExplainer {
                 - holders.getOrDefault(pool, List.of()).stream()
                         .mapToLong(QueueSnapshot.Holder::slots)
                         .sum();
-    }
-
-    private Optional<WaitReason> absence(Job job) {
-        return absence(facts.nodes().apply(job.definition()).values());
-    }
-
-    /** Empty if one of these nodes is available, or none is expected back. */
-    private static Optional<WaitReason> absence(Collection<Optional<Exclusion>> nodes) {
-        List<Exclusion> exclusions = nodes.stream().flatMap(Optional::stream).toList();
-        if (exclusions.size() < nodes.size() || exclusions.stream().noneMatch(Exclusion::isTemporary)) {
-            return Optional.empty();
-        }
-        return Optional.of(exclusions.contains(Exclusion.AWAY) ? WaitReason.NODE_AWAY : WaitReason.CORDON);
     }
 
     /** For those of these executions that run or wait: one reason for each cause, about the oldest one. */
@@ -269,7 +249,7 @@ final class WaitExplainer {
             return WaitReason.NO_WORKER;
         }
         return Optional.ofNullable(facts.nodes().apply(job.definition()).get(run.node()))
-                .map(own -> absence(List.of(own)).orElse(WaitReason.NODE_FULL))
+                .map(own -> JobFacts.absence(List.of(own)).orElse(WaitReason.NODE_FULL))
                 .orElse(WaitReason.NODE_AWAY);
     }
 
@@ -285,16 +265,14 @@ final class WaitExplainer {
         return job.state()
                 .next()
                 .map(due -> due.plus(Jitter.delay(job.definition())))
-                .filter(due -> due.isBefore(facts.now())
-                        && facts.quarantineOf(job).isEmpty()
-                        && facts.suspensionsOf(job).isEmpty())
+                .filter(due -> due.isBefore(facts.now()) && !facts.isQuarantined(job) && !facts.isSuspended(job))
                 .flatMap(due -> {
                     String head = "Waiting" + MessageText.lasting(due, facts.now());
                     Optional<SituationReason> undecided = Optional.of(new SituationReason(
                                             WAITING, "leader", head + ": a run is due, but no leader has started it.")
                                     .withAdvice("Check the leader and the store: dkron status"))
                             .filter(any -> due.plus(ON_TIME).isBefore(facts.now()));
-                    return absence(job)
+                    return facts.absence(job)
                             .map(why -> held(WAITING, head, job, why, ""))
                             .or(() -> undecided)
                             .map(reason -> reason.with("since", due));

@@ -12,7 +12,6 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.history.Revision;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.kind.StoredKind;
@@ -21,6 +20,7 @@ import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.situation.JobArchive;
 import io.dkron.core.situation.JobFacts;
 import io.dkron.core.situation.SituationReader;
+import io.dkron.core.situation.StoredWaitView;
 import io.dkron.core.situation.TaskBacklog;
 import io.dkron.core.situation.TaskSource;
 import io.dkron.core.store.StoreException;
@@ -65,13 +65,8 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
                 all(StoredKinds.ORPHANED_RUNS).values(),
                 all(StoredKinds.POOLS),
                 this::find);
-        List<QueueSnapshot.Item> items = queue.items(
-                job -> Suspension.isSuspended(job, all(StoredKinds.SUSPENSIONS).values()),
-                job -> all(StoredKinds.QUARANTINE)
-                        .containsKey(WorkOwner.of(job.name()).key()),
-                (run, job) -> job.definition().isSet(JobFields.OVERLAP_SCOPE)
-                        && chainRuns(job).anyMatch(chain -> chain.finishedAt().isEmpty()));
-        return new SituationReader(facts(caller), queue, items, this, this);
+        JobFacts facts = facts(caller);
+        return new SituationReader(facts, queue, queue.items(new StoredWaitView(facts, queue, chains)), this, this);
     }
 
     private <T> Map<String, T> all(StoredKind<T> kind) {

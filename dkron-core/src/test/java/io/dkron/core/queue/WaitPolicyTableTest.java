@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -19,13 +21,15 @@ class WaitPolicyTableTest {
     private static final String HEADER =
             "| why, and what ends it | kind of run | a new run | one that is queued already |\n|---|---|---|---|\n";
 
+    /** Other pages say what disabling and a quarantine do. */
+    private static final Set<WaitReason> REASONS = EnumSet.range(WaitReason.SUSPENSION, WaitReason.WORKERS_BUSY);
+
     @Test
     void theManualShowsThePolicy() throws IOException {
         String page = Files.readString(PAGE);
         int start = page.indexOf(HEADER);
         String shown = page.substring(start, page.indexOf("\n\n", start) + 1);
-        String table = HEADER
-                + Stream.of(WaitReason.values()).map(WaitPolicyTableTest::rows).collect(Collectors.joining());
+        String table = HEADER + REASONS.stream().map(WaitPolicyTableTest::rows).collect(Collectors.joining());
         if (Boolean.getBoolean("dkron.write")) {
             Files.writeString(PAGE, page.replace(shown, table));
         } else {
@@ -57,7 +61,9 @@ class WaitPolicyTableTest {
 
     private static String actions(RunKind kind, WaitReason reason) {
         return describe(WaitPolicy.onArrival(kind, reason), kind) + " | "
-                + (kind == RunKind.EXECUTION ? "-" : describe(WaitPolicy.inQueue(kind, reason), kind));
+                + (kind == RunKind.EXECUTION || kind == RunKind.TASK
+                        ? "-"
+                        : describe(WaitPolicy.inQueue(kind, reason), kind));
     }
 
     private static String name(RunKind kind) {
@@ -77,6 +83,7 @@ class WaitPolicyTableTest {
 
     private static String describe(WaitReason reason) {
         return switch (reason) {
+            case QUARANTINE, INACTIVE -> throw new IllegalArgumentException(reason.text());
             case SUSPENSION -> "its job is suspended, until it is resumed";
             case OVERLAP -> "its job allows no overlap, until the earlier run has ended";
             case POOL -> "a pool is full, until it has slots";

@@ -53,7 +53,7 @@ class TaskExplainerTest {
                 List.of(),
                 Map.of(),
                 Map.of(),
-                job -> Map.of(),
+                job -> nodes == Nodes.NONE ? Map.of() : Map.of("node1", Optional.empty()),
                 Set.of(),
                 uid -> {
                     throw new AssertionError("backfills are not read");

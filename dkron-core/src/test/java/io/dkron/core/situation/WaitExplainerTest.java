@@ -22,10 +22,14 @@ class WaitExplainerTest {
 
     /** The switch has no default, so a new reason of the engine needs a case. */
     @ParameterizedTest
-    @EnumSource(WaitReason.class)
+    @EnumSource(
+            value = WaitReason.class,
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"QUARANTINE", "INACTIVE"})
     void aQueuedRunSaysWhatItWaitsFor(WaitReason reason) {
         String job = "shop-mail";
         String cause = switch (reason) {
+            case QUARANTINE, INACTIVE -> throw new AssertionError("the job's own state comes first");
             case POOL -> {
                 queueBehind("vacuum", job, DB);
                 yield "pool db is held by vacuum";

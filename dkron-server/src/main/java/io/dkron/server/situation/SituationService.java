@@ -1,11 +1,8 @@
 package io.dkron.server.situation;
 
 import io.dkron.core.access.Caller;
-import io.dkron.core.engine.Exclusion;
-import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.situation.BackfillExplainer;
 import io.dkron.core.situation.ChainRunExplainer;
@@ -18,42 +15,27 @@ import io.dkron.core.situation.TaskBacklog;
 import io.dkron.core.situation.TaskSource;
 import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.job.HistoryService;
-import io.dkron.server.service.job.JobService;
-import io.dkron.server.service.job.RecordService;
-import io.dkron.server.service.model.CatalogJob;
-import io.dkron.server.service.pipeline.BackfillService;
 import io.dkron.server.service.queue.PlacementService;
 import io.dkron.server.service.queue.QueueService;
 import io.dkron.server.service.task.TaskBacklogReader;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Explains jobs from this server's copy of the store, so asking costs the leader nothing. Thread-safe. */
 public record SituationService(
-        JobService jobs,
-        RecordService records,
+        JobFactsReader jobs,
         QueueService queue,
         PlacementService placement,
         ExecutionService executions,
         HistoryService history,
-        BackfillService backfills,
         TaskBacklogReader backlogs,
-        ChainRunCache chains,
-        InstantSource clock) {
-    /** A list must answer while the store is slow or away. What was read stays cached, so the next request gets further. */
-    private static final Duration TIME_BUDGET = Duration.ofSeconds(3);
-
+        ChainRunCache chains) {
     public SituationReader reader(Caller caller) {
         // First, so that a run which starts meanwhile is in one of the two.
         List<QueueSnapshot.Item> queued = queue.items();
-        JobFacts facts = facts(caller);
+        JobFacts facts = jobs.read(caller);
         return new SituationReader(facts, queue.snapshot(), queued, archive(facts), tasks());
     }
 
@@ -86,50 +68,26 @@ public record SituationService(
 
     /** For one request. */
     public ChainRunExplainer chainRunExplainer(Caller caller) {
-        JobFacts facts = facts(caller);
+        JobFacts facts = jobs.read(caller);
         return new ChainRunExplainer(facts, archive(facts));
     }
 
     /** For one request. */
     public MissedParentExplainer missedParentExplainer(Caller caller) {
-        return new MissedParentExplainer(facts(caller));
+        return new MissedParentExplainer(jobs.read(caller));
     }
 
     /** For one request. */
     public BackfillExplainer backfillExplainer() {
-        return new BackfillExplainer(facts(Caller.SYSTEM));
+        return new BackfillExplainer(jobs.read(Caller.SYSTEM));
     }
 
     /** Gives the next instant of a job that no suspension or quarantine will stop. For one request. */
     public Function<Job, Optional<Instant>> nextFirings() {
-        return new NextRunExplainer(facts(Caller.SYSTEM))::firing;
+        return new NextRunExplainer(jobs.read(Caller.SYSTEM))::firing;
     }
 
     private JobArchive archive(JobFacts facts) {
         return new StoredJobArchive(executions, chains, history, facts.inTime());
-    }
-
-    private JobFacts facts(Caller caller) {
-        long start = System.nanoTime();
-        Map<List<Object>, Map<String, Optional<Exclusion>>> verdicts = new HashMap<>(); // most jobs want the same nodes
-        return new JobFacts(
-                clock.instant(),
-                caller,
-                name -> jobs.find(name).map(CatalogJob::job),
-                name -> jobs.find(name).map(CatalogJob::dependents).orElse(List.of()),
-                records.all(StoredKinds.SUSPENSIONS).values(),
-                records.all(StoredKinds.CALENDARS),
-                records.all(StoredKinds.QUARANTINE),
-                job -> verdicts.computeIfAbsent(
-                        List.of(job.tags(), job.executor(), job.get(JobFields.WEIGHT)), any -> exclusions(job)),
-                placement.unreachable(),
-                backfills.histories(),
-                () -> System.nanoTime() - start < TIME_BUDGET.toNanos());
-    }
-
-    private Map<String, Optional<Exclusion>> exclusions(JobDefinition job) {
-        return placement.explain(job).stream()
-                .collect(Collectors.toMap(
-                        node -> node.member().name(), PlacementService.Verdict::exclusion, (first, other) -> first));
     }
 }

@@ -17,18 +17,20 @@ import io.dkron.core.queue.RunKind;
 import io.dkron.core.queue.WaitPolicy;
 import io.dkron.core.queue.WaitPolicy.Action;
 import io.dkron.core.queue.WaitReason;
+import io.dkron.core.queue.WaitRule;
+import io.dkron.core.queue.WaitView;
 import java.time.Instant;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** Finds what holds a new run back, and asks the {@link WaitPolicy} about each reason. It changes nothing. */
+/** Asks {@link WaitRule} what a new run meets, and {@link WaitPolicy} what it does about each reason. It changes nothing. */
 record AdmissionRule(
         Jobs jobs,
         Placement placement,
+        WaitView view,
         NodeWaitRule nodeWait,
         RunQueue queue,
         SlotScheduler scheduler,
@@ -47,7 +49,7 @@ record AdmissionRule(
         }
         RunKind kind = RunKind.of(run, lane);
         Map<WaitReason, Action> waits = new EnumMap<>(WaitReason.class);
-        for (WaitReason reason : reasons(entry, run, lane, now)) {
+        for (WaitReason reason : WaitRule.ofNew(view, entry.job(), run, kind, turn(entry, run, lane, now))) {
             Action action = feature.isOn() && queueIsOpen.getAsBoolean()
                     ? WaitPolicy.onArrival(kind, reason)
                     : WaitPolicy.duringUpgrade(kind, reason);
@@ -75,38 +77,13 @@ record AdmissionRule(
         }
         // A schedule has no firings while its job is inactive.
         boolean followsEvent = run.trigger() == Trigger.DEPENDENT || run.trigger() == Trigger.HOOK;
-        return followsEvent && !isActive(job, now) ? Optional.of(DropReason.INACTIVE) : Optional.empty();
+        return followsEvent && !job.isActiveAt(now) ? Optional.of(DropReason.INACTIVE) : Optional.empty();
     }
 
-    private static boolean isActive(JobDefinition job, Instant now) {
-        return !job.disabledOrRetired()
-                && job.startsAt().filter(now::isBefore).isEmpty()
-                && job.expiresAt().filter(now::isAfter).isEmpty();
-    }
-
-    private Set<WaitReason> reasons(JobEntry entry, PendingRun run, Lane lane, Instant now) {
-        Set<WaitReason> reasons = EnumSet.noneOf(WaitReason.class);
-        if (jobs.isSuspended(entry)) {
-            reasons.add(WaitReason.SUSPENSION);
-        }
-        boolean behindOthers = queue.size(entry.name(), Lane.IN_TURN) > 0 || queue.size(entry.name(), lane) > 0;
-        if (isBusy(entry, run) || (behindOthers && entry.definition().isExclusive())) {
-            reasons.add(WaitReason.OVERLAP);
-        }
-        scheduler.shortage(entry, queue.rank(entry, run, lane, now)).ifPresent(reasons::add);
-        placement.absence(entry.definition()).ifPresent(reasons::add);
-        if (WaitPolicy.retriesWithoutNode(RunKind.of(run, lane), entry.definition())
-                && placement.expectsNone(entry.definition())) {
-            reasons.add(WaitReason.NODE_AWAY);
-        }
-        if (placement.workersAreBusy(entry)) {
-            reasons.add(WaitReason.WORKERS_BUSY);
-        }
-        return reasons;
-    }
-
-    private boolean isBusy(JobEntry entry, PendingRun run) {
-        return OverlapRule.isBusy(entry) || locks.blocks(run);
+    private WaitRule.Turn turn(JobEntry entry, PendingRun run, Lane lane, Instant now) {
+        return new WaitRule.Turn(
+                queue.size(entry.name(), Lane.IN_TURN) > 0 || queue.size(entry.name(), lane) > 0,
+                scheduler.shortage(entry, queue.rank(entry, run, lane, now)));
     }
 
     /** Work for the past never makes a fresh run skip. */
@@ -148,8 +125,8 @@ record AdmissionRule(
             return onlyWorkers ? START : new AdmissionDecision.Drop(DropReason.QUEUE_FULL);
         }
         // A run that could not have started on a node either is like one that was queued before the node went away.
-        boolean blocked =
-                waits.containsKey(WaitReason.POOL) || (waits.containsKey(WaitReason.OVERLAP) && isBusy(entry, run));
+        boolean blocked = waits.containsKey(WaitReason.POOL)
+                || (waits.containsKey(WaitReason.OVERLAP) && WaitRule.overlaps(view, entry.job(), run));
         return new AdmissionDecision.Enqueue(
                 waits.containsValue(Action.GRACE) && (!blocked || waits.containsKey(WaitReason.CORDON)),
                 waits.entrySet().stream()

@@ -3,7 +3,6 @@ package io.dkron.core.engine.admission;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
-import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -72,32 +71,10 @@ public final class ChainLocks {
         return byRoot.getOrDefault(root, Map.of()).values().stream();
     }
 
-    boolean blocks(PendingRun run) {
-        return isRootBusy(run) || isPeriodBusy(run);
-    }
-
-    /** A join that is repeated waits for its period's earlier run, which could otherwise write its outdated result last. */
-    private boolean isPeriodBusy(PendingRun run) {
-        return !run.input().runClass().isFresh()
-                && jobs.find(run.job())
-                        .filter(entry ->
-                                !entry.groups().isEmpty() && entry.definition().isSet(JobFields.JOIN_PERIOD))
-                        .flatMap(entry -> jobs.graph()
-                                .period(entry.job(), run.worksFor())
-                                .filter(period -> entry.groups().values().stream()
-                                        .map(RunGroup::worksFor)
-                                        .anyMatch(period::contains)))
-                        .isPresent();
-    }
-
-    /** Whether the run would begin or resume a chain run of a root that is busy with another one. */
-    private boolean isRootBusy(PendingRun run) {
+    /** See {@link io.dkron.core.queue.WaitView#awaitedRoot}. */
+    Optional<JobName> awaitedRoot(PendingRun run) {
         Chain own = byId.get(run.input().chain());
-        return (own == null || !own.holds())
-                && scoped(own == null ? run.job() : own.root())
-                        .filter(root -> !root.groups().isEmpty()
-                                || holders(root.name()).findAny().isPresent())
-                        .isPresent();
+        return own == null ? Optional.of(run.job()) : Optional.of(own.root()).filter(any -> !own.holds());
     }
 
     /** Whether other chain runs of its root wait for the end of this run's. */

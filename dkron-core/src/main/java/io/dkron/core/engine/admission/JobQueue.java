@@ -1,9 +1,12 @@
 package io.dkron.core.engine.admission;
 
 import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.job.Job;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
 import io.dkron.core.queue.WaitReason;
+import io.dkron.core.queue.WaitRule;
+import io.dkron.core.queue.WaitView;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -68,18 +71,18 @@ final class JobQueue {
     }
 
     /** The run that starts next once there are slots; empty while all wait for the job itself. */
-    Optional<QueuedRun> candidate(boolean suspended, ChainLocks locks) {
+    Optional<QueuedRun> candidate(WaitView view, ChainLocks locks) {
         Optional<QueuedRun> manual = first(Lane.IGNORES_OVERLAP);
-        if (OverlapRule.isBusy(entry)
+        Job job = entry.job();
+        if (WaitRule.isBusy(view, job)
                 || locks.holders(entry.name()).anyMatch(chain -> !chain.active().contains(entry.name()))) {
-            return manual;
+            return manual; // spares the search
         }
+        boolean suspended = view.jobs().isSuspended(job);
         Predicate<QueuedRun> free =
-                run -> (!suspended || !run.isHeldBy(WaitReason.SUSPENSION)) && !locks.blocks(run.run());
+                run -> !(suspended && run.isHeldBy(WaitReason.SUSPENSION)) && !WaitRule.overlaps(view, job, run.run());
         return older(manual, older(first(Lane.IN_TURN, free), first(Lane.RERUN, free)))
-                .or(() -> suspended || entry.definition().disabledOrRetired()
-                        ? Optional.empty()
-                        : first(Lane.BACKFILL, free));
+                .or(() -> first(Lane.BACKFILL, free));
     }
 
     private Optional<QueuedRun> first(Lane lane, Predicate<QueuedRun> wanted) {

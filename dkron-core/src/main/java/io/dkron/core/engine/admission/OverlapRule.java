@@ -19,12 +19,6 @@ import java.util.stream.Stream;
 final class OverlapRule {
     private OverlapRule() {}
 
-    /** Whether the job allows one run at a time, and one of them runs, waits for a retry, or is lost and may still run. */
-    static boolean isBusy(JobEntry entry) {
-        return (!entry.groups().isEmpty() || entry.hasOrphans())
-                && entry.definition().isExclusive();
-    }
-
     /** Whether a run of the job is under way that makes another one skip. */
     static boolean hasFreshRun(JobEntry entry) {
         return entry.hasOrphans()

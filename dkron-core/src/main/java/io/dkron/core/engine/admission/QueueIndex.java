@@ -19,6 +19,7 @@ import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
 import io.dkron.core.queue.WaitPolicy;
 import io.dkron.core.queue.WaitReason;
+import io.dkron.core.queue.WaitRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
 final class QueueIndex {
     final RunQueue queue;
     final ChainLocks locks;
+    final LeaderWaitView view;
     final SlotScheduler scheduler;
     final DueQueue timeouts = new DueQueue();
 
@@ -64,6 +66,7 @@ final class QueueIndex {
         queue = new RunQueue(writes, context.settings().jobsHeap());
         usage = new PoolUsage(pools);
         locks = new ChainLocks(jobs, this::jobChanged);
+        view = new LeaderWaitView(jobs, runs.placement(), locks);
         scheduler = new SlotScheduler(usage, runs.placement());
         runs.placement().onRoom(scheduler::nodeFreed);
         runs.orphans().onRelease(this::jobChanged);
@@ -147,25 +150,17 @@ final class QueueIndex {
                 .map(QueuedRun::run)
                 .filter(run -> !run.isRequested())
                 .map(PendingRun::dueAt));
+        // No slot that is freed can help a run that waits for something else, so it must hold nobody up.
         scheduler.offer(
                 entry,
-                waiting.flatMap(own -> own.candidate(jobs.isSuspended(entry), locks))
+                waiting.flatMap(own -> own.candidate(view, locks))
                         .filter(run -> !jobs.quarantine().contains(WorkOwner.of(run.run())))
-                        .filter(run -> !(run.awaitsNode()
-                                && retriesWithoutNode(entry, run)
-                                && runs.placement().expectsNone(entry.definition())))
-                        .filter(run -> obstacle(entry).filter(run::isHeldBy).isEmpty()));
+                        .filter(run -> WaitRule.ofQueued(view, entry.job(), run, WaitRule.Turn.FIRST)
+                                .isEmpty()));
         timeouts.set(
                 entry.name(),
                 waiting.flatMap(own -> Stream.concat(timeout(own).stream(), graceEnd(own).stream())
                         .min(Instant::compareTo)));
-    }
-
-    /** No slot that is freed can help such a job, so it is kept from the scheduler, and holds nobody up. */
-    private Optional<WaitReason> obstacle(JobEntry entry) {
-        return runs.placement().workersAreBusy(entry)
-                ? Optional.of(WaitReason.WORKERS_BUSY)
-                : runs.placement().absence(entry.definition());
     }
 
     static Optional<Instant> timeout(JobQueue waiting) {

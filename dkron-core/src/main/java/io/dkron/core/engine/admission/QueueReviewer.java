@@ -22,6 +22,7 @@ import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
 import io.dkron.core.queue.WaitPolicy;
 import io.dkron.core.queue.WaitReason;
+import io.dkron.core.queue.WaitRule;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -135,8 +136,10 @@ final class QueueReviewer {
         }
         if (waiting.firstAwaitingNode().isPresent()) {
             // Its failure would start clean-ups beside the chain run that it waits for.
-            boolean blocked =
-                    index.locks.blocks(waiting.firstAwaitingNode().orElseThrow().run());
+            boolean blocked = WaitRule.awaitsChainRun(
+                    index.view,
+                    entry.job(),
+                    waiting.firstAwaitingNode().orElseThrow().run());
             waiting.setAbsent(!blocked && usesUpGrace(entry), now);
             index.index(entry);
         }

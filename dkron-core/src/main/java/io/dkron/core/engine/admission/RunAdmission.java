@@ -21,6 +21,7 @@ import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
 import io.dkron.core.queue.RunKind;
+import io.dkron.core.queue.WaitRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -68,6 +69,7 @@ public final class RunAdmission {
         this.rule = new AdmissionRule(
                 jobs,
                 placement,
+                index.view,
                 new NodeWaitRule(context, placement),
                 queue,
                 index.scheduler,
@@ -144,6 +146,12 @@ public final class RunAdmission {
             return "The feature queues is not in use yet, and hold-features or an older server keeps it off.";
         }
         return queue.whyFull(entry, queue.draft(entry, run, laneOf(run, false), now), reader);
+    }
+
+    /** Whether a backfill of the job may submit its next instant. Without a node, every instant would fail at once. */
+    public boolean acceptsBackfill(JobEntry entry, Instant now) {
+        return WaitRule.ofBacklog(index.view, entry.job(), RunKind.BACKFILL, now)
+                .isEmpty();
     }
 
     /** Whether each backfill should have only one instant under way for now. */

@@ -6,7 +6,6 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
-import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.state.JobEntry;
@@ -38,16 +37,14 @@ public final class BackfillRunner implements RunListener, LeaderTask {
     private final Jobs jobs;
     private final Writes writes;
     private final RunAdmission admission;
-    private final Placement placement;
+
     private boolean jobDeleted;
 
-    public BackfillRunner(
-            BackfillRegistry registry, Jobs jobs, Writes writes, RunAdmission admission, Placement placement) {
+    public BackfillRunner(BackfillRegistry registry, Jobs jobs, Writes writes, RunAdmission admission) {
         this.registry = registry;
         this.jobs = jobs;
         this.writes = writes;
         this.admission = admission;
-        this.placement = placement;
     }
 
     /** Goes on with the backfills of an earlier leader. */
@@ -114,23 +111,13 @@ public final class BackfillRunner implements RunListener, LeaderTask {
     }
 
     private boolean submit(Backfill backfill, Instant now) {
-        Optional<JobEntry> ready = jobOf(backfill).filter(this::canRun);
+        Optional<JobEntry> ready = jobOf(backfill).filter(entry -> admission.acceptsBackfill(entry, now));
         ready.ifPresent(entry -> {
             Instant at = registry.plan(backfill.id()).get(backfill.cursor().next());
             registry.put(backfill.opened(at)); // first, since the run can end within submit
             admission.submit(entry, run(backfill, at, now), now);
         });
         return ready.isPresent();
-    }
-
-    /** Without a node every instant would fail at once, so the backfill waits for one. */
-    private boolean canRun(JobEntry entry) {
-        return !entry.definition().disabled()
-                && !jobs.isSuspended(entry)
-                && !jobs.quarantine().contains(entry.name())
-                && placement.canPlace(entry.definition())
-                && placement.absence(entry.definition()).isEmpty()
-                && !placement.workersAreBusy(entry);
     }
 
     private static PendingRun run(Backfill backfill, Instant at, Instant now) {

@@ -191,7 +191,7 @@ final class LeaderParts {
         chains = new ChainRunner(
                 takeover, jobs, commits, sizes, admission, lifecycle, periods, registry::upcoming, feature);
 
-        backfills = new BackfillRunner(registry, jobs, commits, admission, runs.placement());
+        backfills = new BackfillRunner(registry, jobs, commits, admission);
 
         tasks = new TaskCoordinator(
                 context,

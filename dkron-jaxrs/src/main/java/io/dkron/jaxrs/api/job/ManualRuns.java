@@ -19,7 +19,7 @@ import io.dkron.jaxrs.problem.ProblemAnswers;
 import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.execution.RunAnswer;
 import io.dkron.server.service.job.JobService;
-import io.dkron.server.service.queue.QueueService;
+import io.dkron.server.service.queue.ManualRunService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.Response;
@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 @ApplicationScoped
 public class ManualRuns {
     @Inject
-    private QueueService queue;
+    private ManualRunService runs;
 
     @Inject
     private JobService jobs;
@@ -60,7 +60,7 @@ public class ManualRuns {
         boolean inTurn = call.query().flag("queue");
         return Failures.answered(
                 call,
-                queue.run(request, now -> new Event.Run(now, request, name, evenDisabled, input, inTurn), wait.atMost())
+                runs.run(request, now -> new Event.Run(now, request, name, evenDisabled, input, inTurn), wait.atMost())
                         .thenApply(progress -> withQueueId(progress, ran(call, name, progress, wait, spelling)))
                         .thenApply(response -> withWarnings(response, sent.warnings())));
     }
@@ -74,7 +74,7 @@ public class ManualRuns {
         return warned.build();
     }
 
-    private static Response withQueueId(QueueService.Progress progress, Response response) {
+    private static Response withQueueId(ManualRunService.Progress progress, Response response) {
         progress.queueId().ifPresent(id -> response.getHeaders().putSingle("Dkron-Queue-Id", id));
         progress.reason().ifPresent(reason -> response.getHeaders().putSingle("Dkron-Drop-Reason", reason.text()));
         if (progress.first() instanceof Outcome.Repeated) {
@@ -83,9 +83,10 @@ public class ManualRuns {
         return response;
     }
 
-    private Response ran(Call call, JobName name, QueueService.Progress progress, Headers.Wait wait, String spelling) {
+    private Response ran(
+            Call call, JobName name, ManualRunService.Progress progress, Headers.Wait wait, String spelling) {
         RunAnswer answer = progress.run();
-        if (progress.state() == QueueService.Progress.State.DROPPED) {
+        if (progress.state() == ManualRunService.Progress.State.DROPPED) {
             return ProblemAnswers.of(
                     call,
                     ProblemType.RUN_DROPPED,
@@ -94,7 +95,7 @@ public class ManualRuns {
                             .orElse("The run left the queue, and has no execution; see the missed runs of job " + name
                                     + "."));
         }
-        boolean queued = progress.state() == QueueService.Progress.State.QUEUED;
+        boolean queued = progress.state() == ManualRunService.Progress.State.QUEUED;
         int status = queued || (wait.respondAsync() && !answer.ended()) ? 202 : 200;
         Response.ResponseBuilder response;
         if (answer.outcome() instanceof Outcome.RunStarted started) {

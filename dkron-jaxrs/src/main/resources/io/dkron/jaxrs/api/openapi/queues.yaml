@@ -179,7 +179,7 @@ components:
         waits_for:
           type: array
           items: {type: string}
-          description: overlap, pool:NAME, nodes, workers, suspension (runs of backfills and webhooks) or quarantine
+          description: overlap, pool:NAME, nodes, workers, suspension (runs of backfills and webhooks), disabled (of backfills) or quarantine
         started_by: {type: string}
         at: {type: string, format: date-time}
         params: {type: object, additionalProperties: {type: string}}
