@@ -14,10 +14,12 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueuedRun;
+import io.dkron.core.queue.WaitReason;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -74,6 +76,11 @@ public final class QueueDispatcher implements LeaderTask {
     /** See {@link QueueIndex#jobChanged}. */
     public void jobChanged(JobName job) {
         index.jobChanged(job);
+    }
+
+    /** See {@link QueueIndex#waitReasons}. */
+    public Map<String, Set<WaitReason>> waitReasons() {
+        return index.waitReasons();
     }
 
     QueueIndex index() {

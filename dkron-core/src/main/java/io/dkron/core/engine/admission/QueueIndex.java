@@ -27,11 +27,13 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -58,6 +60,7 @@ final class QueueIndex {
     private final Runs runs;
     private final PoolUsage usage;
     private final Set<JobName> changed = new LinkedHashSet<>();
+    private Consumer<JobName> onJobChange = job -> {};
 
     QueueIndex(LeaderContext context, Jobs jobs, Writes writes, Runs runs, Map<String, Pool> pools) {
         this.context = context;
@@ -95,6 +98,11 @@ final class QueueIndex {
             changed.add(job);
         }
         changed.addAll(locks.resumedJobs(job));
+        onJobChange.accept(job);
+    }
+
+    void onJobChange(Consumer<JobName> listener) {
+        onJobChange = onJobChange.andThen(listener);
     }
 
     /** Brings slots and candidates in line with the jobs that have changed. It writes nothing. */
@@ -184,6 +192,23 @@ final class QueueIndex {
 
     static boolean retriesWithoutNode(JobEntry entry, QueuedRun run) {
         return WaitPolicy.retriesWithoutNode(run.kind(), entry.definition());
+    }
+
+    /** What holds each queued run back, by its id. */
+    Map<String, Set<WaitReason>> waitReasons() {
+        Map<String, Set<WaitReason>> reasons = new HashMap<>();
+        for (JobQueue waiting : queue.jobs()) {
+            JobEntry entry = waiting.entry();
+            Optional<QueuedRun> next = waiting.candidate(view, locks);
+            for (QueuedRun run : waiting.all()) {
+                WaitRule.Turn turn = new WaitRule.Turn(
+                        next.filter(first -> !first.equals(run) && first.isHeldBy(WaitReason.OVERLAP))
+                                .isPresent(),
+                        scheduler.shortage(entry, () -> run.rank(entry.definition())));
+                reasons.put(run.id(), WaitRule.ofQueued(view, entry.job(), run, turn));
+            }
+        }
+        return reasons;
     }
 
     /** Ends a queued run in the present step. */

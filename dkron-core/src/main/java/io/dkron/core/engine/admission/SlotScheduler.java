@@ -84,10 +84,16 @@ final class SlotScheduler {
     private final Map<String, TreeSet<Line>> reserving = new HashMap<>();
     private final TreeSet<Line> toCheck = new TreeSet<>(BY_RANK);
     private final Set<String> changed = new HashSet<>();
+    private Runnable onRoom = () -> {};
 
     SlotScheduler(PoolUsage usage, Placement placement) {
         this.usage = usage;
         this.placement = placement;
+    }
+
+    /** For work that waits outside the queue: called whenever slots may have become free, or are no longer kept for a run. */
+    void onRoom(Runnable listener) {
+        onRoom = listener;
     }
 
     /** Sets the job's candidate. */
@@ -138,6 +144,7 @@ final class SlotScheduler {
     private void remove(Map<String, TreeSet<Line>> sets, String at, Line line) {
         sets.computeIfPresent(at, (key, set) -> set.remove(line) && set.isEmpty() ? null : set);
         changed.add(at);
+        onRoom.run();
     }
 
     private static Set<String> reserved(Line line) {
@@ -149,6 +156,7 @@ final class SlotScheduler {
         if (waiting.containsKey(pool)) {
             changed.add(pool);
         }
+        onRoom.run();
     }
 
     /** This node may have room. */
@@ -159,6 +167,7 @@ final class SlotScheduler {
     /** A pool was resized, or the members have changed. */
     void checkAll() {
         toCheck.addAll(lines.values());
+        onRoom.run();
     }
 
     /** What a run of the job that is not in the queue lacks to start at this rank. */

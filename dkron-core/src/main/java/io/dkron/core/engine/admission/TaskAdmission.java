@@ -6,10 +6,16 @@ import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
+import io.dkron.core.queue.RunKind;
+import io.dkron.core.queue.WaitReason;
+import io.dkron.core.queue.WaitRule;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Gives the attempts of tasks their nodes and slots. */
@@ -22,6 +28,21 @@ public final class TaskAdmission {
         this.runs = runs;
         this.dispatcher = dispatcher;
         this.index = dispatcher.index();
+    }
+
+    /** What keeps the job's next task from starting, slots aside. */
+    public Set<WaitReason> reasons(JobEntry entry, Instant now) {
+        return WaitRule.ofBacklog(index.view, entry.job(), RunKind.TASK, now);
+    }
+
+    /** The listener gets a job that has changed, or whose suspension has. It is called in the middle of a step. */
+    public void onJobChange(Consumer<JobName> listener) {
+        index.onJobChange(listener);
+    }
+
+    /** The listener is called in the middle of a step when slots, nodes or workers may have become available. */
+    public void onRoom(Runnable listener) {
+        index.scheduler.onRoom(listener);
     }
 
     /**

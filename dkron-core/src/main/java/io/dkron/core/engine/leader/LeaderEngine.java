@@ -15,6 +15,7 @@ import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.Quarantine;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.queue.WaitReason;
 import io.dkron.core.store.Layout;
 import java.time.Duration;
 import java.time.Instant;
@@ -143,6 +144,11 @@ public final class LeaderEngine implements Engine {
     /** How many executions run on the node, or may still run there; 0 unless this engine leads. */
     public int load(String node) {
         return leadership.map(now -> now.load(node)).orElse(0);
+    }
+
+    /** What holds each queued run back, by its id. The simulation compares it with what readers derive from the store. */
+    public Map<String, Set<WaitReason>> waitReasons() {
+        return leadership.map(Leadership::waitReasons).orElse(Map.of());
     }
 
     /** All timers in memory are by the old time. A takeover builds them anew from the store (protocol P17). */

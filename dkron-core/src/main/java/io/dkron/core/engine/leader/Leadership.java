@@ -18,9 +18,11 @@ import io.dkron.core.engine.state.Quarantine;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.queue.WaitReason;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -266,6 +268,10 @@ final class Leadership {
 
     int load(String node) {
         return parts.runs.placement().load(node);
+    }
+
+    Map<String, Set<WaitReason>> waitReasons() {
+        return parts.queue.waitReasons();
     }
 
     /** How many notifications wait. */

@@ -1,10 +1,12 @@
 package io.dkron.core.engine.task;
 
+import io.dkron.core.job.JobName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +27,7 @@ final class TaskAgenda {
             new TreeSet<>(Comparator.comparing(Due::at).thenComparingLong(Due::order));
     private final Map<JobTasks, Due> byJob = new HashMap<>();
     private final Set<JobTasks> loading = new HashSet<>();
+    private final Map<JobName, Set<JobTasks>> blocked = new HashMap<>();
     private long order;
 
     /** @param look does one piece of work, and says by {@link #by} or {@link #has} when to look again */
@@ -42,6 +45,16 @@ final class TaskAgenda {
             queue.add(due);
             byJob.put(tasks, due);
         }
+    }
+
+    /** Has the tasks looked at when their job, or a record that applies to it, has changed. */
+    void afterJobChange(JobTasks tasks) {
+        blocked.computeIfAbsent(tasks.totals.job(), any -> new LinkedHashSet<>())
+                .add(tasks);
+    }
+
+    void jobChanged(JobName job) {
+        Optional.ofNullable(blocked.remove(job)).ifPresent(all -> all.forEach(tasks -> by(tasks, Instant.EPOCH)));
     }
 
     private void remove(JobTasks tasks) {

@@ -76,6 +76,9 @@ public final class TaskCoordinator implements LeaderTask {
                 sizes.taskPayload(),
                 context.settings().taskLimit());
         ledger.onChange(this::changed);
+        admission.onJobChange(dispatcher.agenda::jobChanged);
+        admission.onJobChange(sweeper.agenda::jobChanged);
+        admission.onRoom(dispatcher::slotsFreed);
     }
 
     /** A change of a known task may have freed its partition, or may close an alert. */

@@ -11,9 +11,9 @@ import io.dkron.core.execution.RunTicket;
 import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
-import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.TaskPolicy;
+import io.dkron.core.queue.WaitReason;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskIndexEntry;
 import io.dkron.core.task.TaskNames;
@@ -33,8 +33,6 @@ import java.util.stream.Stream;
 
 /** Starts the due tasks of each job in their order, within its limits and one at a time in each partition (protocol P42). */
 final class TaskDispatcher {
-    /** No event tells when a job may run again, or when a node or a pool has room. */
-    private static final Duration RECHECK = Duration.ofMillis(250);
 
     /** The engine wakes a little late, and without this much catching up a high rate could not be reached. */
     private static final Duration RATE_TOLERANCE = Duration.ofMillis(20);
@@ -46,7 +44,7 @@ final class TaskDispatcher {
     private final TaskLedger ledger;
     private final RecordWindow window;
     private final TaskPrefetcher prefetcher;
-    private final TaskAdmission starter;
+    private final TaskAdmission admission;
     private final TaskReporter reporter;
     private final Supplier<String> uids;
     private final Set<JobTasks> withoutSlots = new LinkedHashSet<>();
@@ -56,13 +54,13 @@ final class TaskDispatcher {
             Jobs jobs,
             TaskLedger ledger,
             RecordWindow window,
-            TaskAdmission starter,
+            TaskAdmission admission,
             TaskReporter reporter,
             Supplier<String> uids) {
         this.jobs = jobs;
         this.ledger = ledger;
         this.window = window;
-        this.starter = starter;
+        this.admission = admission;
         this.reporter = reporter;
         this.uids = uids;
         prefetcher = new TaskPrefetcher(window);
@@ -70,15 +68,20 @@ final class TaskDispatcher {
                 new TaskAgenda(window, (tasks, now) -> ledger.jobOf(tasks).ifPresent(entry -> look(tasks, entry, now)));
     }
 
-    /** A run of any job has ended. */
-    void slotsFreed(Instant now) {
-        withoutSlots.forEach(tasks -> agenda.by(tasks, now));
+    /** A pool or a node may have room, or nodes or workers have come. */
+    void slotsFreed() {
+        withoutSlots.forEach(tasks -> agenda.by(tasks, Instant.EPOCH));
         withoutSlots.clear();
+    }
+
+    private void awaitSlots(JobTasks tasks) {
+        withoutSlots.add(tasks);
+        agenda.afterJobChange(tasks);
     }
 
     private void look(JobTasks tasks, JobEntry entry, Instant now) {
         if (jobs.quarantine().contains(entry.name())) {
-            agenda.by(tasks, now.plus(RECHECK));
+            agenda.afterJobChange(tasks);
             return;
         }
         reporter.report(tasks, entry, now).ifPresent(next -> agenda.by(tasks, next));
@@ -157,27 +160,28 @@ final class TaskDispatcher {
             }
             return;
         }
-        Optional<TaskPolicy> policy =
-                entry.definition().get(JobFields.TASKS).filter(any -> isActive(tasks, entry, now));
-        if (policy.isEmpty()) {
-            agenda.by(tasks, now.plus(RECHECK));
-        } else if (tasks.running.size() >= policy.get().parallel()) {
-            agenda.by(tasks, now.plus(RECHECK)); // for a higher limit; the end of a task brings it back at once
+        Set<WaitReason> reasons = admission.reasons(entry, now);
+        if (isStopped(tasks, reasons) || tasks.running.size() >= policy(entry).parallel()) {
+            // The end of a task or of a bulk change brings it back too.
+            agenda.afterJobChange(tasks);
+            entry.definition().startsAt().filter(now::isBefore).ifPresent(start -> agenda.by(tasks, start));
+        } else if (!reasons.isEmpty()) {
+            awaitSlots(tasks);
         } else if (has(tasks, entry, TaskPrefetcher.withTurn(window.query(), tasks, first), now)) {
             parkOrStart(tasks, entry, name, first, now);
         }
     }
 
-    private boolean isActive(JobTasks tasks, JobEntry entry, Instant now) {
-        JobDefinition job = entry.definition();
-        return !job.disabledOrRetired()
-                && !jobs.isSuspended(entry)
-                && job.startsAt().filter(now::isBefore).isEmpty()
-                && job.expiresAt().filter(now::isAfter).isEmpty()
-                && tasks.totals
+    private static boolean isStopped(JobTasks tasks, Set<WaitReason> reasons) {
+        return reasons.stream().anyMatch(WaitReason::stopsJob)
+                || tasks.totals
                         .bulk()
                         .filter(bulk -> bulk.change().pausesStarts())
-                        .isEmpty();
+                        .isPresent();
+    }
+
+    private static TaskPolicy policy(JobEntry entry) {
+        return entry.definition().get(JobFields.TASKS).orElseThrow();
     }
 
     private void parkOrStart(JobTasks tasks, JobEntry entry, String name, TaskIndexEntry first, Instant now) {
@@ -198,14 +202,15 @@ final class TaskDispatcher {
     }
 
     private void startAtRate(JobTasks tasks, JobEntry entry, Task task, Instant now) {
-        Optional<Duration> interval = entry.definition().get(JobFields.TASKS).flatMap(TaskPolicy::interval);
+        Optional<Duration> interval = policy(entry).interval();
         // Further ahead than one interval, it is from a lower rate, or from before the clock was set back.
         Instant allowed = Collections.min(List.of(tasks.totals.nextStart(), now.plus(interval.orElse(Duration.ZERO))));
         if (allowed.isAfter(now)) {
             if (allowed.isBefore(tasks.totals.nextStart())) {
                 ledger.put(tasks, tasks.totals.withNextStart(allowed));
             }
-            agenda.by(tasks, Collections.min(List.of(allowed, now.plus(RECHECK))));
+            agenda.by(tasks, allowed);
+            agenda.afterJobChange(tasks); // for a higher rate
         } else {
             Instant from = allowed.isBefore(now.minus(RATE_TOLERANCE)) ? now : allowed;
             start(tasks, entry, task, interval.map(from::plus).orElse(Instant.EPOCH), now);
@@ -237,11 +242,10 @@ final class TaskDispatcher {
             ledger.change(tasks, Optional.of(task), running);
             prefetcher.started(tasks, TaskIndexEntry.of(task));
         };
-        if (starter.start(entry, run(entry, running, payload.get(), RunTicket.NONE, now), record, now)) {
+        if (admission.start(entry, run(entry, running, payload.get(), RunTicket.NONE, now), record, now)) {
             agenda.by(tasks, now);
         } else {
-            withoutSlots.add(tasks);
-            agenda.by(tasks, now.plus(RECHECK));
+            awaitSlots(tasks);
         }
     }
 
@@ -254,14 +258,13 @@ final class TaskDispatcher {
         if (lost.ticket().pools().isEmpty()
                 || task.successor().isPresent()
                 || task.epoch() < tasks.totals.epoch()
-                || jobs.quarantine().contains(entry.name())
-                || !isActive(tasks, entry, now)) {
+                || isStopped(tasks, admission.reasons(entry, now))) {
             return false;
         }
         Task running = task.become(TaskState.RUNNING, task.time(), made.started());
         TaskPayload payload =
                 new TaskPayload(lost.params(), lost.task().orElseThrow().payload());
-        return starter.restart(
+        return admission.restart(
                 entry,
                 run(entry, running, payload, lost.ticket(), now),
                 () -> ledger.change(tasks, Optional.of(task), running),

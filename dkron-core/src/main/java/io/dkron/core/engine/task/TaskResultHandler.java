@@ -43,7 +43,7 @@ final class TaskResultHandler implements RunListener {
         if (!(outcome instanceof RunOutcome.Started run) || !run.isFinal()) {
             return;
         }
-        dispatcher.slotsFreed(now);
+
         run.group()
                 .input()
                 .task()

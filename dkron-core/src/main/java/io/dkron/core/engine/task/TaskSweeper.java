@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 final class TaskSweeper {
     private static final int PAGE = 64;
-    private static final Duration RECHECK = Duration.ofSeconds(10);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(10);
     private static final List<StoredKind<?>> KINDS = List.of(
             StoredKinds.TASK_INDEX,
             StoredKinds.TASKS,
@@ -47,7 +47,7 @@ final class TaskSweeper {
         // A job whose record is damaged is missing too, and keeps its tasks until somebody repairs it.
         if (jobs.quarantine().contains(tasks.totals.job())
                 || (ledger.jobOf(tasks).isEmpty() && tasks.totals.open() > 0)) {
-            agenda.by(tasks, now.plus(RECHECK));
+            agenda.afterJobChange(tasks);
         } else if (ledger.jobOf(tasks).isEmpty()) {
             purge(tasks, now);
         } else if (tasks.totals.bulk().isPresent()) {
@@ -92,7 +92,7 @@ final class TaskSweeper {
             Optional<Instant> expiry =
                     first.flatMap(Listed::value).map(entry -> entry.time().plus(state.retention()));
             if (expiry.filter(now::isBefore).isPresent()) {
-                agenda.by(tasks, Collections.max(List.of(expiry.get(), now.plus(RECHECK)))); // many in one go
+                agenda.by(tasks, Collections.max(List.of(expiry.get(), now.plus(EXPIRY_INTERVAL)))); // many in one go
             } else if (first.isPresent()) {
                 delete(tasks, state, first.get());
                 agenda.by(tasks, now);

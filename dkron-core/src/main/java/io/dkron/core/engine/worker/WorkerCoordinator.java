@@ -147,9 +147,13 @@ public final class WorkerCoordinator implements LeaderTask {
                 call.tasks(),
                 event.request(),
                 applications.second());
+        boolean firstForTasks = worker.takesTasks
+                && app.workers().stream()
+                        .noneMatch(other ->
+                                other.takesTasks && other.deployment.digest().equals(worker.deployment.digest()));
         app.add(worker);
         boolean ruling = deployments.registered(app, worker, now);
-        if (shared.isEmpty()) {
+        if (shared.isEmpty() || firstForTasks) {
             admission.membersChanged();
         }
         return new Outcome.Reply(new WorkerReply.Registered(ruling, ruling ? app.problems : List.of()));
