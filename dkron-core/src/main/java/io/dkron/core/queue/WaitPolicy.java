@@ -83,12 +83,10 @@ public final class WaitPolicy {
 
     /** For a run that is queued already when the reason arises. A delivery outlasts a suspension: few senders repeat one. */
     public static Action inQueue(RunKind kind, WaitReason reason) {
-        if (kind == RunKind.BACKFILL
-                || reason == WaitReason.OVERLAP
-                || (reason == WaitReason.SUSPENSION && kind != RunKind.WEBHOOK)) {
+        if (kind == RunKind.BACKFILL || (reason == WaitReason.SUSPENSION && kind != RunKind.WEBHOOK)) {
             return onArrival(kind, reason);
         }
-        return Action.QUEUE;
+        return reason == WaitReason.OVERLAP && onOverlap(kind) == Action.PROCEED ? Action.PROCEED : Action.QUEUE;
     }
 
     /**

@@ -32,12 +32,20 @@ final class RunBench {
     static final String NEAR = "'tags':{'n':'node1'}";
     static final String DAILY = "'schedule':'0 0 6 * * *'";
 
-    final ChainBench chains = new ChainBench(new Limits(32, 256 << 10, 128 << 10));
-    final Bench bench = chains.bench;
-    final QueueBench queue = new QueueBench(bench);
-    final WorkerBench worker = new WorkerBench(bench, "w");
+    final ChainBench chains;
+    final Bench bench;
+    final QueueBench queue;
+    final WorkerBench worker;
 
     RunBench() {
+        this(new Limits(32, 256 << 10, 128 << 10));
+    }
+
+    RunBench(Limits limits) {
+        chains = new ChainBench(limits);
+        bench = chains.bench;
+        queue = new QueueBench(bench);
+        worker = new WorkerBench(bench, "w");
         far(MemberStatus.ALIVE);
         Secret secret = new Secret("s", "sealed", "key", List.of(), Bench.START, "");
         queue.ask(request -> new Event.ChangeRecord(
