@@ -174,6 +174,10 @@ final class HistoryChecker {
         return Optional.ofNullable(observed.get(jobUid + ":" + number));
     }
 
+    RecordSet maintenance() {
+        return maintenance;
+    }
+
     boolean isCordoned(String node) {
         return maintenance.of(StoredKinds.CORDONS).containsKey(node);
     }

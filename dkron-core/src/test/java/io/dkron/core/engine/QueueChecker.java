@@ -12,6 +12,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.queue.Pool;
+import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.queue.QueuedRun.Lane;
 import java.util.Collection;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -268,6 +270,12 @@ final class QueueChecker implements Checker {
     /** The deleted jobs with an alert, as readers of the store show them. */
     List<Job> alertedOrphans() {
         return OrphanedRun.alerted(orphans.values());
+    }
+
+    QueueSnapshot snapshot(Function<JobName, Optional<Job>> jobs) {
+        List<Execution> unsettled =
+                history.executions().values().stream().filter(history::isOpen).toList();
+        return new QueueSnapshot(queue.values(), unsettled, orphans.values(), pools, jobs);
     }
 
     int slots(String pool) {

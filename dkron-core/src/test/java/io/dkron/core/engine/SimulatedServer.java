@@ -46,6 +46,7 @@ final class SimulatedServer {
     private Optional<LeaderEngine> engine = Optional.empty();
     private Optional<TimeKeeper> keeper = Optional.empty();
     private List<Member> members = List.of();
+    private List<Member> engineMembers = List.of(); // as far as the engine has been told
     private Map<String, Duration> offsets = Map.of();
     private long wish;
     private long term;
@@ -69,6 +70,7 @@ final class SimulatedServer {
                 cluster::uid));
         keeper = Optional.of(new TimeKeeper(wall(), simulation.nanos()));
         members = List.of();
+        engineMembers = List.of();
         seen.clear();
         view();
     }
@@ -245,7 +247,17 @@ final class SimulatedServer {
 
     void step(Event event) {
         cluster.history.handling(event);
-        engine.ifPresent(e -> e.step(event).forEach(this::perform));
+        engine.ifPresent(e -> {
+            List<Effect> effects = e.step(event);
+            if (event instanceof Event.Members now) {
+                engineMembers = now.members();
+            } else if (event instanceof Event.Committed
+                    && term == cluster.history.leader().term()
+                    && effects.stream().noneMatch(Effect.Commit.class::isInstance)) {
+                new WaitReasonChecker(cluster).check(e, engineMembers, event.now());
+            }
+            effects.forEach(this::perform);
+        });
     }
 
     private void later(Duration delay, Function<Instant, Event> event) {
