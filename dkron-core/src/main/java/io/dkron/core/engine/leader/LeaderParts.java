@@ -2,6 +2,7 @@ package io.dkron.core.engine.leader;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.engine.EngineSettings;
+import io.dkron.core.engine.Event;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.Timetable;
@@ -34,7 +35,7 @@ import io.dkron.core.engine.request.CalendarHooks;
 import io.dkron.core.engine.request.CancelRequests;
 import io.dkron.core.engine.request.ChainRunRequests;
 import io.dkron.core.engine.request.ChangeTargets;
-import io.dkron.core.engine.request.CommandRouter;
+import io.dkron.core.engine.request.CommandHandlers;
 import io.dkron.core.engine.request.CordonHooks;
 import io.dkron.core.engine.request.HookRequests;
 import io.dkron.core.engine.request.JobRequests;
@@ -289,42 +290,40 @@ final class LeaderParts {
         connectListeners(hooks, misses);
         BackfillRequests backfillRequests =
                 new BackfillRequests(jobs, runs.placement(), sizes, registry, backfills, changes);
-        return new Requests(
-                memory,
-                keys,
-                jobs,
-                replies,
-                targets,
-                new Permissions(jobs, removal),
-                new CommandRouter(
+        CommandHandlers handlers = new CommandHandlers(replies);
+        new AccessRequests(
+                        layout.keys(),
+                        commits,
+                        changes,
+                        takeover.records(StoredKinds.ACCOUNTS).values())
+                .register(handlers);
+        recordRequests.register(handlers);
+        new SuspensionRequests(records, jobs, maintenance, replies, changes).register(handlers);
+        Restoring restoring = new Restoring(layout.jobs(), jobs, commits, sizes, saving);
+        new JobRequests(
+                        layout.keys().paused(),
                         replies,
-                        new AccessRequests(
-                                layout.keys(),
-                                commits,
-                                changes,
-                                takeover.records(StoredKinds.ACCOUNTS).values()),
-                        recordRequests,
-                        new SuspensionRequests(records, jobs, maintenance, replies, changes),
-                        new JobRequests(
-                                layout.keys().paused(),
-                                replies,
-                                jobs,
-                                commits,
-                                sizes,
-                                admission,
-                                saving,
-                                new Restoring(layout.jobs(), jobs, commits, sizes, saving),
-                                removal,
-                                changes,
-                                tasks),
-                        new ChainRunRequests(replies, jobs, chains.resumer(), changes),
-                        new RunRequests(replies, jobs, commits, sizes, admission, retention, outbox, changes),
-                        new CancelRequests(
-                                replies, jobs, commits, runs, admission, backfillRequests, applications, changes),
-                        new QueueRequests(jobs, records.all(StoredKinds.POOLS), admission, replies, changes),
-                        hooks,
-                        backfillRequests,
-                        tasks));
+                        jobs,
+                        commits,
+                        sizes,
+                        admission,
+                        saving,
+                        restoring,
+                        removal,
+                        changes,
+                        tasks)
+                .register(handlers, recordRequests);
+        new ChainRunRequests(replies, jobs, chains.resumer(), changes).register(handlers);
+        new RunRequests(replies, jobs, commits, sizes, admission, retention, outbox, changes).register(handlers);
+        new CancelRequests(replies, jobs, commits, runs, admission, backfillRequests, applications, changes)
+                .register(handlers);
+        new QueueRequests(jobs, records.all(StoredKinds.POOLS), admission, replies, changes).register(handlers);
+        hooks.register(handlers);
+        backfillRequests.register(handlers);
+        handlers.onDeferred(
+                Event.ChangeTasks.class,
+                (command, now) -> tasks.handle(command, outcome -> handlers.answer(command, outcome), now));
+        return new Requests(memory, keys, jobs, replies, targets, new Permissions(jobs, removal), handlers);
     }
 
     /** Those that may write in further parts of a step come last, so that the others' records are in the outcome's batch. */

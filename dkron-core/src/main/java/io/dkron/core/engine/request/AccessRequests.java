@@ -42,7 +42,11 @@ public final class AccessRequests {
         stored.forEach(account -> accounts.put(account.id(), account));
     }
 
-    Outcome change(Event.ChangeAccess event) {
+    public void register(CommandHandlers handlers) {
+        handlers.on(Event.ChangeAccess.class, this::change);
+    }
+
+    private Outcome change(Event.ChangeAccess event) {
         Map<Account.Owner, Account> changed = new LinkedHashMap<>(accounts);
         for (AccountChange change : event.changes()) {
             String refusal = restoresOwnGrants(change, event)

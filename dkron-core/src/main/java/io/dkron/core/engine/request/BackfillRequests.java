@@ -48,7 +48,12 @@ public final class BackfillRequests {
         this.changes = changes;
     }
 
-    Outcome start(Event.StartBackfill event) {
+    public void register(CommandHandlers handlers) {
+        handlers.on(Event.StartBackfill.class, this::start);
+        handlers.on(Event.StopBackfill.class, this::stop);
+    }
+
+    private Outcome start(Event.StartBackfill event) {
         Optional<JobEntry> found = jobs.find(event.job());
         if (found.isEmpty()) {
             return new Outcome.JobNotFound(event.job());
@@ -110,7 +115,7 @@ public final class BackfillRequests {
         return new Outcome.BackfillStored(backfill);
     }
 
-    Outcome stop(Event.StopBackfill event) {
+    private Outcome stop(Event.StopBackfill event) {
         if (jobs.find(event.job()).isEmpty()) {
             return new Outcome.JobNotFound(event.job());
         }

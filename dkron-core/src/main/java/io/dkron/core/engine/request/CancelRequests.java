@@ -41,7 +41,12 @@ public record CancelRequests(
         ChangeLog changes) {
     private static final int MAX_TOLD = 100; // executions that a repeated cancellation names
 
-    Outcome cancel(Event.CancelExecutions event) {
+    public void register(CommandHandlers handlers) {
+        handlers.on(Event.CancelExecutions.class, this::cancel);
+        handlers.on(Event.SettleRuns.class, this::settle);
+    }
+
+    private Outcome cancel(Event.CancelExecutions event) {
         Optional<JobEntry> found = jobs.find(event.job());
         List<OrphanedRun> orphans = runs.orphans().of(event.job()).stream()
                 .filter(run -> event.id().map(run.execution().id()::equals).orElse(found.isEmpty()))
@@ -139,7 +144,7 @@ public record CancelRequests(
     }
 
     /** Ends lost executions, and touches nothing else. */
-    Outcome settle(Event.SettleRuns event) {
+    private Outcome settle(Event.SettleRuns event) {
         Caller caller = event.request().caller();
         Predicate<Execution> meant =
                 run -> isLost(run) && event.id().map(run.id()::equals).orElse(true);

@@ -20,7 +20,11 @@ import java.util.OptionalLong;
 
 /** Resumes chain runs. Only the jobs that the caller may run by hand start again; the others stay as they are. */
 public record ChainRunRequests(Replies replies, Jobs jobs, ChainResumer resumer, ChangeLog changes) {
-    Outcome resume(Event.ResumeChainRun event) {
+    public void register(CommandHandlers handlers) {
+        handlers.on(Event.ResumeChainRun.class, this::resume);
+    }
+
+    private Outcome resume(Event.ResumeChainRun event) {
         ChainRun run = event.records().run();
         if (resumer.isOutdated(run)) {
             return new Outcome.NotResumable("It is running, or was resumed just now. Wait for its end.");

@@ -69,7 +69,11 @@ public final class HookRequests implements RunListener {
         logs = new HashMap<>(stored);
     }
 
-    Outcome deliver(Event.DeliverHook event) {
+    public void register(CommandHandlers handlers) {
+        handlers.on(Event.DeliverHook.class, this::deliver);
+    }
+
+    private Outcome deliver(Event.DeliverHook event) {
         // The server may have verified the delivery against a copy of the job that is outdated.
         Optional<JobEntry> found = jobs.find(event.job())
                 .filter(entry -> entry.state().uid().equals(event.jobUid()))

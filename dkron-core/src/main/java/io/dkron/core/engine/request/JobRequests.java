@@ -71,8 +71,26 @@ public final class JobRequests {
         this.changes = changes;
     }
 
+    /** @param records says what a job refers to, but cannot have */
+    public void register(CommandHandlers handlers, RecordRequests records) {
+        handlers.on(Event.Save.class, command -> {
+            List<Problem> missing =
+                    records.problems(command.definition(), command.request().caller());
+            return missing.isEmpty() ? save(command) : new Outcome.Invalid(missing);
+        });
+        handlers.on(
+                Event.Restore.class,
+                command -> restore(
+                        command, job -> records.problems(job, command.request().caller())));
+        handlers.onDeferred(Event.Delete.class, (command, now) -> delete(command));
+        handlers.on(Event.CheckDeletion.class, this::checkDeletion);
+        handlers.on(Event.Toggle.class, this::toggle);
+        handlers.on(Event.Note.class, this::note);
+        handlers.on(Event.Pause.class, this::pause);
+    }
+
     /** Saves a job, and runs it at once where that is asked. */
-    Outcome save(Event.Save event) {
+    private Outcome save(Event.Save event) {
         Optional<Outcome> refused = saving.refuse(
                         event.definition(),
                         event.unlessStored(),
@@ -102,7 +120,7 @@ public final class JobRequests {
     }
 
     /** Enables or disables a job. */
-    Outcome toggle(Event.Toggle event) {
+    private Outcome toggle(Event.Toggle event) {
         Optional<JobEntry> entry = jobs.find(event.job());
         if (entry.isEmpty()) {
             return new Outcome.JobNotFound(event.job());
@@ -127,7 +145,7 @@ public final class JobRequests {
     }
 
     /** Deletes a job; answered once its executions are gone too. */
-    void delete(Event.Delete event) {
+    private void delete(Event.Delete event) {
         Optional<Outcome> refused = refuseDeletion(event);
         if (refused.isPresent()) {
             replies.answer(event, refused.get());
@@ -149,7 +167,7 @@ public final class JobRequests {
                 () -> replies.answer(event, new Outcome.Deleted(job, children, others)));
     }
 
-    Outcome checkDeletion(Event.CheckDeletion check) {
+    private Outcome checkDeletion(Event.CheckDeletion check) {
         return refuseDeletion(new Event.Delete(check.now(), check.request(), check.job(), Condition.NONE, false))
                 .orElseGet(Outcome.Done::new);
     }
@@ -180,7 +198,7 @@ public final class JobRequests {
     }
 
     /** Stores jobs with their counters, or none of them. @param faults what else is wrong with a job */
-    Outcome restore(Event.Restore event, Function<JobDefinition, List<Problem>> faults) {
+    private Outcome restore(Event.Restore event, Function<JobDefinition, List<Problem>> faults) {
         if (saving.paused()) {
             return new Outcome.Paused();
         }
@@ -207,13 +225,13 @@ public final class JobRequests {
     }
 
     /** Records a change that is no change of the store. The request is not remembered: a repeated one is recorded again. */
-    Outcome note(Event.Note event) {
+    private Outcome note(Event.Note event) {
         changes.note(event, event.what(), event.action(), "");
         return new Outcome.Done();
     }
 
     /** Refuses new and changed jobs, or takes them again. */
-    Outcome pause(Event.Pause event) {
+    private Outcome pause(Event.Pause event) {
         if (saving.paused() != event.paused()) {
             changes.note(event, new Subject("cluster", "new jobs"), event.paused() ? "paused" : "unpaused", "");
         }

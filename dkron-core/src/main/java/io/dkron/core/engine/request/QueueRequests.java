@@ -17,7 +17,12 @@ import java.util.OptionalLong;
 /** Cancels a queued run, or starts it regardless of what it waits for. */
 public record QueueRequests(
         Jobs jobs, Map<String, Pool> pools, RunAdmission admission, Replies replies, ChangeLog changes) {
-    Outcome cancel(Event.CancelQueued command) {
+    public void register(CommandHandlers handlers) {
+        handlers.on(Event.CancelQueued.class, this::cancel);
+        handlers.on(Event.StartQueued.class, this::start);
+    }
+
+    private Outcome cancel(Event.CancelQueued command) {
         Optional<JobEntry> entry = jobOf(command.job(), command.id());
         if (entry.isEmpty()) {
             return new Outcome.NotQueued(command.id());
@@ -29,7 +34,7 @@ public record QueueRequests(
         return new Outcome.Done();
     }
 
-    Outcome start(Event.StartQueued command) {
+    private Outcome start(Event.StartQueued command) {
         Optional<JobEntry> entry = jobOf(command.job(), command.id());
         if (entry.isEmpty()) {
             return new Outcome.NotQueued(command.id());

@@ -45,7 +45,12 @@ public final class RecordRequests {
         special.forEach(each -> hooks.put(each.kind(), each));
     }
 
-    Outcome change(Event.ChangeRecord command, Instant now) {
+    public void register(CommandHandlers handlers) {
+        handlers.onTimed(Event.ChangeRecord.class, this::change);
+        handlers.on(Event.CheckRecord.class, command -> check(command.change()));
+    }
+
+    private Outcome change(Event.ChangeRecord command, Instant now) {
         return hooks(command.change().kind()).translate(change(command, command.change(), now));
     }
 

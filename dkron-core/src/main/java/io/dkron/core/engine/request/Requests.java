@@ -35,7 +35,7 @@ public final class Requests {
     private final Replies replies;
     private final ChangeTargets targets;
     private final Permissions permissions;
-    private final CommandRouter router;
+    private final CommandHandlers handlers;
 
     public Requests(
             RequestMemory memory,
@@ -44,14 +44,14 @@ public final class Requests {
             Replies replies,
             ChangeTargets targets,
             Permissions permissions,
-            CommandRouter router) {
+            CommandHandlers handlers) {
         this.memory = memory;
         this.keys = keys;
         this.jobs = jobs;
         this.replies = replies;
         this.targets = targets;
         this.permissions = permissions;
-        this.router = router;
+        this.handlers = handlers;
     }
 
     /**
@@ -72,7 +72,7 @@ public final class Requests {
         } else if (asked.request().isLate(now) && mayUndoNewerChange(asked)) {
             replies.answer(asked, new Outcome.TooLate());
         } else {
-            keys.refusal(asked).ifPresentOrElse(full -> replies.answer(asked, full), () -> router.route(asked, now));
+            keys.refusal(asked).ifPresentOrElse(full -> replies.answer(asked, full), () -> handlers.handle(asked, now));
         }
     }
 

@@ -60,8 +60,14 @@ public final class RunRequests {
         this.changes = changes;
     }
 
+    public void register(CommandHandlers handlers) {
+        handlers.on(Event.Run.class, this::run);
+        handlers.onDeferred(Event.DeleteExecutions.class, (command, now) -> deleteExecutions(command));
+        handlers.on(Event.AcknowledgeAlert.class, this::acknowledge);
+    }
+
     /** Starts a run now, or queues it. */
-    Outcome run(Event.Run event) {
+    private Outcome run(Event.Run event) {
         Optional<JobEntry> entry = jobs.find(event.job());
         if (entry.isEmpty()) {
             return new Outcome.JobNotFound(event.job());
@@ -116,7 +122,7 @@ public final class RunRequests {
     }
 
     /** Deletes the ended executions of a job; answered once it is known which there are. */
-    void deleteExecutions(Event.DeleteExecutions event) {
+    private void deleteExecutions(Event.DeleteExecutions event) {
         Optional<JobEntry> entry = jobs.find(event.job());
         if (entry.isEmpty()) {
             replies.answer(event, new Outcome.JobNotFound(event.job()));
@@ -154,7 +160,7 @@ public final class RunRequests {
         return new Outcome.ExecutionsDeleted(entry.job());
     }
 
-    Outcome acknowledge(Event.AcknowledgeAlert event) {
+    private Outcome acknowledge(Event.AcknowledgeAlert event) {
         Optional<JobEntry> alerted =
                 jobs.find(event.job()).filter(entry -> entry.state().watch().isOpen(event.kind()));
         alerted.ifPresent(entry -> new RunWatch(jobs, writes)

@@ -42,7 +42,12 @@ public final class SuspensionRequests {
         this.changes = changes;
     }
 
-    Outcome suspend(Event.Suspend command, Instant now) {
+    public void register(CommandHandlers handlers) {
+        handlers.onTimed(Event.Suspend.class, this::suspend);
+        handlers.onTimed(Event.Resume.class, this::resume);
+    }
+
+    private Outcome suspend(Event.Suspend command, Instant now) {
         Caller caller = command.request().caller();
         Suspension suspension = command.suspension().madeBy(caller);
         if (!isAllowed(command, suspension)) {
@@ -67,7 +72,7 @@ public final class SuspensionRequests {
                 || stored.values().stream().filter(Suspension::byOperator).count() < RESERVED;
     }
 
-    Outcome resume(Event.Resume command, Instant now) {
+    private Outcome resume(Event.Resume command, Instant now) {
         Optional<Suspension> found = Optional.ofNullable(stored.get(command.id()))
                 .or(() -> Suspension.failedJob(command.id())
                         .flatMap(jobs::find)
