@@ -82,10 +82,34 @@ public sealed interface Outcome {
     }
 
     /** The run would have to wait, but the queue has no room for it; nothing was recorded. */
-    record QueueFull(JobName job, String reason) implements Outcome {}
+    record QueueFull(JobName job, String reason) implements Outcome, Refusal {
+        public QueueFull {
+            // An older leader gives no reason.
+            reason = reason.isEmpty() ? "The job has reached its queue_limit, or the whole queue is full." : reason;
+        }
+
+        @Override
+        public Description describe() {
+            return new Description(
+                    "queue-full",
+                    "The run would have to wait, but the queue has no room. " + reason,
+                    new CapacityExceeded("The queue is full."));
+        }
+    }
 
     /** Nothing was changed, because of a job's tasks. @param reason for a person */
-    record TasksRefused(Why why, String reason) implements Outcome {
+    record TasksRefused(Why why, String reason) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    switch (why) {
+                        case LIMIT -> "task-limit";
+                        case CONFLICT -> "task-conflict";
+                        case NOT_FOUND -> "not-found";
+                    },
+                    reason);
+        }
+
         /** The names travel between servers. */
         public enum Why {
             LIMIT,
@@ -95,10 +119,25 @@ public sealed interface Outcome {
     }
 
     /** The job is quarantined, so nothing was done (protocol P36). */
-    record Quarantined(JobName job) implements Outcome {}
+    record Quarantined(JobName job) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "quarantined",
+                    "Job " + job
+                            + " is quarantined after an internal error; see the leader's log. Saving the job lifts that.",
+                    new AccessRefused("the job is quarantined"));
+        }
+    }
 
     /** No run with this id waits in the queue. */
-    record NotQueued(String id) implements Outcome {}
+    record NotQueued(String id) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "not-found", "No run " + id + " waits in the queue.", new AccessRefused("the run is not queued"));
+        }
+    }
 
     /** The finished executions of the job were deleted, and its counters reset. */
     record ExecutionsDeleted(Job job) implements Outcome {
@@ -128,7 +167,16 @@ public sealed interface Outcome {
     record Forbidden(Role needed, Optional<JobName> job) implements Outcome {}
 
     /** The change would take the job out of a suspension with this scope, which the caller may not end. */
-    record SuspensionHolds(JobName job, String scope) implements Outcome {}
+    record SuspensionHolds(JobName job, String scope) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "forbidden",
+                    "This would take job " + job + " out of the suspension of " + scope
+                            + ", which you may not end. Ask an operator to resume it, or to make this change.",
+                    new Forbidden(Role.RUN, Optional.empty()));
+        }
+    }
 
     /** The jobs of the backup in their order, each with whether it was stored. */
     record Restored(List<Item> items) implements Outcome {
@@ -182,7 +230,16 @@ public sealed interface Outcome {
     }
 
     /** The executions are lost and their workers are gone, so nobody can be told to stop; nothing was done. */
-    record RunLost(JobName job) implements Outcome {}
+    record RunLost(JobName job) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "run-lost",
+                    "The run of job " + job + " is lost, and no worker can be told to stop it."
+                            + " If you know that its process has ended, use cancel?settle.",
+                    new NotRunning(job));
+        }
+    }
 
     /**
      * These executions are being cancelled; those that had not started, or were settled, have ended.
@@ -252,20 +309,45 @@ public sealed interface Outcome {
     record RevisionMismatch(Optional<Job> job) implements Outcome {}
 
     /** The condition of a change does not hold for the record of this stored kind. */
-    record RecordChanged(String kind, String name) implements Outcome {}
+    record RecordChanged(String kind, String name) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "version-mismatch",
+                    "The " + kind + " " + name + " is not as you last saw it; read it again.",
+                    new RevisionMismatch(Optional.empty()));
+        }
+    }
 
     /**
      * The record of this stored kind was not deleted, since jobs refer to it.
      *
      * @param jobs the names of the first of them, as a text for the user
      */
-    record RecordInUse(String kind, String name, String jobs) implements Outcome {}
+    record RecordInUse(String kind, String name, String jobs) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "in-use", "The " + kind + " " + name + " is used by " + jobs + ".", new AccessRefused(jobs));
+        }
+    }
 
     /** The job has no open alert of this kind. */
-    record AlertNotFound(JobName job, String kind) implements Outcome {}
+    record AlertNotFound(JobName job, String kind) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "not-found", "The job " + job + " has no open alert " + kind + ".", new NotRunning(job));
+        }
+    }
 
     /** @param reason in whole sentences */
-    record NotResumable(String reason) implements Outcome {}
+    record NotResumable(String reason) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description("not-resumable", reason);
+        }
+    }
 
     record JobDisabled(JobName job) implements Outcome {}
 
@@ -273,7 +355,13 @@ public sealed interface Outcome {
     record NoTarget(JobName job) implements Outcome {}
 
     /** Every member that matches the job is cordoned; nothing was recorded. */
-    record NodesCordoned(JobName job) implements Outcome {}
+    record NodesCordoned(JobName job) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "no-target", "All nodes that match job " + job + " are cordoned.", new NoTarget(job));
+        }
+    }
 
     /** The execution has ended, or the job has no unfinished executions. */
     record NotRunning(JobName job) implements Outcome {}
@@ -290,7 +378,12 @@ public sealed interface Outcome {
      *
      * @param reason which feature and which servers, for the user
      */
-    record NeedsUpgrade(String reason) implements Outcome {}
+    record NeedsUpgrade(String reason) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description("needs-upgrade", reason);
+        }
+    }
 
     /** New jobs are currently refused. */
     record Paused() implements Outcome {}
@@ -330,5 +423,10 @@ public sealed interface Outcome {
     }
 
     /** This leader does not know the worker, which has to register again. */
-    record NotRegistered() implements Outcome {}
+    record NotRegistered() implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description("not-registered", "The leader does not know this worker. Register again.");
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.dkron.jaxrs.problem;
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Refusal;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.ProblemJson;
@@ -18,7 +19,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The HTTP responses to requests that the leader refused or could not complete. A new refusal needs a row here. */
+/** The HTTP responses to requests that the leader refused or could not complete. Those that are no {@link Refusal} have a row here. */
 public final class OutcomeMapper {
     private static final Map<Class<?>, BiFunction<Call, Outcome, Response>> RESPONSES = Map.ofEntries(
             response(
@@ -28,26 +29,9 @@ public final class OutcomeMapper {
             response(
                     Outcome.Forbidden.class,
                     (call, o) -> ProblemAnswers.of(call, ProblemType.FORBIDDEN, forbidden(call, o))),
-            problem(
-                    Outcome.SuspensionHolds.class,
-                    ProblemType.FORBIDDEN,
-                    o -> "This would take job " + o.job() + " out of the suspension of " + o.scope()
-                            + ", which you may not end. Ask an operator to resume it, or to make this change."),
             response(Outcome.Unavailable.class, OutcomeMapper::unavailable),
             problem(Outcome.HasDependents.class, ProblemType.HAS_DEPENDENTS, OutcomeMapper::dependents),
             problem(Outcome.RevisionMismatch.class, ProblemType.VERSION_MISMATCH, OutcomeMapper::revision),
-            problem(
-                    Outcome.RecordChanged.class,
-                    ProblemType.VERSION_MISMATCH,
-                    o -> "The " + o.kind() + " " + o.name() + " is not as you last saw it; read it again."),
-            problem(
-                    Outcome.RecordInUse.class,
-                    ProblemType.IN_USE,
-                    o -> "The " + o.kind() + " " + o.name() + " is used by " + o.jobs() + "."),
-            problem(
-                    Outcome.AlertNotFound.class,
-                    ProblemType.NOT_FOUND,
-                    o -> "The job " + o.job() + " has no open alert " + o.kind() + "."),
             problem(
                     Outcome.KeyReused.class,
                     ProblemType.KEY_REUSE,
@@ -61,53 +45,18 @@ public final class OutcomeMapper {
                     Outcome.AccessRefused.class,
                     ProblemType.ACCESS_REFUSED,
                     o -> "Nothing was changed: " + o.reason() + "."),
-            problem(
-                    Outcome.QueueFull.class,
-                    ProblemType.QUEUE_FULL,
-                    o -> "The run would have to wait, but the queue has no room. " + o.reason()),
-            problem(
-                    Outcome.Quarantined.class,
-                    ProblemType.QUARANTINED,
-                    o -> "Job " + o.job()
-                            + " is quarantined after an internal error; see the leader's log. Saving the job lifts that."),
-            problem(Outcome.NotQueued.class, ProblemType.NOT_FOUND, o -> "No run " + o.id() + " waits in the queue."),
             problem(Outcome.JobDisabled.class, ProblemType.JOB_DISABLED, o -> "Job " + o.job() + " is disabled."),
-            problem(
-                    Outcome.NodesCordoned.class,
-                    ProblemType.NO_TARGET,
-                    o -> "All nodes that match job " + o.job() + " are cordoned."),
             problem(Outcome.NoTarget.class, ProblemType.NO_TARGET, o -> "no target nodes found to run job " + o.job()),
-            response(
-                    Outcome.TasksRefused.class,
-                    (call, o) -> ProblemAnswers.of(
-                            call,
-                            switch (o.why()) {
-                                case LIMIT -> ProblemType.TASK_LIMIT;
-                                case CONFLICT -> ProblemType.TASK_CONFLICT;
-                                case NOT_FOUND -> ProblemType.NOT_FOUND;
-                            },
-                            o.reason())),
-            problem(Outcome.NotResumable.class, ProblemType.NOT_RESUMABLE, Outcome.NotResumable::reason),
             problem(
                     Outcome.NotRunning.class,
                     ProblemType.NOT_RUNNING,
                     o -> "Job " + o.job() + " has no running or waiting execution to cancel."),
-            problem(
-                    Outcome.RunLost.class,
-                    ProblemType.RUN_LOST,
-                    o -> "The run of job " + o.job() + " is lost, and no worker can be told to stop it."
-                            + " If you know that its process has ended, use cancel?settle."),
             problem(
                     Outcome.NotRolledBack.class,
                     ProblemType.NOT_ROLLED_BACK,
                     o -> "This server has not seen the store go back in time."
                             + " Send this to the server whose /health/ready reports it."),
             problem(Outcome.CapacityExceeded.class, ProblemType.TOO_LARGE, Outcome.CapacityExceeded::reason),
-            problem(Outcome.NeedsUpgrade.class, ProblemType.NEEDS_UPGRADE, Outcome.NeedsUpgrade::reason),
-            problem(
-                    Outcome.NotRegistered.class,
-                    ProblemType.NOT_REGISTERED,
-                    o -> "The leader does not know this worker. Register again."),
             problem(Outcome.Paused.class, ProblemType.PAUSED, o -> "New job submissions are currently paused"),
             problem(
                     Outcome.NoLeader.class,
@@ -123,6 +72,10 @@ public final class OutcomeMapper {
 
     /** The problem for an outcome that is not {@link Outcome#done}. */
     public static Response of(Call call, Outcome outcome) {
+        if (outcome instanceof Refusal refusal) {
+            Refusal.Description described = refusal.describe();
+            return ProblemAnswers.of(call, ProblemType.named(described.problem()), described.detail());
+        }
         BiFunction<Call, Outcome, Response> response = RESPONSES.get(outcome.getClass());
         if (response == null) {
             throw new IllegalStateException("no response for " + outcome.getClass());

@@ -85,6 +85,10 @@ public enum ProblemType {
     }
 
     /** The last part of its URN. */
+    static ProblemType named(String text) {
+        return valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_'));
+    }
+
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

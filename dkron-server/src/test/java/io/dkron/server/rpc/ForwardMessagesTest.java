@@ -29,9 +29,11 @@ import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.queue.DropReason;
 import io.grpc.stub.StreamObserver;
+import java.lang.reflect.RecordComponent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -193,6 +195,35 @@ class ForwardMessagesTest {
         assertThat(sent.toBuilder().clearGeneric().build()).isEqualTo(AnswerMessages.of(older, 1, true));
         assertThat(AnswerMessages.outcome(ofLaterVersion)).contains(older);
         assertThat(GenericOutcomes.meaning(command, older)).isEqualTo(outcome);
+    }
+
+    /** Their form follows from the names in their records, which released servers know. */
+    @Test
+    void releasedRefusalsKeepTheirNamesAndFields() {
+        assertThat(RefusalCodecs.all()
+                        .map(codec -> codec.name()
+                                + Arrays.stream(codec.type().getRecordComponents())
+                                        .map(RecordComponent::getName)
+                                        .toList()))
+                .contains(
+                        "tasks-refused[why, reason]",
+                        "not-registered[]",
+                        "needs-upgrade[reason]",
+                        "nodes-cordoned[job]",
+                        "not-resumable[reason]",
+                        "record-in-use[kind, name, jobs]",
+                        "record-changed[kind, name]",
+                        "queue-full[job, reason]",
+                        "quarantined[job]",
+                        "suspension-holds[job, scope]",
+                        "not-queued[id]",
+                        "run-lost[job]",
+                        "alert-not-found[job, kind]");
+        assertThat(AnswerMessages.of(new Outcome.RunLost(new JobName("a")), 1, true)
+                        .getGeneric()
+                        .getJson()
+                        .toStringUtf8())
+                .isEqualTo("{\"job\":\"a\"}");
     }
 
     @Test
