@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { loadWords } from './support.js';
 import { performed } from '../../main/webapp/assets/js/jobs-bulk.js';
 import { compareLong, parseJson } from '../../main/webapp/assets/js/json.js';
-import { applyExecution, applyJob, groups, groupStatus, putExecution } from '../../main/webapp/assets/js/patch.js';
+import { applyJob, groups, putExecution } from '../../main/webapp/assets/js/patch.js';
 import { SseParser, backOff } from '../../main/webapp/assets/js/sse.js';
 
 loadWords();
@@ -34,20 +34,10 @@ const execution = (over) => ({
 });
 const ended = (over) => execution({ state: 'success', finished_at: '2026-11-24T10:00:02.5Z', ...over });
 
-test('a group runs while one of it has no result; then the newest attempt on each node counts', () => {
-    assert.equal(groupStatus([ended({}), execution({ node_name: 'a2' })]), 'running');
-    assert.equal(groupStatus([ended({ state: 'failed' }), execution({ attempt: 2, state: 'waiting' })]), 'running');
-    const good = ended({ state: 'success', node_name: 'b' });
-    assert.equal(groupStatus([ended({ state: 'failed', node_name: 'a' }), { ...good, attempt: 2, first_node: 'a' }]), 'success');
-    assert.equal(groupStatus([ended({ state: 'failed', node_name: 'a', replacement: 'b' }), good]), 'success');
-    assert.equal(groupStatus([good, ended({ state: 'cancelled', node_name: 'c', wave: 2 })]), 'cancelled');
-    assert.equal(groupStatus([good, ended({ state: 'cancelled', node_name: 'c', wave: 2, reason: 'not-started' })]), 'partially_failed');
-    assert.equal(groupStatus([ended({ state: 'failed' }), ended({ attempt: 2 })]), 'success');
-    assert.equal(groupStatus([ended({ state: 'failed' }), ended({ node_name: 'a2' })]), 'partially_failed');
-    assert.equal(groupStatus([ended({ state: 'lost' })]), 'failed');
-    assert.equal(groupStatus([good, ended({ state: 'cancelled', node_name: 'c' })]), 'cancelled');
-    assert.equal(groupStatus([ended({ state: 'failed' }), ended({ state: 'cancelled', attempt: 2 })]), 'failed');
-    assert.equal(groupStatus([ended({ state: 'cancelled' })]), 'cancelled');
+test('a group has the status that the server gave it, whatever its executions suggest', () => {
+    assert.equal(groups([ended({})])[0].status, 'running');
+    assert.equal(groups([ended({}), ended({ id: '1-a2', run_status: 'partially_failed' })])[0].status, 'partially_failed');
+    assert.equal(groups([ended({ run_status: 'running' })], [{ group: '1', status: 'cancelled' }])[0].status, 'cancelled');
 });
 
 test('executions are grouped, newest group first, by node and attempt within', () => {
@@ -61,63 +51,19 @@ test('executions are grouped, newest group first, by node and attempt within', (
     assert.deepEqual(list[0].members.map((member) => member.id), ['y0', 'y1', 'y2']);
 });
 
-test('an execution event adds a running cell, its end gives it result and time', () => {
-    const job = { name: 'j', status: '', recent: [] };
-    const known = new Map();
-    applyExecution(job, execution({}), known);
-    assert.deepEqual(job.recent, [{ group: '1', at: '2026-11-24T10:00:00Z', status: 'running', ms: 0 }]);
-    assert.equal(job.status, 'running');
-    applyExecution(job, ended({}), known);
-    assert.equal(job.recent[0].status, 'success');
-    assert.equal(job.recent[0].ms, 2500);
-    assert.equal(job.status, 'success');
-    assert.equal(known.size, 0);
+test('a job event sets status and next, and changes or adds the cells that it names', () => {
+    const job = { status: 'running', next: 'a', recent: [{ group: '1', status: 'running', missed_after: 2 }, { group: '2', status: 'running' }] };
+    applyJob(job, { name: 'j', status: 'failed', next: 'b', recent: [{ group: '1', status: 'success' }, { group: '3', status: 'failed' }] });
+    assert.deepEqual([job.status, job.next], ['failed', 'b']);
+    assert.deepEqual(job.recent, [{ group: '1', status: 'success', missed_after: 2 }, { group: '2', status: 'running' }, { group: '3', status: 'failed' }]);
 });
 
-test('a run for a given instant changes the job only once the server lists it', () => {
-    const job = { status: 'failed', recent: [{ group: '1', status: 'failed' }] };
-    const rerun = ended({ group: '2', trigger: 'manual', at: '2020-01-01T00:00:00Z' });
-    applyExecution(job, rerun, new Map());
-    assert.deepEqual([job.status, job.recent.length], ['failed', 1]);
-    job.recent.push({ group: '2', status: 'running' });
-    applyExecution(job, rerun, new Map());
-    assert.equal(job.status, 'success');
-});
-
-test('of more than twenty results the oldest goes; older groups do not come back', () => {
-    const job = { name: 'j', recent: [] };
-    const known = new Map();
+test('of more than twenty results the oldest goes', () => {
+    const job = { name: 'j' };
     for (let i = 1; i <= 25; i++) {
-        applyExecution(job, ended({ id: `${i}`, group: String(i) }), known);
+        applyJob(job, { recent: [{ group: String(i), status: 'success' }] });
     }
-    assert.equal(job.recent.length, 20);
-    assert.equal(job.recent[0].group, '6');
-    assert.equal(applyExecution(job, ended({ id: '2', group: '2' }), known), false);
-    assert.equal(job.recent.length, 20);
-});
-
-test('an overlapping older group does not change the job', () => {
-    const job = { name: 'j', recent: [] };
-    const known = new Map();
-    applyExecution(job, execution({ group: '1' }), known);
-    applyExecution(job, execution({ id: '2-a1', group: '2' }), known);
-    applyExecution(job, ended({ state: 'failed', group: '1' }), known);
-    assert.deepEqual(job.recent.map((entry) => entry.status), ['failed', 'running']);
-    assert.equal(job.status, 'running');
-});
-
-test('a job event sets status, next and the newest cell', () => {
-    const job = { status: 'running', next: 'a', recent: [{ group: '1', status: 'running' }] };
-    applyJob(job, { name: 'j', revision: 1, status: 'failed', next: 'b' });
-    assert.deepEqual([job.status, job.next, job.recent[0].status], ['failed', 'b', 'failed']);
-});
-
-test('a job event that tells of a new group leaves the cells of older groups alone', () => {
-    const job = { status: 'failed', recent: [{ group: '1', status: 'failed' }] };
-    applyJob(job, { name: 'j', status: 'running' });
-    assert.deepEqual([job.status, job.recent[0].status], ['running', 'failed']);
-    applyJob(job, { name: 'j', status: 'success' });
-    assert.equal(job.recent[0].status, 'failed');
+    assert.deepEqual([job.recent.length, job.recent[0].group], [20, '6']);
 });
 
 test('an execution is replaced in place and keeps what the event leaves out', () => {

@@ -21,7 +21,7 @@ import { bind } from './keys.js';
 import { LogView } from './log-view.js';
 import { missedStatus, missedWords } from './missed.js';
 import { Page } from './page.js';
-import { applyExecution, applyJob, groups, needsReload, putExecution, unfinished } from './patch.js';
+import { applyJob, groups, putExecution, unfinished } from './patch.js';
 import { navigate, prefixed } from './prefix.js';
 import { RANGE_NAMES, goSpan, inRange, readRange } from './scale.js';
 import { situationOf } from './situation.js';
@@ -42,7 +42,6 @@ const PENDING_INTERVAL = 3000;
 const SHORTEST_LINE = 60 * 1000; // minimum length of the time line
 
 class Job extends Page {
-    #known = new Map();
     #log = null;
     #resumable = new ResumableSteps();
     #nextPoll = 0;
@@ -194,10 +193,7 @@ class Job extends Page {
                 touched = true;
             } else if (type === 'execution' && data.job_name === this.name) {
                 putExecution(this.executions, data);
-                applyExecution(this.job, data, this.#known);
-                if (needsReload(this.job, data)) {
-                    this.reloadSoon(1000);
-                }
+                this.reloadSoon(1000); // for the status of a run that is not among the job's recent ones
                 touched = true;
             } else if (type === 'maintenance' || (type === 'missed' && data.name === this.name) || (type === 'alert' && data.job === this.name)) {
                 this.reloadSoon(1000);
@@ -424,7 +420,7 @@ class Job extends Page {
     #drawHistory() {
         const now = Date.now();
         const range = readRange(this.rangeText, now);
-        const all = groups(this.executions);
+        const all = groups(this.executions, this.job.recent);
         const list = range === null ? all : all.filter((group) => inRange(range, group.startedAt));
         setText(this.counts, countsOf(this.job, range === null ? null : list));
         this.#drawLines(list, range, now);
@@ -435,7 +431,7 @@ class Job extends Page {
         const empty = this.job.status ? 'job.history.noneKept' : 'job.history.none';
         setText(this.none, say(all.length ? 'job.history.noneInRange' : empty));
         setText(this.shown, range === null || all.length === 0 ? '' : say('job.history.some', number(list.length), number(all.length)));
-        const key = JSON.stringify([this.#picked?.id, this.group, this.#resumable.groups, queue, queued, list.map((group) => group.members.map((e) => [e.id, e.state, e.finished_at, e.worker]))]);
+        const key = JSON.stringify([this.#picked?.id, this.group, this.#resumable.groups, queue, queued, list.map((group) => group.members.map((e) => [group.status, e.id, e.state, e.finished_at, e.worker]))]);
         setChildren(this.tbody, key, () => {
             const focused = this.tbody.contains(document.activeElement) ? document.activeElement.dataset.id : null;
             if (focused) {

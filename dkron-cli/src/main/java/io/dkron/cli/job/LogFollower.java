@@ -46,7 +46,7 @@ final class LogFollower {
     /** Follows one execution. @return the exit code */
     int execution(String id, Optional<Integer> tail) {
         Map<String, Object> last = follow(id, new Lines(""), tail);
-        return end(List.of(last));
+        return end(List.of(last), Runs.lastAttemptsSucceeded(List.of(last)));
     }
 
     /** Follows all executions of a run group, including retries. @return the exit code */
@@ -67,7 +67,9 @@ final class LogFollower {
                 }
             }
             if (open == 0 && (ended || found.isEmpty())) {
-                return found.isEmpty() ? gone() : end(mine);
+                return found.isEmpty()
+                        ? gone()
+                        : end(mine, node.isPresent() ? Runs.lastAttemptsSucceeded(mine) : Runs.succeeded(mine));
             }
             open -= await(ends);
         }
@@ -146,9 +148,9 @@ final class LogFollower {
         return ApiCommand.FAILED;
     }
 
-    private int end(List<Map<String, Object>> executions) {
+    private int end(List<Map<String, Object>> executions, boolean succeeded) {
         Runs.lastAttempts(executions).forEach(run -> Runs.outputHint(run).ifPresent(note));
-        if (Runs.succeeded(executions)) {
+        if (succeeded) {
             return ApiCommand.OK;
         }
         for (Map<String, Object> run : Runs.lastAttempts(executions)) {

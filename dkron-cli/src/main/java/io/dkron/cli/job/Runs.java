@@ -116,7 +116,7 @@ final class Runs {
                 .orElseGet(() -> ofGroup(group).orElse(List.of()).stream().noneMatch(Runs::underWay));
     }
 
-    /** Whether an ended group succeeded. The server's verdict comes first, since some executions may be deleted by now. */
+    /** Whether an ended group succeeded. The job's record comes first, since some executions may be deleted by now. */
     boolean succeeded(String group, List<Map<String, Object>> executions) {
         return status(group).map("success"::equals).orElseGet(() -> succeeded(executions));
     }
@@ -168,8 +168,18 @@ final class Runs {
         return Fields.text(execution, "node_name");
     }
 
-    /** Whether all {@link #lastAttempts} succeeded; false if there are no executions. */
+    /** Whether a whole group succeeded. Only an older server sends no verdict. */
     static boolean succeeded(List<Map<String, Object>> group) {
+        return group.stream()
+                .map(run -> Fields.text(run, "run_status"))
+                .filter(status -> !status.isEmpty())
+                .findFirst()
+                .map("success"::equals)
+                .orElseGet(() -> lastAttemptsSucceeded(group));
+    }
+
+    /** False if there are no executions. */
+    static boolean lastAttemptsSucceeded(List<Map<String, Object>> group) {
         Collection<Map<String, Object>> last = lastAttempts(group);
         return !last.isEmpty() && last.stream().allMatch(run -> Fields.flag(run, "success"));
     }

@@ -31,4 +31,10 @@ class RunsTest {
 
         assertThat(Runs.succeeded(List.of(cancelled, SUCCEEDED_ON_B))).isFalse();
     }
+
+    @Test
+    void theVerdictOfTheServerComesFirst() {
+        assertThat(Runs.succeeded(List.of(Map.of("node_name", "a", "success", true, "run_status", "partially_failed"))))
+                .isFalse();
+    }
 }

@@ -2,6 +2,7 @@ package io.dkron.core.execution;
 
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobStatus;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
@@ -77,6 +78,12 @@ public final class ExecutionJson {
      *     negative for all
      */
     public static void write(JsonOut json, Execution e, Profile profile, View view, int outputLimit) {
+        write(json, e, profile, view, outputLimit, Optional.empty());
+    }
+
+    /** @param runStatus that of its whole group, where all of the group is at hand */
+    public static void write(
+            JsonOut json, Execution e, Profile profile, View view, int outputLimit, Optional<JobStatus> runStatus) {
         boolean v4 = profile == Profile.V4;
         json.startObject();
         if (v4) {
@@ -107,6 +114,7 @@ public final class ExecutionJson {
             json.timeOrNull("scheduled_at", e.scheduledAt())
                     .text("trigger", e.trigger().text())
                     .text("state", e.state().text());
+            runStatus.ifPresent(status -> json.text("run_status", status.text()));
             terminationAndCallers(json, e);
             e.input().backfill().ifPresent(id -> json.text("backfill", id));
             e.input().task().ifPresent(task -> json.text("task", task.key()));

@@ -5,9 +5,18 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** What the executions of one run group amount to. Pure. */
 public record GroupResult(Collection<Execution> executions) {
+    /** The status of each group of these executions, by its number. */
+    public static Map<Long, JobStatus> statuses(Collection<Execution> executions) {
+        return executions.stream()
+                .collect(Collectors.groupingBy(
+                        Execution::group,
+                        Collectors.collectingAndThen(Collectors.toList(), group -> new GroupResult(group).status())));
+    }
+
     /** Whether an execution was cancelled: then no dependents run. Nodes that a failed wave left out do not count. */
     public boolean cancelled() {
         return executions.stream()

@@ -97,11 +97,7 @@ final class JobWriter {
         json.startArray();
         for (int i = 0; i < s.recent().size(); i++) {
             RecentGroup group = s.recent().get(i);
-            json.startObject()
-                    .text("group", Long.toString(group.group()))
-                    .time("at", group.at())
-                    .text("status", group.status().text())
-                    .number("ms", group.took().toMillis());
+            group.write(json.startObject());
             // Not a field of the job: older commands take any that they do not know for a part of the definition.
             long missed = JobHealth.missedAfter(job, i);
             if (missed > 0) {

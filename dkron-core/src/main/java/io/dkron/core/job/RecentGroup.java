@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import io.dkron.core.json.JsonOut;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -17,5 +18,13 @@ public record RecentGroup(long group, Instant at, JobStatus status, Duration too
         Objects.requireNonNull(at, "at");
         Objects.requireNonNull(status, "status");
         Objects.requireNonNull(took, "took");
+    }
+
+    /** Writes its fields as the API shows them. */
+    public JsonOut write(JsonOut json) {
+        return json.text("group", Long.toString(group))
+                .time("at", at)
+                .text("status", status.text())
+                .number("ms", took.toMillis());
     }
 }

@@ -2,6 +2,7 @@ package io.dkron.jaxrs.message;
 
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
+import io.dkron.core.job.JobStatus;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import io.dkron.jaxrs.message.Parameters.Rows;
@@ -16,6 +17,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -82,10 +85,25 @@ public final class Rendered {
      */
     public static Response.ResponseBuilder executions(
             HttpServletRequest http, ShownExecutions executions, ExecutionJson.View view) {
+        return executions(http, executions, view, Map.of());
+    }
+
+    /** @param runStatuses by group */
+    public static Response.ResponseBuilder executions(
+            HttpServletRequest http,
+            ShownExecutions executions,
+            ExecutionJson.View view,
+            Map<Long, JobStatus> runStatuses) {
         Call call = Call.of(http);
         return executions(http, executions, json -> {
             json.startArray();
-            executions.forEach(e -> ExecutionJson.write(json, e, call.dialect(), view, executions.limit()));
+            executions.forEach(e -> ExecutionJson.write(
+                    json,
+                    e,
+                    call.dialect(),
+                    view,
+                    executions.limit(),
+                    Optional.ofNullable(runStatuses.get(e.group()))));
             json.endArray();
         });
     }

@@ -4,6 +4,7 @@ import io.dkron.core.access.Role;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
+import io.dkron.core.execution.GroupResult;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.jaxrs.access.Needs;
@@ -59,7 +60,10 @@ public class ExecutionsResource {
                 .sorted(order)
                 .toList();
         Response.ResponseBuilder answer = Rendered.executions(
-                http, executions.shown(rows.of(all), outputLimit(call.query())), ExecutionJson.View.LISTED);
+                http,
+                executions.shown(rows.of(all), outputLimit(call.query())),
+                ExecutionJson.View.LISTED,
+                GroupResult.statuses(all));
         return Rendered.counted(answer, call, all.size(), rows).build();
     }
 

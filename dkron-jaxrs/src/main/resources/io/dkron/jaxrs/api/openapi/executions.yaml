@@ -311,6 +311,10 @@ components:
         scheduled_at: {type: string, format: date-time, nullable: true}
         trigger: {type: string, enum: [schedule, manual, dependent, retry, create, backfill, hook, task]}
         state: {type: string, enum: [waiting, running, success, failed, cancelled, lost]}
+        run_status:
+          type: string
+          enum: [running, success, failed, partially_failed, cancelled]
+          description: the status of its whole run group; only in the list of one job's executions
         reason:
           type: string
           enum:

@@ -25,6 +25,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobStatus;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
 import io.dkron.jaxrs.access.Everybody;
@@ -116,7 +117,8 @@ class OpenApiTest {
                 .told(List.of(new Notification(
                         Notification.Channel.MAIL, Notification.Moment.END, false, 3, Instant.EPOCH, "no")));
         assertThat(fields("Execution"))
-                .isEqualTo(keys(ExecutionJson.write(cut, Profile.V4, ExecutionJson.View.LISTED)));
+                .isEqualTo(keys(Json.render(json -> ExecutionJson.write(
+                        json, cut, Profile.V4, ExecutionJson.View.LISTED, -1, Optional.of(JobStatus.FAILED)))));
         Map<String, Object> told =
                 Json.object(((List<?>) Json.readObject(ExecutionJson.write(cut, Profile.V4, ExecutionJson.View.SINGLE))
                                 .get("notifications"))

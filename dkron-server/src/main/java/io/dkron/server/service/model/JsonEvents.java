@@ -6,6 +6,7 @@ import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.RecentGroup;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
@@ -16,13 +17,20 @@ import java.util.function.Consumer;
 /** Events as the API streams them: one line of JSON each. */
 public final class JsonEvents implements ReadModel.EventText {
     @Override
-    public String job(Job job) {
-        return text(json -> json.startObject()
-                .text("name", job.name().value())
-                .number("revision", job.state().revision())
-                .text("status", job.state().status().text())
-                .timeOrZero("next", job.state().next())
-                .endObject());
+    public String job(Job job, List<RecentGroup> changed) {
+        return text(json -> {
+            json.startObject()
+                    .text("name", job.name().value())
+                    .number("revision", job.state().revision())
+                    .text("status", job.state().status().text())
+                    .timeOrZero("next", job.state().next());
+            if (!changed.isEmpty()) {
+                json.name("recent").startArray();
+                changed.forEach(run -> run.write(json.startObject()).endObject());
+                json.endArray();
+            }
+            json.endObject();
+        });
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.RecentGroup;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.BatchListener;
 import io.dkron.core.store.ExecutionRepository;
@@ -379,15 +380,17 @@ public final class ReadModel implements BatchListener {
 
     private void change(ParsedJob read, boolean counts, List<LiveEvent.Draft> events) {
         Job job = read.job();
-        long missedBefore = catalog.find(job.name())
-                .map(known -> known.job().state().missedCount())
-                .orElse(0L);
-        long missedNow = job.state().missedCount() - missedBefore;
+        Optional<JobState> before =
+                catalog.find(job.name()).map(known -> known.job().state());
+        long missedNow =
+                job.state().missedCount() - before.map(JobState::missedCount).orElse(0L);
+        List<RecentGroup> changed = new ArrayList<>(job.state().recent());
+        before.ifPresent(state -> changed.removeAll(state.recent()));
         if (!job.state().watch().alerts().isEmpty()) {
             newAlerts(job, events);
         }
         catalog.put(read);
-        events.add(new LiveEvent.Draft(LiveEvent.Type.JOB, job.name(), parts.text.job(job)));
+        events.add(new LiveEvent.Draft(LiveEvent.Type.JOB, job.name(), parts.text.job(job, changed)));
         if (missedNow > 0) {
             events.add(new LiveEvent.Draft(LiveEvent.Type.MISSED, job.name(), parts.text.missed(job)));
             if (counts) {
@@ -468,7 +471,8 @@ public final class ReadModel implements BatchListener {
 
     /** How events are written: one line of JSON each. */
     public interface EventText {
-        String job(Job job);
+        /** @param changed its recent runs that are new, or have changed */
+        String job(Job job, List<RecentGroup> changed);
 
         String deleted(JobName name);
 

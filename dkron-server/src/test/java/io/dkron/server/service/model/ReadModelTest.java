@@ -17,6 +17,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.RecentGroup;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.Entry;
@@ -309,7 +310,7 @@ class ReadModelTest {
         }
 
         @Override
-        public String job(Job job) {
+        public String job(Job job, List<RecentGroup> changed) {
             return "{}";
         }
 
