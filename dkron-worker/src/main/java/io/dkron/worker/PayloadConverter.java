@@ -1,6 +1,7 @@
 package io.dkron.worker;
 
 import io.dkron.worker.internal.JsonLibraries;
+import java.io.IOException;
 import java.lang.reflect.Type;
 
 /** Converts the payloads of tasks to and from JSON. It never sees a {@code null} payload. Implementations must be thread-safe. */
@@ -17,7 +18,7 @@ public interface PayloadConverter {
      * @throws IllegalArgumentException for any other object
      */
     static PayloadConverter of(Object mapper) {
-        return JsonLibraries.adapt(mapper);
+        return delegateTo(JsonLibraries.adapt(mapper));
     }
 
     /**
@@ -27,6 +28,20 @@ public interface PayloadConverter {
      * @throws IllegalStateException if there is none of them
      */
     static PayloadConverter detect() {
-        return JsonLibraries.detect();
+        return delegateTo(JsonLibraries.detect());
+    }
+
+    private static PayloadConverter delegateTo(JsonLibraries.Converter library) {
+        return new PayloadConverter() {
+            @Override
+            public String toJson(Object payload) throws IOException {
+                return library.toJson(payload);
+            }
+
+            @Override
+            public Object fromJson(String json, Type type) throws IOException {
+                return library.fromJson(json, type);
+            }
+        };
     }
 }

@@ -3,7 +3,6 @@ package io.dkron.worker.internal;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import io.dkron.worker.PayloadConverter;
 import jakarta.json.bind.Jsonb;
 import jakarta.json.bind.JsonbBuilder;
 import java.io.IOException;
@@ -16,9 +15,16 @@ public final class JsonLibraries {
     private static final String JACKSON_2 = "com.fasterxml.jackson.databind.ObjectMapper";
     private static final String JSONB = "jakarta.json.bind.Jsonb";
 
+    /** What the public {@code PayloadConverter} delegates to. */
+    public interface Converter {
+        String toJson(Object payload) throws IOException;
+
+        Object fromJson(String json, Type type) throws IOException;
+    }
+
     private JsonLibraries() {}
 
-    public static PayloadConverter adapt(Object mapper) {
+    public static Converter adapt(Object mapper) {
         if (OptionalLibraries.has(JACKSON_3) && mapper instanceof tools.jackson.databind.ObjectMapper jackson) {
             return new Jackson3Converter(jackson);
         } else if (OptionalLibraries.has(JACKSON_2) && mapper instanceof ObjectMapper jackson) {
@@ -30,7 +36,7 @@ public final class JsonLibraries {
                 + mapper.getClass().getName());
     }
 
-    public static PayloadConverter detect() {
+    public static Converter detect() {
         if (OptionalLibraries.has(JACKSON_3)) {
             return Jackson3Converter.create();
         } else if (OptionalLibraries.has(JACKSON_2)) {
@@ -42,8 +48,8 @@ public final class JsonLibraries {
                 "the payload of a task needs a JSON library; add Jackson or JSON-B, or provide a PayloadConverter");
     }
 
-    private record Jackson3Converter(tools.jackson.databind.ObjectMapper mapper) implements PayloadConverter {
-        static PayloadConverter create() {
+    private record Jackson3Converter(tools.jackson.databind.ObjectMapper mapper) implements Converter {
+        static Converter create() {
             return new Jackson3Converter(
                     JsonMapper.builder().findAndAddModules().build());
         }
@@ -59,9 +65,9 @@ public final class JsonLibraries {
         }
     }
 
-    private record Jackson2Converter(ObjectMapper mapper) implements PayloadConverter {
+    private record Jackson2Converter(ObjectMapper mapper) implements Converter {
         /** Like the other two libraries, it writes dates as text, and reads the payloads of a newer version. */
-        static PayloadConverter create() {
+        static Converter create() {
             return new Jackson2Converter(new ObjectMapper()
                     .findAndRegisterModules()
                     .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
@@ -79,8 +85,8 @@ public final class JsonLibraries {
         }
     }
 
-    private record JsonbConverter(Jsonb jsonb) implements PayloadConverter {
-        static PayloadConverter create() {
+    private record JsonbConverter(Jsonb jsonb) implements Converter {
+        static Converter create() {
             return new JsonbConverter(JsonbBuilder.create());
         }
 

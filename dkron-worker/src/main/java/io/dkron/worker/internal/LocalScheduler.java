@@ -3,7 +3,6 @@ package io.dkron.worker.internal;
 import io.dkron.client.JsonMap;
 import io.dkron.client.Task;
 import io.dkron.core.time.GoDuration;
-import io.dkron.worker.DkronWorker;
 import io.dkron.worker.JobDeclaration;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
@@ -25,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * are those of a real worker. It stores nothing.
  */
 public final class LocalScheduler implements WorkerApi, TaskApi {
-    private static final System.Logger LOG = System.getLogger(DkronWorker.class.getName());
+    private static final System.Logger LOG = System.getLogger(WorkerLink.LOGGER);
     private static final Duration MAX_WAIT = Duration.ofSeconds(1); // the clock jumps when a laptop wakes up
     private static final int QUEUE_LIMIT = 100;
     private static final Set<String> SUPPORTED = Set.of(

@@ -1,6 +1,5 @@
 package io.dkron.worker.internal;
 
-import io.dkron.worker.DkronWorker;
 import java.lang.System.Logger.Level;
 
 /** Finds out which libraries the application has. Code that uses one is in a class of its own, loaded only then. */
@@ -15,7 +14,7 @@ final class OptionalLibraries {
         } catch (ClassNotFoundException absent) {
             return false;
         } catch (LinkageError e) {
-            System.getLogger(DkronWorker.class.getName()).log(Level.WARNING, "library ignored class=" + className, e);
+            System.getLogger(WorkerLink.LOGGER).log(Level.WARNING, "library ignored class=" + className, e);
             return false;
         }
     }

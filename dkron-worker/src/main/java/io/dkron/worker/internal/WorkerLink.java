@@ -5,6 +5,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** Tells those who schedule tasks about the worker of the same registry, which usually starts later. Thread-safe. */
 public final class WorkerLink {
+    /** Users know the worker by this one logger. */
+    static final String LOGGER = "io.dkron.worker.DkronWorker";
+
     private volatile Optional<TaskApi> local = Optional.empty();
     private final CompletableFuture<Void> declared = new CompletableFuture<>();
 
