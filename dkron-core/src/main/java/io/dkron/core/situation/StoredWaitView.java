@@ -1,7 +1,7 @@
 package io.dkron.core.situation;
 
 import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.ChainRunRepository;
 import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.execution.Execution;
@@ -28,8 +28,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Shows a server's copy of the store to {@link io.dkron.core.queue.WaitRule}. It reads chain runs only for roots with
- * {@code overlap_scope}, once for each. For one request.
+ * Shows a server's copy of the store to {@link io.dkron.core.queue.WaitRule}. It reads the open chain runs once, and only
+ * if a root has {@code overlap_scope}. For one request.
  */
 public final class StoredWaitView implements WaitView {
     private static final Logger LOG = System.getLogger(StoredWaitView.class.getName());
@@ -39,7 +39,8 @@ public final class StoredWaitView implements WaitView {
     private final Map<JobName, List<Execution>> unsettled;
     private final Set<JobName> withOrphans;
     private final Map<JobName, List<Job>> scopedRoots = new HashMap<>();
-    private final Map<JobName, Optional<List<ChainRun>>> openByRoot = new HashMap<>();
+    private Optional<Map<JobName, List<ChainRun>>> openByRoot = Optional.empty();
+    private boolean read;
 
     public StoredWaitView(JobFacts facts, QueueSnapshot queue, ChainRunRepository chains) {
         this.facts = facts;
@@ -92,20 +93,35 @@ public final class StoredWaitView implements WaitView {
 
     /** While the store is away, the lock is the likeliest reason, and the overview must still answer. */
     private boolean hasOpen(Job root, Predicate<ChainRun> wanted) {
+        if (!read) {
+            read = true;
+            openByRoot = readOpen();
+        }
         return openByRoot
-                .computeIfAbsent(root.name(), any -> readOpen(root))
-                .map(open -> open.stream().anyMatch(wanted))
+                .map(open -> open.getOrDefault(root.name(), List.of()).stream().anyMatch(wanted))
                 .orElse(true);
     }
 
-    private Optional<List<ChainRun>> readOpen(Job root) {
+    private Optional<Map<JobName, List<ChainRun>>> readOpen() {
         try {
-            return Optional.of(
-                    chains.list(ChainRunIds.prefixOf(root.state().uid()), 0).toList());
+            return Optional.of(chains.list("", 0).collect(Collectors.groupingBy(this::firstJob)));
         } catch (StoreException e) {
             LOG.log(Level.DEBUG, "a queued run counts as held by its chain run, which cannot be read", e);
             return Optional.empty();
         }
+    }
+
+    /** A resume can add a job above the root, and the chain run then holds that job's lock. */
+    private JobName firstJob(ChainRun run) {
+        if (run.resumes() == 0) {
+            return run.root();
+        }
+        List<JobName> parentless = chains.steps(run)
+                .filter(step -> step.needs().isEmpty())
+                .map(ChainStep::job)
+                .sorted()
+                .toList();
+        return parentless.isEmpty() || parentless.contains(run.root()) ? run.root() : parentless.get(0);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.dkron.core.access.Caller;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.leader.LeaderEngine;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.kind.RecordSet;
@@ -21,6 +22,8 @@ import java.util.stream.Collectors;
 
 /** Holds what readers derive from the store against what the leader has in memory (protocol P38). */
 record WaitReasonChecker(SimulatedCluster cluster) {
+    private static final Set<WaitReason> SLOTS = Set.of(WaitReason.POOL, WaitReason.NODE_FULL);
+
     /** Call it when the store holds all that the engine has decided. */
     void check(LeaderEngine engine, List<Member> members, Instant now) {
         HistoryChecker history = cluster.history;
@@ -42,11 +45,29 @@ record WaitReasonChecker(SimulatedCluster cluster) {
                     .map(QueueSnapshot.Obstacle::reason)
                     .collect(Collectors.toSet());
             history.saw(Situation.WAIT_REASON_COMPARED);
-            if (!own.containsAll(read) || !read.contains(Collections.min(own))) {
+            boolean agree = own.containsAll(read) && read.contains(Collections.min(own));
+            if (!agree && !isReservation(queue, item.job(), read, own)) {
                 history.violation("P38 readers say " + read + ", but the engine " + own + ": "
-                        + item.run().run());
+                        + item.run() + " among "
+                        + history.queue.waiting().stream()
+                                .filter(other ->
+                                        other.run().job().equals(item.job().name()))
+                                .map(other -> other.id() + " " + other.lane() + " " + other.position() + " "
+                                        + byEngine.get(other.id()))
+                                .toList());
             }
         }
+    }
+
+    /** Only the leader knows for which earlier runs it keeps the free slots of a pool. */
+    private static boolean isReservation(QueueSnapshot queue, Job job, Set<WaitReason> read, Set<WaitReason> own) {
+        return SLOTS.containsAll(read)
+                && SLOTS.containsAll(own)
+                && job.definition().isSet(JobFields.POOLS)
+                && job.definition().get(JobFields.POOLS).entrySet().stream()
+                        .allMatch(need -> queue.pools().containsKey(need.getKey())
+                                && queue.used().getOrDefault(need.getKey(), 0L) + need.getValue()
+                                        <= queue.pools().get(need.getKey()).slots());
     }
 
     private Optional<Job> find(JobName name) {

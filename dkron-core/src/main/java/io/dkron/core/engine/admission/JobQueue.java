@@ -73,16 +73,21 @@ final class JobQueue {
     /** The run that starts next once there are slots; empty while all wait for the job itself. */
     Optional<QueuedRun> candidate(WaitView view, ChainLocks locks) {
         Optional<QueuedRun> manual = first(Lane.IGNORES_OVERLAP);
+        Optional<QueuedRun> inTurn = nextInTurn(view, locks);
+        return manual.isPresent() ? older(manual, inTurn.filter(run -> run.lane() != Lane.BACKFILL)) : inTurn;
+    }
+
+    /** The next one of the runs that wait for the job's other runs. */
+    Optional<QueuedRun> nextInTurn(WaitView view, ChainLocks locks) {
         Job job = entry.job();
         if (WaitRule.isBusy(view, job)
                 || locks.holders(entry.name()).anyMatch(chain -> !chain.active().contains(entry.name()))) {
-            return manual; // spares the search
+            return Optional.empty(); // spares the search
         }
         boolean suspended = view.jobs().isSuspended(job);
         Predicate<QueuedRun> free =
                 run -> !(suspended && run.isHeldBy(WaitReason.SUSPENSION)) && !WaitRule.overlaps(view, job, run.run());
-        return older(manual, older(first(Lane.IN_TURN, free), first(Lane.RERUN, free)))
-                .or(() -> first(Lane.BACKFILL, free));
+        return older(first(Lane.IN_TURN, free), first(Lane.RERUN, free)).or(() -> first(Lane.BACKFILL, free));
     }
 
     private Optional<QueuedRun> first(Lane lane, Predicate<QueuedRun> wanted) {

@@ -199,11 +199,10 @@ final class QueueIndex {
         Map<String, Set<WaitReason>> reasons = new HashMap<>();
         for (JobQueue waiting : queue.jobs()) {
             JobEntry entry = waiting.entry();
-            Optional<QueuedRun> next = waiting.candidate(view, locks);
+            Optional<QueuedRun> next = waiting.nextInTurn(view, locks);
             for (QueuedRun run : waiting.all()) {
                 WaitRule.Turn turn = new WaitRule.Turn(
-                        next.filter(first -> !first.equals(run) && first.isHeldBy(WaitReason.OVERLAP))
-                                .isPresent(),
+                        next.filter(first -> !first.equals(run)).isPresent(),
                         scheduler.shortage(entry, () -> run.rank(entry.definition())));
                 reasons.put(run.id(), WaitRule.ofQueued(view, entry.job(), run, turn));
             }
