@@ -273,8 +273,9 @@ final class QueueChecker implements Checker {
     }
 
     QueueSnapshot snapshot(Function<JobName, Optional<Job>> jobs) {
-        List<Execution> unsettled =
-                history.executions().values().stream().filter(history::isOpen).toList();
+        List<Execution> unsettled = history.executions().values().stream()
+                .filter(run -> !run.state().settled() && history.hasJobOf(run))
+                .toList();
         return new QueueSnapshot(queue.values(), unsettled, orphans.values(), pools, jobs);
     }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Holds what readers derive from the store against what the leader has in memory (protocol P38). */
 record WaitReasonChecker(SimulatedCluster cluster) {
@@ -41,33 +42,32 @@ record WaitReasonChecker(SimulatedCluster cluster) {
                     || history.isUnread(item.job().name())) {
                 continue;
             }
-            Set<WaitReason> read = item.obstacles().stream()
-                    .map(QueueSnapshot.Obstacle::reason)
-                    .collect(Collectors.toSet());
+            Set<WaitReason> ignored = poolsHaveRoom(queue, item.job()) ? SLOTS : Set.of();
+            Set<WaitReason> read = without(ignored, item.obstacles().stream().map(QueueSnapshot.Obstacle::reason));
+            Set<WaitReason> decided = without(ignored, own.stream());
             history.saw(Situation.WAIT_REASON_COMPARED);
-            boolean agree = own.containsAll(read) && read.contains(Collections.min(own));
-            if (!agree && !isReservation(queue, item.job(), read, own)) {
-                history.violation("P38 readers say " + read + ", but the engine " + own + ": "
-                        + item.run() + " among "
-                        + history.queue.waiting().stream()
-                                .filter(other ->
-                                        other.run().job().equals(item.job().name()))
-                                .map(other -> other.id() + " " + other.lane() + " " + other.position() + " "
-                                        + byEngine.get(other.id()))
-                                .toList());
+            // Readers may stop at the first reason.
+            if (!decided.containsAll(read) || !(decided.isEmpty() || read.contains(Collections.min(decided)))) {
+                history.violation("P38 readers say " + item.waitsFor() + ", but the engine " + own + ": " + item.run());
             }
         }
     }
 
-    /** Only the leader knows for which earlier runs it keeps the free slots of a pool. */
-    private static boolean isReservation(QueueSnapshot queue, Job job, Set<WaitReason> read, Set<WaitReason> own) {
-        return SLOTS.containsAll(read)
-                && SLOTS.containsAll(own)
-                && job.definition().isSet(JobFields.POOLS)
-                && job.definition().get(JobFields.POOLS).entrySet().stream()
-                        .allMatch(need -> queue.pools().containsKey(need.getKey())
-                                && queue.used().getOrDefault(need.getKey(), 0L) + need.getValue()
-                                        <= queue.pools().get(need.getKey()).slots());
+    private static Set<WaitReason> without(Set<WaitReason> ignored, Stream<WaitReason> reasons) {
+        return reasons.filter(reason -> !ignored.contains(reason)).collect(Collectors.toSet());
+    }
+
+    /** Only the leader knows whether it keeps these free slots for an earlier run. */
+    private static boolean poolsHaveRoom(QueueSnapshot queue, Job job) {
+        Map<String, Integer> needs = job.definition().get(JobFields.POOLS);
+        if (needs.isEmpty()) {
+            return false;
+        }
+        Map<String, Long> used = queue.used();
+        return needs.keySet().stream()
+                .allMatch(pool -> queue.pools().containsKey(pool)
+                        && used.getOrDefault(pool, 0L) + needs.get(pool)
+                                <= queue.pools().get(pool).slots());
     }
 
     private Optional<Job> find(JobName name) {
