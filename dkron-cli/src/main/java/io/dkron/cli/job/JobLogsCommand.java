@@ -62,7 +62,15 @@ final class JobLogsCommand extends ApiCommand {
                     ? new LogFollower(api, name, this::bytes, this::note).execution(single.get(), tail)
                     : print(api, List.of(run));
         }
+        // Asked first, so that a run which leaves the queue meanwhile is not missed.
+        Optional<String> queued = follow && execution.isEmpty() ? runs.lastQueuedManual() : Optional.empty();
         List<Map<String, Object>> found = group(api, runs);
+        if (queued.isPresent() && found.stream().noneMatch(Runs::underWay)) {
+            return new QueuedRunFollower(name, runs, surroundings(), this::note, this::failed)
+                    .awaitStart(queued.get(), Optional.empty())
+                    .map(group -> new LogFollower(api, name, this::bytes, this::note).group(group, node, tail))
+                    .orElse(FAILED);
+        }
         if (found.isEmpty()) {
             failed(nothing(api));
             return FAILED;

@@ -29,9 +29,6 @@ import picocli.CommandLine.Parameters;
             "Exits with 0 if it succeeded on all nodes, with 1 otherwise."
         })
 final class JobRunCommand extends ApiCommand {
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(2);
-
     @Parameters(paramLabel = "<job>")
     private String name;
 
@@ -93,8 +90,10 @@ final class JobRunCommand extends ApiCommand {
         boolean ephemeral = answer.body().length > 0 && Fields.flag(answer.object(), "ephemeral");
         Runs runs = new Runs(api, name);
         Instant from = surroundings().clock().instant();
-        Optional<String> started =
-                queued.isPresent() ? awaitStart(runs, queued.get(), from, longest) : Optional.of(group);
+        Optional<String> started = queued.isPresent()
+                ? new QueuedRunFollower(name, runs, surroundings(), this::say, this::failed)
+                        .awaitStart(queued.get(), longest)
+                : Optional.of(group);
         if (started.isEmpty()) {
             return FAILED;
         }
@@ -105,6 +104,11 @@ final class JobRunCommand extends ApiCommand {
                                 !Fields.strings(job.object(), "dependent_jobs").isEmpty())
                         .isPresent();
         return hasFollowers ? followChain(api, runs, started.get(), longest.map(from::plus)) : exit;
+    }
+
+    private void say(String line) {
+        out().println(line);
+        out().flush();
     }
 
     private int followChain(ApiClient api, Runs runs, String group, Optional<Instant> deadline) {
@@ -120,41 +124,6 @@ final class JobRunCommand extends ApiCommand {
         return state.equals("success") ? OK : FAILED;
     }
 
-    /** The group that the queued run starts as; empty if it does not, which has been reported then. */
-    private Optional<String> awaitStart(Runs runs, String id, Instant from, Optional<Duration> longest) {
-        Runs.Queued run = runs.queued(id);
-        run.waitsFor().ifPresent(what -> out().println(Safe.text(name + " queued, id " + id + "; waits for " + what)));
-        out().flush();
-        for (Duration pause = FIRST_PAUSE; run.waitsFor().isPresent(); pause = longer(pause)) {
-            Duration waited = Duration.between(from, surroundings().clock().instant());
-            if (longest.filter(most -> waited.compareTo(most) >= 0).isPresent()) {
-                failed(Safe.text(
-                        name + " still waits after " + When.took(waited) + "; it stays in the queue as " + id));
-                return Optional.empty();
-            }
-            surroundings().pause().sleep(pause);
-            run = runs.queued(id);
-        }
-        if (run.dropped().isPresent()) {
-            failed(name + " was dropped from the queue: " + run.dropped().get().description());
-            return Optional.empty();
-        }
-        Optional<String> group = run.group().or(() -> runs.groupOf(id));
-        if (group.isPresent()) {
-            return group;
-        }
-        failed(
-                runs.newest().isEmpty()
-                        ? "job " + name + " was deleted before this run was seen to start"
-                        : name + " left the queue, and has no execution; see its missed runs");
-        return Optional.empty();
-    }
-
-    private static Duration longer(Duration pause) {
-        Duration longer = pause.multipliedBy(3).dividedBy(2);
-        return longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
-    }
-
     private Duration duration(String text) {
         return GoDuration.parse(text, reason -> {
                     throw wrong("--timeout: " + reason);
@@ -166,7 +135,7 @@ final class JobRunCommand extends ApiCommand {
     private int follow(Runs runs, String group, Instant from, Optional<Duration> longest, boolean ephemeral) {
         Set<String> reported = new HashSet<>();
         Set<String> unclaimed = new HashSet<>();
-        Duration pause = FIRST_PAUSE;
+        Duration pause = PollInterval.FIRST;
         while (true) {
             boolean ended = runs.ended(group);
             Optional<List<Map<String, Object>>> found = runs.ofGroup(group);
@@ -176,7 +145,7 @@ final class JobRunCommand extends ApiCommand {
             found.get().stream()
                     .filter(run -> !Runs.underWay(run) && reported.add(Runs.id(run)))
                     .forEach(this::report);
-            if (pause.compareTo(LONGEST_PAUSE) >= 0) { // not earlier, since every such run waits for a moment
+            if (pause.compareTo(PollInterval.LONGEST) >= 0) { // not earlier, since every such run waits for a moment
                 found.get().stream()
                         .filter(run -> Runs.waitsForWorker(run) && unclaimed.add(Runs.id(run)))
                         .forEach(run -> out().println(Safe.text(Runs.node(run)) + ": waits for a worker"));
@@ -191,7 +160,7 @@ final class JobRunCommand extends ApiCommand {
                 return FAILED;
             }
             surroundings().pause().sleep(pause);
-            pause = longer(pause);
+            pause = PollInterval.after(pause);
         }
     }
 

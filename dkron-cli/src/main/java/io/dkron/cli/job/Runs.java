@@ -99,6 +99,14 @@ final class Runs {
         }
     }
 
+    /** The id of the job's last manual run in the queue. An older server has no queue. */
+    Optional<String> lastQueuedManual() {
+        return api.find(Call.get("/v1/queue?trigger=manual&job=" + Call.encoded(job))).stream()
+                .flatMap(answer -> answer.objects().stream())
+                .map(Runs::id)
+                .reduce((earlier, later) -> later);
+    }
+
     /** The group that a queued run has started as; empty if there is none. */
     Optional<String> groupOf(String queueId) {
         Predicate<Map<String, Object>> wanted =

@@ -312,6 +312,15 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
+    void followedLogsWaitForAQueuedManualRunInsteadOfShowingTheOneBefore() {
+        String before = "[" + run("7-a", "a", "success", 1) + "]";
+        answer("[{'id':'q'}]", before, before, "{'waits_for':['pool:db']}");
+        server.answerNext(404, "{}", "Dkron-Drop-Reason", "timed-out");
+
+        assertThat(dkron("job", "logs", "backup", "-f").ends(1).err()).contains("waits for pool:db", "queue_timeout");
+    }
+
+    @Test
     void ofSeveralAttemptsTheLastOneCounts() {
         String end = END + run("1-a", "a", "failed", 1) + "\n\n";
         server
