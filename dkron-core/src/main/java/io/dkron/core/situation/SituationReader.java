@@ -60,7 +60,7 @@ public final class SituationReader {
         schedules = new ScheduleExplainer(facts, times, archive);
         backfills = new BackfillExplainer(facts, times);
         next = new NextRunExplainer(facts, times);
-        tasks = new TaskExplainer(facts, times, taskSource, waits::fullPool);
+        tasks = new TaskExplainer(facts, times, taskSource, waits::poolShortage);
         lost = new LostRunExplainer(facts);
         orphans = new OrphanExplainer(facts, queue.orphans(), waits);
     }

@@ -37,19 +37,19 @@ public final class TaskExplainer {
     private final JobFacts facts;
     private final TimeFormatter times;
     private final TaskSource source;
-    private final Function<JobDefinition, Optional<String>> fullPool;
+    private final Function<JobDefinition, Optional<Map.Entry<String, String>>> poolShortage;
     private final Map<JobName, Optional<TaskBacklog>> backlogs = new HashMap<>();
 
-    /** @param fullPool gives a pool that has no room for another run of the job */
+    /** @param poolShortage see {@link WaitExplainer#poolShortage} */
     TaskExplainer(
             JobFacts facts,
             TimeFormatter times,
             TaskSource source,
-            Function<JobDefinition, Optional<String>> fullPool) {
+            Function<JobDefinition, Optional<Map.Entry<String, String>>> poolShortage) {
         this.facts = facts;
         this.times = times;
         this.source = source;
-        this.fullPool = fullPool;
+        this.poolShortage = poolShortage;
     }
 
     private Optional<TaskBacklog> backlog(Job job) {
@@ -144,11 +144,12 @@ public final class TaskExplainer {
 
     private Cause shortage(Job job) {
         JobDefinition definition = job.definition();
-        return fullPool.apply(definition)
+        return poolShortage
+                .apply(definition)
                 .map(pool -> new Cause(
                         "tasks-pool",
-                        "pool " + pool + " is full",
-                        "To add slots: dkron pool set " + pool + " --slots N"))
+                        "pool " + pool.getKey() + " " + pool.getValue(),
+                        "To add slots: dkron pool set " + pool.getKey() + " --slots N"))
                 // Only the leader's memory knows the workers.
                 .or(
                         () -> WorkerTarget.of(definition)

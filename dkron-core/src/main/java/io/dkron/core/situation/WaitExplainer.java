@@ -162,6 +162,26 @@ final class WaitExplainer {
                 .findFirst();
     }
 
+    /** Why a task of the job gets no slots, such as {@code is full}, by the name of the pool. Tasks yield to queued runs. */
+    Optional<Map.Entry<String, String>> poolShortage(JobDefinition job) {
+        Map<String, Integer> needs = job.get(JobFields.POOLS);
+        return fullPool(job)
+                .map(pool -> Map.entry(
+                        pool,
+                        pools.containsKey(pool)
+                                        && needs.get(pool) > pools.get(pool).slots()
+                                ? "is too small"
+                                : "is full"))
+                .or(() -> queued.values().stream()
+                        .flatMap(List::stream)
+                        .flatMap(item -> item.obstacles().stream())
+                        .map(QueueSnapshot.Obstacle::pool)
+                        .filter(needs::containsKey)
+                        .sorted()
+                        .findFirst()
+                        .map(pool -> Map.entry(pool, "keeps its free slots for a queued run")));
+    }
+
     private long freeSlots(String pool) {
         return (pools.containsKey(pool) ? pools.get(pool).slots() : 0)
                 - holders.getOrDefault(pool, List.of()).stream()

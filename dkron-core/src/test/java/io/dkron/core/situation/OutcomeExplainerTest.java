@@ -100,4 +100,17 @@ class OutcomeExplainerTest {
         assertThat(bench.explain("job"))
                 .isEqualTo("quarantined: Quarantined: the scheduler failed on this job, and starts no run of it.");
     }
+
+    @Test
+    void theAdviceNamesTheRunThatFailedSinceALaterOneMayNotCount() {
+        bench.save("report");
+        bench.run("report");
+        bench.fail("report");
+
+        assertThat(bench.reasons("report").get(0).details())
+                .containsEntry(
+                        "advice",
+                        "Read its output: dkron job logs report "
+                                + bench.executions("report").get(0).group());
+    }
 }

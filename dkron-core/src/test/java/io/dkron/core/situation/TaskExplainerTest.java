@@ -70,7 +70,8 @@ class TaskExplainerTest {
                 return nodes;
             }
         };
-        return new TaskExplainer(facts, new TimeFormatter(facts), source, job -> fullPool);
+        return new TaskExplainer(
+                facts, new TimeFormatter(facts), source, job -> fullPool.map(pool -> Map.entry(pool, "is full")));
     }
 
     private String counts() {

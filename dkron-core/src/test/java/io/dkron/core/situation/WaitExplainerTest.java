@@ -129,4 +129,18 @@ class WaitExplainerTest {
             bench.run(name);
         }
     }
+
+    @Test
+    void aTaskNamesThePoolAtWhichItYieldsToAQueuedRun() {
+        bench.pool("db", 2);
+        bench.save("hog", DB);
+        bench.save("large", "'pools':{'db':2}");
+        bench.save("remind", DB, "'tasks':{}");
+        bench.run("hog");
+        bench.run("large");
+        bench.addTask("remind");
+        bench.pass(Duration.ofSeconds(10));
+
+        assertThat(bench.explain("remind")).endsWith("pool db keeps its free slots for a queued run.");
+    }
 }
