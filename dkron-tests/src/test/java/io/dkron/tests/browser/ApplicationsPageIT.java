@@ -28,6 +28,7 @@ class ApplicationsPageIT {
         visitor.close();
         api.delete("/v1/apps/pages/workers/old");
         api.delete("/v1/apps/pages/workers/new");
+        api.post(JOB + "/settle"); // a lost run would outlast the job, and block the next one of its name
         api.delete(JOB + "?cascade=true");
         api.delete("/v1/jobs/pages-export");
     }
