@@ -132,7 +132,7 @@ class ApplicationsPageIT {
         assertThat(visitor.at(".job-head button:has-text('Cancel runs')")).isHidden();
 
         visitor.at(".output a[href*='/runs/']").click();
-        visitor.at("button:has-text('Settle run')").click();
+        visitor.at(".job-head button:has-text('Settle run')").click(); // the alert's banner may have one too
         assertThat(visitor.at("dialog[open]")).containsText("safe only if");
         visitor.photograph("settle");
         visitor.at("dialog[open] button[type=submit]").click();
