@@ -29,7 +29,7 @@ final class JobSettleCommand extends ApiCommand {
             description = "its id; see dkron runs --state lost (default: all lost executions)")
     private Optional<String> execution = Optional.empty();
 
-    @Option(names = "--retry", description = "run them again, unless they were cancelled or the job was deleted")
+    @Option(names = "--retry", description = "run them again; refused if one was cancelled or the job was deleted")
     private boolean retry;
 
     JobSettleCommand(Surroundings surroundings) {

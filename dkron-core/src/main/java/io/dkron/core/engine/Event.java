@@ -581,10 +581,10 @@ public sealed interface Event {
 
     /**
      * End the lost executions of a job, and of deleted jobs of its name. Answered by {@link Outcome.Cancelling}, which lists none
-     * if none is lost; or by {@link Outcome.JobNotFound}, {@link Outcome.Quarantined}.
+     * if none is lost; or by {@link Outcome.JobNotFound}, {@link Outcome.Quarantined}, {@link Outcome.NotRepeatable}.
      *
      * @param id empty for all of them
-     * @param retry each runs again, unless it was cancelled or its job was deleted
+     * @param retry each runs again, or none is settled
      */
     record SettleRuns(Instant now, Request request, JobName job, Optional<ExecutionId> id, boolean retry)
             implements Command {

@@ -242,6 +242,21 @@ public sealed interface Outcome {
     }
 
     /**
+     * A lost execution that was to run again cannot; nothing was settled.
+     *
+     * @param reason completes "it cannot run again, because"
+     */
+    record NotRepeatable(JobName job, String execution, String reason) implements Outcome, Refusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "not-repeatable",
+                    "Nothing was settled. Execution " + execution + " of job " + job + " cannot run again, because "
+                            + reason + ". Settle that one without retry.");
+        }
+    }
+
+    /**
      * These executions are being cancelled; those that had not started, or were settled, have ended.
      *
      * @param dequeued how many queued runs were dropped

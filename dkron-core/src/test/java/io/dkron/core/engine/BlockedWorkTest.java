@@ -2,6 +2,7 @@ package io.dkron.core.engine;
 
 import static io.dkron.core.execution.ExecutionState.CANCELLED;
 import static io.dkron.core.execution.ExecutionState.FAILED;
+import static io.dkron.core.execution.ExecutionState.LOST;
 import static io.dkron.core.execution.ExecutionState.RUNNING;
 import static io.dkron.core.execution.ExecutionState.SUCCESS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -113,6 +114,45 @@ class BlockedWorkTest extends MachineBench {
         bench.finish(take(), SUCCESS);
 
         assertThat(runs.queue.running()).containsExactly("child");
+    }
+
+    @Test
+    void aRetryOfACancelledRunIsRefusedAndNotOffered() {
+        start("a", ANY, FORBID);
+        lose("a");
+        join("b");
+        runs.cancel("job", false, false);
+        bench.passInSeconds(1);
+
+        assertThat(alert("job").orElseThrow()).doesNotContain("--retry");
+        assertThat(settle("job", true))
+                .isInstanceOfSatisfying(
+                        Outcome.NotRepeatable.class,
+                        refused -> assertThat(refused.reason()).isEqualTo("it was cancelled"));
+        assertThat(runs.states("job")).containsExactly(LOST);
+
+        settle("job", false);
+        assertThat(runs.states("job")).containsExactly(FAILED);
+    }
+
+    @Test
+    void aRetryIsRefusedWhileALostRunOfADeletedNamesakeIsAmongThem() {
+        RunOrder orphan = start("a", ANY, POOL);
+        bench.delete("job", false);
+        lose("a");
+        start("b", ANY);
+        lose("b");
+        join("c");
+
+        assertThat(settle("job", true))
+                .isEqualTo(new Outcome.NotRepeatable(
+                        new JobName("job"), orphan.id().toString(), "its job was deleted"));
+        assertThat(runs.states("job")).containsExactly(LOST);
+
+        runs.queue.ask(request ->
+                new Event.SettleRuns(bench.now, request, new JobName("job"), Optional.of(orphan.id()), false));
+        settle("job", true);
+        assertThat(take().key().node()).isEqualTo("c");
     }
 
     @Test

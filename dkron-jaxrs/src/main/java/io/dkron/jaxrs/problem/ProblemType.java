@@ -16,6 +16,7 @@ public enum ProblemType {
     QUEUE_FULL("Queue is full", 429),
     RUN_DROPPED("Run was dropped", 409),
     RUN_LOST("Run is lost", 409),
+    NOT_REPEATABLE("Run cannot be repeated", 409),
     INVALID_POOL("Pool is not valid", 400),
     NOT_FOUND("Not found", 404),
     METHOD_NOT_ALLOWED("Method not allowed", 405),

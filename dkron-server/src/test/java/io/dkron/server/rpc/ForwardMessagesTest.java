@@ -143,6 +143,7 @@ class ForwardMessagesTest {
                 new Outcome.NoTarget(JOB),
                 new Outcome.NodesCordoned(JOB),
                 new Outcome.NotResumable("It is running."),
+                new Outcome.NotRepeatable(JOB, "1-a", "it was cancelled"),
                 new Outcome.TasksRefused(Outcome.TasksRefused.Why.LIMIT, "It has too many."),
                 new Outcome.NotRunning(JOB),
                 new Outcome.CapacityExceeded("why"),
@@ -218,6 +219,7 @@ class ForwardMessagesTest {
                         "suspension-holds[job, scope]",
                         "not-queued[id]",
                         "run-lost[job]",
+                        "not-repeatable[job, execution, reason]",
                         "alert-not-found[job, kind]");
         assertThat(AnswerMessages.of(new Outcome.RunLost(new JobName("a")), 1, true)
                         .getGeneric()

@@ -112,6 +112,8 @@ class LostRunsIT {
                 .containsExactly("false");
         assertThat(as(reader, "POST", JOB + "/settle", "").status()).isEqualTo(403);
         assertThat(as(stranger, "POST", JOB + "/settle", "").status()).isEqualTo(404);
+        assertThat(dkron(1, "job", "settle", "spot-mail", "--retry"))
+                .contains("Nothing was settled", "its job was deleted");
 
         String button = "tr[data-alert^='spot-mail run_lost'] button";
         assertThat(visitor.at(button)).hasText(new String[] {"Settle runs"});

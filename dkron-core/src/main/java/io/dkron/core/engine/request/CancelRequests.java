@@ -165,6 +165,10 @@ public record CancelRequests(
         } else if (!own.isEmpty() && jobs.quarantine().isFrozen(event.job())) {
             return new Outcome.Quarantined(event.job());
         }
+        Optional<Outcome> refusal = event.retry() ? whyNotRepeatable(orphans, own) : Optional.empty();
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
         ExecutionCanceller canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
         String name = RunRequests.callerOf(event);
         List<Execution> settled = new ArrayList<>();
@@ -184,6 +188,24 @@ public record CancelRequests(
         perform(steps);
         return done(
                 event, entry.map(JobEntry::job).orElseGet(() -> visible.get(0).asJob()), settled, 0);
+    }
+
+    private Optional<Outcome> whyNotRepeatable(List<OrphanedRun> orphans, List<Execution> own) {
+        if (!orphans.isEmpty()) {
+            return notRepeatable(orphans.get(0).execution(), "its job was deleted");
+        }
+        for (Execution run : own) {
+            if (run.cancelAsked()) {
+                return notRepeatable(run, "it was cancelled");
+            } else if (!runs.results().hasRoomToRepeat(jobs.find(run.job()).orElseThrow(), run)) {
+                return notRepeatable(run, "the store has no room for another unfinished execution of the job");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Outcome> notRepeatable(Execution run, String reason) {
+        return Optional.of(new Outcome.NotRepeatable(run.job(), run.id().toString(), reason));
     }
 
     private void perform(Event.CancelExecutions event, List<Execution> wanted, int queued, List<Runnable> steps) {

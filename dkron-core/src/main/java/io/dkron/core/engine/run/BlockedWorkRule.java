@@ -31,15 +31,17 @@ public record BlockedWorkRule(LeaderContext context, Members members, Runs runs,
         List<Execution> lost = unsettled.stream()
                 .filter(run -> run.state() == ExecutionState.LOST)
                 .toList();
-        List<String> blocked = blockedBy(entry, lost);
-        if (!blocked.isEmpty()) {
-            return Optional.of(LostRunText.ofLost(lost, blocked, repeats.isOn()));
-        }
         List<Execution> orphans = runs.orphans().of(entry.name()).stream()
-                .filter(run -> run.isLost() && entry.definition().isExclusive())
+                .filter(OrphanedRun::isLost)
                 .map(OrphanedRun::execution)
                 .toList();
-        if (!orphans.isEmpty()) {
+        List<String> blocked = blockedBy(entry, lost);
+        if (!blocked.isEmpty()) {
+            boolean mayRepeat =
+                    repeats.isOn() && orphans.isEmpty() && lost.stream().noneMatch(Execution::cancelAsked);
+            return Optional.of(LostRunText.ofLost(lost, blocked, mayRepeat));
+        }
+        if (!orphans.isEmpty() && entry.definition().isExclusive()) {
             return Optional.of(LostRunText.ofLost(orphans, List.of(NEXT_RUNS), false));
         }
         return unsettled.stream()

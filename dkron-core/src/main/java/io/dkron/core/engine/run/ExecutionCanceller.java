@@ -34,6 +34,9 @@ public record ExecutionCanceller(Writes writes, Results results, Cancellations c
         writes.put(asked);
         writes.put(entry.job()); // so the commit fails if somebody else changed the job
         cancellations.cancel(asked);
+        if (asked.state() == ExecutionState.LOST) {
+            results.reviewAlerts(entry); // its alert must no longer offer a retry
+        }
         return asked;
     }
 

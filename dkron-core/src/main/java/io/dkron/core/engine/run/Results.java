@@ -114,10 +114,16 @@ public final class Results implements ExecutionFinisher {
 
     /** Records the end of a lost execution that a caller has given up. Only the caller decides whether it runs again. */
     void finishOnRequest(JobEntry entry, Execution ended, boolean repeat, Instant now) {
-        jobs.quarantine()
-                .guard(
-                        entry.name(),
-                        () -> record(entry, ended, new Sequel(false, repeat && !ended.cancelAsked(), repeat), now));
+        jobs.quarantine().guard(entry.name(), () -> record(entry, ended, new Sequel(false, repeat, repeat), now));
+    }
+
+    void reviewAlerts(JobEntry entry) {
+        jobs.lookAgain(entry);
+    }
+
+    /** Whether the store can take a new attempt in place of this one. */
+    public boolean hasRoomToRepeat(JobEntry entry, Execution lost) {
+        return lost.runClass().retriesAsNewRun() || retries.hasRoom(entry, lost);
     }
 
     /** Its node or worker still runs the execution. If it was lost, it no longer counts as failed (protocol P12). */

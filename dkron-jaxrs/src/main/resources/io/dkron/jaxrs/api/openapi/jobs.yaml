@@ -322,7 +322,7 @@ paths:
         - name: retry
           in: query
           schema: {type: boolean}
-          description: run them again, unless they were cancelled or the job was deleted
+          description: run them again; 409 not-repeatable if one cannot, and then none is settled
         - {name: execution, in: query, schema: {type: string}, description: only the execution with this id}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/DkronKeyRetention'
