@@ -7,6 +7,8 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JoinPeriod;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,8 +42,24 @@ final class ChainOverlapChecker implements Checker {
         this.intended = intended;
     }
 
-    /** Whether the run belongs to a resume that may still wait for the other chain runs of its root. */
+    /** Whether the run may be waiting for another chain run. */
     boolean mayWait(PendingRun run) {
+        return awaitsRoot(run) || awaitsPeriod(run);
+    }
+
+    /** A join that is repeated waits for the open run of its period. */
+    private boolean awaitsPeriod(PendingRun run) {
+        JoinPeriod period = history.jobs().get(run.job().value()).definition().get(JobFields.JOIN_PERIOD);
+        return period != JoinPeriod.NONE
+                && !run.input().runClass().isFresh()
+                && history.open()
+                        .filter(other -> other.key().jobUid().equals(run.jobUid()))
+                        .anyMatch(other ->
+                                period.around(run.worksFor(), ZoneOffset.UTC).contains(other.worksFor()));
+    }
+
+    /** Whether the run belongs to a resume that may still wait for the other chain runs of its root. */
+    private boolean awaitsRoot(PendingRun run) {
         Turn turn = turnOf(run.input());
         return turn.resumes() > 0
                 && !begun.contains(turn)
