@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
@@ -101,6 +102,15 @@ public record ChainRun(
 
     public static ChainRun opened(String id, JobName root, Origin origin, Instant now) {
         return new ChainRun(id, root, origin, now, Optional.empty(), State.RUNNING, Resume.NEVER, 0);
+    }
+
+    /**
+     * Its root, or the job above that one if a resume has added it. The chain run holds that job's {@code overlap_scope}.
+     *
+     * @param entryPoints the jobs of its steps that are {@link ChainStep#isEntryPoint entry points}
+     */
+    public JobName firstJob(SortedSet<JobName> entryPoints) {
+        return entryPoints.isEmpty() || entryPoints.contains(root) ? root : entryPoints.first();
     }
 
     public int resumes() {

@@ -64,6 +64,11 @@ public record ChainStep(
                 : status;
     }
 
+    /** Whether the chain run can begin with it. A follower whose parents were taken from it is only recorded as not reached. */
+    public boolean isEntryPoint() {
+        return needs.isEmpty() && state() != StepState.NOT_REACHED;
+    }
+
     /** Whether the job should have run, but is not known to have. A job that is switched off leaves no gap. */
     public boolean isGap() {
         return state() == StepState.UNKNOWN

@@ -57,7 +57,16 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
     }
 
     SituationReader situations(Caller caller) {
-        QueueSnapshot queue = new QueueSnapshot(
+        return new SituationReader(facts(caller), queue(), queued(caller), this, this);
+    }
+
+    List<QueueSnapshot.Item> queued(Caller caller) {
+        QueueSnapshot queue = queue();
+        return queue.items(new StoredWaitView(facts(caller), queue, chains));
+    }
+
+    private QueueSnapshot queue() {
+        return new QueueSnapshot(
                 all(StoredKinds.QUEUED_RUNS).values(),
                 jobs().flatMap(job -> executions(job.name()).stream())
                         .filter(run -> !run.state().settled())
@@ -65,8 +74,6 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
                 all(StoredKinds.ORPHANED_RUNS).values(),
                 all(StoredKinds.POOLS),
                 this::find);
-        JobFacts facts = facts(caller);
-        return new SituationReader(facts, queue, queue.items(new StoredWaitView(facts, queue, chains)), this, this);
     }
 
     private <T> Map<String, T> all(StoredKind<T> kind) {

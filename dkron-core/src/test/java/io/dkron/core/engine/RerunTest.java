@@ -4,6 +4,7 @@ import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.chain.ChainRun;
@@ -221,6 +222,40 @@ class RerunTest {
         assertThat(running()).containsExactly("join 03-01");
         chains.succeed("join");
         assertThat(chains.order("extract").variables().params()).containsEntry("region", "us");
+    }
+
+    @Test
+    void aFollowerThatLostItsParentDoesNotTakeThePlaceOfTheCommonRoot() {
+        pipeline("'overlap':'queue','overlap_scope':'chain'", "'retries':0");
+        runs.save("archive", "'parent_job':'load'");
+        runs.save("other", "'parent_job':'extract'");
+        runs.save("join", "'needs':[{'job':'load'},{'job':'other'}]");
+        days.rerun("load", march(0, 2));
+        days.resume(days.chain("load", march(0, 2)));
+        runs.save("archive");
+        days.work();
+
+        days.resume(days.chain("load", march(0, 2)), "extract");
+        chains.succeed("extract");
+        days.start("extract", march(1, 0));
+
+        assertThat(running()).containsExactly("load 02-28", "other 02-28");
+    }
+
+    @Test
+    void readersKnowThatAResumeWaitsForARootThatItsJobNoLongerFollows() {
+        pipeline("'overlap':'queue','overlap_scope':'chain'", "'retries':0");
+        days.failing.add("load 02-28");
+        days.rerun("extract", march(0, 2));
+        bench.run("extract");
+        days.resume(days.chain("extract", march(0, 2)));
+
+        runs.save("load");
+
+        assertThat(running()).containsExactly("extract 03-01");
+        assertThat(new BenchReader(bench, chains.stored).queued(Caller.SYSTEM))
+                .singleElement()
+                .satisfies(item -> assertThat(item.waitsFor()).containsExactly("overlap"));
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -20,7 +21,7 @@ final class OpenChainRun {
     private final Set<JobName> ready = new TreeSet<>();
     private final Set<JobName> active = new TreeSet<>();
     private final Set<JobName> waiting = new TreeSet<>();
-    private final Set<JobName> parentless = new TreeSet<>();
+    private final SortedSet<JobName> entryPoints = new TreeSet<>();
     private ChainRun run;
 
     OpenChainRun(ChainRun run) {
@@ -55,7 +56,7 @@ final class OpenChainRun {
     void put(ChainStep step) {
         steps.put(step.job(), step);
         index(followersDue, step, step.followersDue());
-        index(parentless, step, step.needs().isEmpty());
+        index(entryPoints, step, step.isEntryPoint());
         index(ready, step, step.state() == StepState.READY);
         index(active, step, step.state().isActive());
         index(waiting, step, step.state() == StepState.WAITING);
@@ -77,11 +78,8 @@ final class OpenChainRun {
         return ready.stream().findFirst().map(steps::get);
     }
 
-    /** Its root, or the job above that one if a resume has added it. */
     JobName firstJob() {
-        return parentless.contains(run.root())
-                ? run.root()
-                : parentless.stream().findFirst().orElse(run.root());
+        return run.firstJob(entryPoints);
     }
 
     /** Whether one of its runs is queued or running. */
