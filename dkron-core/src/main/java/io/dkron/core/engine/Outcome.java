@@ -82,7 +82,7 @@ public sealed interface Outcome {
     }
 
     /** The run would have to wait, but the queue has no room for it; nothing was recorded. */
-    record QueueFull(JobName job, String reason) implements Outcome, Refusal {
+    record QueueFull(JobName job, String reason) implements Outcome, DescribedRefusal {
         public QueueFull {
             // An older leader gives no reason.
             reason = reason.isEmpty() ? "The job has reached its queue_limit, or the whole queue is full." : reason;
@@ -98,7 +98,7 @@ public sealed interface Outcome {
     }
 
     /** Nothing was changed, because of a job's tasks. @param reason for a person */
-    record TasksRefused(Why why, String reason) implements Outcome, Refusal {
+    record TasksRefused(Why why, String reason) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
@@ -119,7 +119,7 @@ public sealed interface Outcome {
     }
 
     /** The job is quarantined, so nothing was done (protocol P36). */
-    record Quarantined(JobName job) implements Outcome, Refusal {
+    record Quarantined(JobName job) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
@@ -131,7 +131,7 @@ public sealed interface Outcome {
     }
 
     /** No run with this id waits in the queue. */
-    record NotQueued(String id) implements Outcome, Refusal {
+    record NotQueued(String id) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
@@ -167,7 +167,7 @@ public sealed interface Outcome {
     record Forbidden(Role needed, Optional<JobName> job) implements Outcome {}
 
     /** The change would take the job out of a suspension with this scope, which the caller may not end. */
-    record SuspensionHolds(JobName job, String scope) implements Outcome, Refusal {
+    record SuspensionHolds(JobName job, String scope) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
@@ -230,7 +230,7 @@ public sealed interface Outcome {
     }
 
     /** The executions are lost and their workers are gone, so nobody can be told to stop; nothing was done. */
-    record RunLost(JobName job) implements Outcome, Refusal {
+    record RunLost(JobName job) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
@@ -246,7 +246,7 @@ public sealed interface Outcome {
      *
      * @param reason completes "it cannot run again, because"
      */
-    record NotRepeatable(JobName job, String execution, String reason) implements Outcome, Refusal {
+    record NotRepeatable(JobName job, String execution, String reason) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
@@ -324,7 +324,7 @@ public sealed interface Outcome {
     record RevisionMismatch(Optional<Job> job) implements Outcome {}
 
     /** The condition of a change does not hold for the record of this stored kind. */
-    record RecordChanged(String kind, String name) implements Outcome, Refusal {
+    record RecordChanged(String kind, String name) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
@@ -339,7 +339,7 @@ public sealed interface Outcome {
      *
      * @param jobs the names of the first of them, as a text for the user
      */
-    record RecordInUse(String kind, String name, String jobs) implements Outcome, Refusal {
+    record RecordInUse(String kind, String name, String jobs) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
@@ -348,7 +348,7 @@ public sealed interface Outcome {
     }
 
     /** The job has no open alert of this kind. */
-    record AlertNotFound(JobName job, String kind) implements Outcome, Refusal {
+    record AlertNotFound(JobName job, String kind) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
@@ -357,7 +357,7 @@ public sealed interface Outcome {
     }
 
     /** @param reason in whole sentences */
-    record NotResumable(String reason) implements Outcome, Refusal {
+    record NotResumable(String reason) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description("not-resumable", reason);
@@ -370,7 +370,7 @@ public sealed interface Outcome {
     record NoTarget(JobName job) implements Outcome {}
 
     /** Every member that matches the job is cordoned; nothing was recorded. */
-    record NodesCordoned(JobName job) implements Outcome, Refusal {
+    record NodesCordoned(JobName job) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
@@ -393,7 +393,7 @@ public sealed interface Outcome {
      *
      * @param reason which feature and which servers, for the user
      */
-    record NeedsUpgrade(String reason) implements Outcome, Refusal {
+    record NeedsUpgrade(String reason) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description("needs-upgrade", reason);
@@ -438,7 +438,7 @@ public sealed interface Outcome {
     }
 
     /** This leader does not know the worker, which has to register again. */
-    record NotRegistered() implements Outcome, Refusal {
+    record NotRegistered() implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description("not-registered", "The leader does not know this worker. Register again.");

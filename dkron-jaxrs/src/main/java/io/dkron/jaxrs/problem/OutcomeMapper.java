@@ -2,8 +2,8 @@ package io.dkron.jaxrs.problem;
 
 import io.dkron.core.access.Grant;
 import io.dkron.core.access.Role;
+import io.dkron.core.engine.DescribedRefusal;
 import io.dkron.core.engine.Outcome;
-import io.dkron.core.engine.Refusal;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.ProblemJson;
@@ -19,7 +19,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The HTTP responses to requests that the leader refused or could not complete. Those that are no {@link Refusal} have a row here. */
+/** The HTTP responses to requests that the leader refused or could not complete. Those that are no {@link DescribedRefusal} have a row here. */
 public final class OutcomeMapper {
     private static final Map<Class<?>, BiFunction<Call, Outcome, Response>> RESPONSES = Map.ofEntries(
             response(
@@ -72,8 +72,8 @@ public final class OutcomeMapper {
 
     /** The problem for an outcome that is not {@link Outcome#done}. */
     public static Response of(Call call, Outcome outcome) {
-        if (outcome instanceof Refusal refusal) {
-            Refusal.Description described = refusal.describe();
+        if (outcome instanceof DescribedRefusal refusal) {
+            DescribedRefusal.Description described = refusal.describe();
             return ProblemAnswers.of(call, ProblemType.named(described.problem()), described.detail());
         }
         BiFunction<Call, Outcome, Response> response = RESPONSES.get(outcome.getClass());

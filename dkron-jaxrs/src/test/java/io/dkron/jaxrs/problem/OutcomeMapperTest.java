@@ -2,8 +2,8 @@ package io.dkron.jaxrs.problem;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.engine.DescribedRefusal;
 import io.dkron.core.engine.Outcome;
-import io.dkron.core.engine.Refusal;
 import io.dkron.core.job.JobName;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ class OutcomeMapperTest {
         List<Class<?>> refusals = new ArrayList<>();
         for (Class<?> outcome : Outcome.class.getPermittedSubclasses()) {
             if (outcome.getMethod("done").getDeclaringClass() == Outcome.class
-                    && !Refusal.class.isAssignableFrom(outcome)) {
+                    && !DescribedRefusal.class.isAssignableFrom(outcome)) {
                 refusals.add(outcome);
             }
         }
@@ -30,14 +30,14 @@ class OutcomeMapperTest {
     @Test
     void everyRefusalNamesATypeOfProblem() throws ReflectiveOperationException {
         Map<Class<?>, Object> samples = Map.of(String.class, "a", JobName.class, new JobName("a"));
-        List<Refusal> refusals = new ArrayList<>();
+        List<DescribedRefusal> refusals = new ArrayList<>();
         for (Outcome.TasksRefused.Why why : Outcome.TasksRefused.Why.values()) {
             refusals.add(new Outcome.TasksRefused(why, "a"));
         }
         for (Class<?> outcome : Outcome.class.getPermittedSubclasses()) {
-            if (Refusal.class.isAssignableFrom(outcome) && outcome != Outcome.TasksRefused.class) {
+            if (DescribedRefusal.class.isAssignableFrom(outcome) && outcome != Outcome.TasksRefused.class) {
                 Constructor<?> constructor = outcome.getConstructors()[0];
-                refusals.add((Refusal) constructor.newInstance(Stream.of(constructor.getParameterTypes())
+                refusals.add((DescribedRefusal) constructor.newInstance(Stream.of(constructor.getParameterTypes())
                         .map(samples::get)
                         .toArray()));
             }

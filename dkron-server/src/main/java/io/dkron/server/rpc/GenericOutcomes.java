@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The codecs of outcomes that have no protobuf message of their own; a new one needs an entry here, unless it is a {@link io.dkron.core.engine.Refusal}. Each travels as
+ * The codecs of outcomes that have no protobuf message of their own; a new one needs an entry here, unless it is a {@link io.dkron.core.engine.DescribedRefusal}. Each travels as
  * JSON, together with a fallback for servers that do not know it. Stateless.
  */
 final class GenericOutcomes {

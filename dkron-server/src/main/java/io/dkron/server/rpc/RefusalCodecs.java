@@ -1,7 +1,7 @@
 package io.dkron.server.rpc;
 
+import io.dkron.core.engine.DescribedRefusal;
 import io.dkron.core.engine.Outcome;
-import io.dkron.core.engine.Refusal;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import java.lang.reflect.RecordComponent;
@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Derives the form of each {@link Refusal} between servers from its record. Stateless. */
+/** Derives the form of each {@link DescribedRefusal} between servers from its record. Stateless. */
 final class RefusalCodecs {
     private RefusalCodecs() {}
 
     static Stream<GenericOutcomes.Codec<?>> all() {
         return Stream.of(Outcome.class.getPermittedSubclasses())
-                .filter(Refusal.class::isAssignableFrom)
+                .filter(DescribedRefusal.class::isAssignableFrom)
                 .map(type -> of(type.asSubclass(Outcome.class)));
     }
 
@@ -26,7 +26,7 @@ final class RefusalCodecs {
                 type,
                 RefusalCodecs::write,
                 fields -> read(type, fields),
-                refusal -> ((Refusal) refusal).describe().fallback());
+                refusal -> ((DescribedRefusal) refusal).describe().fallback());
     }
 
     private static Map<String, Object> write(Outcome refusal) {

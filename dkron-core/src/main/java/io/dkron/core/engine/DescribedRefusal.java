@@ -7,7 +7,7 @@ import java.util.List;
  * An {@link Outcome} that declares all that the API and other servers need of it. It is a record of strings, job names and
  * enums. The names of the record and of its components travel between servers, so they can never change.
  */
-public interface Refusal {
+public interface DescribedRefusal {
     /**
      * @param problem the type of the API's problem, such as {@code not-found}
      * @param detail for the user
