@@ -30,7 +30,6 @@ final class RepeatChecker implements Checker {
     private final UnaryOperator<JobDefinition> intended;
     private final Map<RunKey, Execution> lastOpen = new HashMap<>();
     private final Set<RunKey> rolledBack = new HashSet<>();
-    private final Set<RunKey> waitedAtRollback = new HashSet<>();
     private final Set<RunKey> retryAsked = new HashSet<>();
     private final Set<RunKey> settleAsked = new HashSet<>();
     private Instant rollback = Instant.MIN;
@@ -110,14 +109,13 @@ final class RepeatChecker implements Checker {
         for (Instant at : commit.written(StoredKinds.RESTORED).values()) {
             rollback = at;
             history.open()
-                    .forEach(run ->
-                            (run.state() == ExecutionState.WAITING ? waitedAtRollback : rolledBack).add(run.key()));
+                    .filter(run -> run.state() != ExecutionState.WAITING)
+                    .forEach(run -> rolledBack.add(run.key()));
         }
-        // It was overdue, so it may have run in the part of the history that the store has lost.
+        // What the takeover starts was overdue, so it may have run in the part of the history that the store has lost.
         commit.put().stream()
-                .filter(run -> run.state() == ExecutionState.RUNNING
-                        && run.startedAt().equals(rollback)
-                        && waitedAtRollback.contains(run.key()))
+                .filter(run ->
+                        run.state() == ExecutionState.RUNNING && run.startedAt().equals(rollback))
                 .forEach(run -> rolledBack.add(run.key()));
         commit.put().stream().filter(run -> !run.state().settled()).forEach(run -> lastOpen.put(run.key(), run));
     }
