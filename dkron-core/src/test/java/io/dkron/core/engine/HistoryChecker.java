@@ -835,7 +835,9 @@ final class HistoryChecker {
                 && (writtenSinceStep.add(now.name().value())
                         || now.state().anchor().isBefore(old.state().anchor())
                         || !now.state().clockReset().equals(old.state().clockReset()));
-        if (moves || retimed(old.definition(), now.definition())) {
+        boolean revivedInBetween = WorkerTarget.isRetired(old.definition())
+                && now.state().revision() > old.state().revision() + 1;
+        if (moves || revivedInBetween || retimed(old.definition(), now.definition())) {
             return; // both timetables may have had instants in this batch
         }
         if (!old.definition().hasParents()) {
