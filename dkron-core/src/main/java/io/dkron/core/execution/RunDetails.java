@@ -1,8 +1,11 @@
 package io.dkron.core.execution;
 
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.time.Rfc3339;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -21,6 +24,14 @@ public record RunDetails(SortedMap<String, String> values) {
     public static final String LOGS_CAPTURED = "logs_captured";
     /** Whole seconds, at most a day, for which the receiver of a task's failed request asks for a pause. */
     public static final String RETRY_AFTER = "retry_after";
+    /** {@link #NEVER} if the work has said that a retry of its failure is pointless. */
+    public static final String RETRY = "retry";
+
+    public static final String NEVER = "never";
+    /** The time, in RFC 3339, at which the work has asked to be retried. */
+    public static final String RETRY_AT = "retry_at";
+    /** {@code false} if no worker called the method, so that a task has not used an attempt. */
+    public static final String BEGUN = "begun";
     /** What a run does or waits for before its own work begins. Never stored. */
     public static final String PHASE = "phase";
 
@@ -49,6 +60,19 @@ public record RunDetails(SortedMap<String, String> values) {
         SortedMap<String, String> changed = new TreeMap<>(values);
         changed.put(name, value);
         return new RunDetails(changed);
+    }
+
+    public boolean forbidsRetry() {
+        return NEVER.equals(values.get(RETRY));
+    }
+
+    /** Empty if none was asked for, or it is no time. */
+    public Optional<Instant> retryAt() {
+        return Optional.ofNullable(values.get(RETRY_AT)).flatMap(Rfc3339::parse);
+    }
+
+    public boolean hasNotBegun() {
+        return "false".equals(values.get(BEGUN));
     }
 
     /** Writes {@code details} into an open object, if there are any. */

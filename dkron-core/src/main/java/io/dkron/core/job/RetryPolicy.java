@@ -19,4 +19,9 @@ public record RetryPolicy(int retries, String delay, String maxDelay, double bac
         Objects.requireNonNull(delay, "delay");
         Objects.requireNonNull(maxDelay, "maxDelay");
     }
+
+    /** The pauses of Dkron 4 would use up the retries of a short task within seconds. */
+    public RetryPolicy forTasks() {
+        return delay.isEmpty() ? new RetryPolicy(retries, "1s", maxDelay, backoff, jitter) : this;
+    }
 }

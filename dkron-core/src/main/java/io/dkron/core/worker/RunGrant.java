@@ -30,6 +30,9 @@ public record RunGrant(
         grant.put("execution", execution.id().toString());
         grant.put("run_id", RunVariables.runId(execution));
         grant.put("attempt", execution.attempt());
+        grant.put(
+                "last_attempt",
+                execution.attempt() - execution.repeats() > job.retry().retries());
         grant.put("trigger", execution.trigger().text());
         grant.put("scheduled_at", Rfc3339.format(execution.worksFor()));
         grant.put("scheduled_date", execution.dateIn(zone).toString());

@@ -12,6 +12,7 @@ import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.time.InputLimits;
+import io.dkron.core.time.Rfc3339;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,6 +66,9 @@ final class WorkerCallReader {
             "duration_ms",
             "result",
             "late",
+            "retry",
+            "retry_at",
+            "begun",
             "logs_captured");
     private static final Map<String, ExecutionState> STATES = Map.of(
             "running", ExecutionState.RUNNING,
@@ -198,16 +202,31 @@ final class WorkerCallReader {
                         : OptionalDouble.empty(),
                 report.has("message") ? Optional.of(line(report.text("message", ""), MAX_MESSAGE)) : Optional.empty(),
                 error(state, line(report.text("error", ""), MAX_ERROR)),
-                state == ExecutionState.FAILED
-                        ? Termination.of(REASONS.getOrDefault(report.text("reason", ""), Reason.ERROR))
-                        : Termination.impliedBy(state),
+                state == ExecutionState.FAILED ? Termination.of(reason(report)) : Termination.impliedBy(state),
                 millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis)),
                 ResultValues.of(report.texts("result", (key, value) -> asText(value))),
                 details(report, state));
     }
 
-    private static RunDetails details(JsonFields report, ExecutionState state) {
+    private static Reason reason(JsonFields failure) {
+        return failure.bool("begun", true)
+                ? REASONS.getOrDefault(failure.text("reason", ""), Reason.ERROR)
+                : Reason.NOT_STARTED;
+    }
+
+    private static RunDetails retryHints(JsonFields failure) {
         return RunDetails.NONE
+                .with(RunDetails.BEGUN, failure.bool("begun", true) ? "" : "false")
+                .with(RunDetails.RETRY, failure.bool("retry", true) ? "" : RunDetails.NEVER)
+                .with(
+                        RunDetails.RETRY_AT,
+                        Rfc3339.parse(failure.text("retry_at", ""))
+                                .map(Rfc3339::format)
+                                .orElse(""));
+    }
+
+    private static RunDetails details(JsonFields report, ExecutionState state) {
+        return (state == ExecutionState.FAILED ? retryHints(report) : RunDetails.NONE)
                 .with(RunDetails.LATE, report.bool("late", false) && state == ExecutionState.SUCCESS ? "true" : "")
                 .with(RunDetails.LOGS_CAPTURED, report.bool("logs_captured", true) ? "" : "false");
     }

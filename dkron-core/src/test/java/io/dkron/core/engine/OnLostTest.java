@@ -196,6 +196,7 @@ class OnLostTest extends MachineBench {
             RunOrder order = take();
             assertThat(TaskFixture.keyOf(order)).isEqualTo(key);
             bench.finish(order, FAILED);
+            bench.passInSeconds(2); // the pause before a retry
         }
     }
 

@@ -21,6 +21,7 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.RetryCauses;
+import io.dkron.core.job.RetryPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -65,10 +66,13 @@ public final class RetryHandler {
 
     /** Whether the job wants another attempt, and the store has room for it. */
     boolean wanted(JobEntry entry, Execution ended) {
+        return isRetriableFailure(entry, ended) && hasAttemptLeft(entry, ended) && hasRoom(entry, ended);
+    }
+
+    private static boolean isRetriableFailure(JobEntry entry, Execution ended) {
         return ended.state() == ExecutionState.FAILED
-                && hasAttemptLeft(entry, ended)
-                && RetryCauses.cover(entry.definition(), ended.termination().retryCauses())
-                && hasRoom(entry, ended);
+                && !ended.details().forbidsRetry()
+                && RetryCauses.cover(entry.definition(), ended.termination().retryCauses());
     }
 
     private static boolean hasAttemptLeft(JobEntry entry, Execution execution) {
@@ -106,28 +110,35 @@ public final class RetryHandler {
 
     /** The pause before the next attempt of a task; empty if it has none. A job that is disabled only delays that attempt. */
     Optional<Duration> taskPause(JobEntry entry, Execution ended, Instant now) {
-        boolean wanted = ended.state() == ExecutionState.FAILED
+        RetryPolicy policy = entry.definition().retry().forTasks();
+        boolean wanted = isRetriableFailure(entry, ended)
                 && !ended.cancelAsked()
-                && ended.attempt() - ended.repeats()
-                        <= entry.definition().retry().retries()
-                && RetryCauses.cover(entry.definition(), ended.termination().retryCauses());
+                && ended.attempt() - ended.repeats() <= policy.retries();
         String asked = ended.details().values().getOrDefault(RunDetails.RETRY_AFTER, "");
         Duration atLeast = Duration.ofSeconds(asked.matches("\\d{1,5}") ? Long.parseLong(asked) : 0);
-        return wanted ? Optional.of(Collections.max(List.of(atLeast, pause(entry, ended, now)))) : Optional.empty();
+        return wanted ? Optional.of(Collections.max(List.of(atLeast, pause(policy, ended, now)))) : Optional.empty();
     }
 
-    private Duration pause(JobEntry entry, Execution failed, Instant now) {
+    private Duration pause(RetryPolicy policy, Execution failed, Instant now) {
         Duration took = Duration.between(failed.startedAt(), failed.finishedAt().orElse(now));
-        return RetryPause.of(
-                entry.definition().retry(),
-                took.isNegative() ? Duration.ZERO : took,
-                failed.attempt() - failed.repeats() + 1,
-                context.random());
+        return failed.details()
+                .retryAt()
+                .map(at -> RetryPause.until(at, now))
+                .orElseGet(() -> RetryPause.of(
+                        policy,
+                        took.isNegative() ? Duration.ZERO : took,
+                        failed.attempt() - failed.repeats() + 1,
+                        context.random()));
     }
 
     /** Records the next attempt, and starts it now or after the job's pause. */
     void retry(JobEntry entry, Execution failed, Instant now) {
-        record(entry, failed, placement.chooseForRetry(entry, failed), pause(entry, failed, now), now);
+        record(
+                entry,
+                failed,
+                placement.chooseForRetry(entry, failed),
+                pause(entry.definition().retry(), failed, now),
+                now);
     }
 
     /** Records an attempt in place of a lost one. It uses no retry, and the group keeps its slots. */

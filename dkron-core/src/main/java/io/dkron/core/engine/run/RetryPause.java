@@ -3,6 +3,9 @@ package io.dkron.core.engine.run;
 import io.dkron.core.job.RetryPolicy;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** How long to wait before a failed attempt is repeated. */
@@ -25,6 +28,11 @@ public final class RetryPause {
         }
         double pause = withoutJitter(policy, attempt) * (1 + policy.jitter() * (2 * random.nextDouble() - 1));
         return Duration.ofNanos((long) Math.max(0, Math.min(pause, LONGEST.toNanos())));
+    }
+
+    /** The pause up to a time that the work has asked for. */
+    public static Duration until(Instant asked, Instant now) {
+        return asked.isAfter(now) ? Collections.min(List.of(Duration.between(now, asked), LONGEST)) : Duration.ZERO;
     }
 
     /** How long all attempts take that each wait that long for a node in vain, with their pauses but without jitter. */
