@@ -13,6 +13,8 @@ import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.task.BulkChange;
+import io.dkron.core.task.TaskRequest;
 import io.dkron.core.task.TaskRequestJson;
 import io.dkron.core.worker.WorkerRequest;
 import java.util.HashMap;
@@ -211,7 +213,10 @@ public final class CommandTypes {
                             (now, request, in) -> new Event.StopBackfill(
                                     now, request, new JobName(Json.text(in, "job")), Json.text(in, "id"))),
             repeatable(Event.ChangeTasks.class) // a task's record knows the requests that changed it
-                    .needs(Role.RUN)
+                    // A key that is forgotten can run again.
+                    .needs(change -> change.wanted().equals(new TaskRequest.Bulk(BulkChange.DELETE_ENDED))
+                            ? Role.ADMIN
+                            : Role.RUN)
                     .forJob(Event.ChangeTasks::job)
                     .dependsOn(change -> Stream.empty())
                     .sentAs(

@@ -670,13 +670,13 @@ public sealed interface Event {
     record StopBackfill(Instant now, Request request, JobName job, String id) implements Command {}
 
     /**
-     * Add, cancel or retry tasks of a job. Answered by {@link Outcome.Reply}, {@link Outcome.TasksRefused}, {@link
-     * Outcome.Invalid} or {@link Outcome.JobNotFound}.
+     * Change tasks of a job. Answered by {@link Outcome.Reply}, {@link Outcome.TasksRefused}, {@link Outcome.TaskKeyReused},
+     * {@link Outcome.Invalid} or {@link Outcome.JobNotFound}.
      */
     record ChangeTasks(Instant now, Request request, JobName job, TaskRequest wanted) implements Command {
         @Override
         public Set<Feature> features() {
-            return Set.of(Feature.TASKS);
+            return wanted.needsControls() ? Set.of(Feature.TASKS, Feature.TASK_CONTROLS) : Set.of(Feature.TASKS);
         }
 
         @Override

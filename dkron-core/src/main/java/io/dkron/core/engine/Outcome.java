@@ -118,6 +118,15 @@ public sealed interface Outcome {
         }
     }
 
+    /** The request's idempotency key has made another kind of change to this task; nothing was done. */
+    record TaskKeyReused(String task) implements Outcome, DescribedRefusal {
+        @Override
+        public Description describe() {
+            return new Description(
+                    "key-reuse", "This Idempotency-Key was used for another change of task " + task + ".");
+        }
+    }
+
     /** The job is quarantined, so nothing was done (protocol P36). */
     record Quarantined(JobName job) implements Outcome, DescribedRefusal {
         @Override

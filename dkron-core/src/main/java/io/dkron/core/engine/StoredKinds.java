@@ -52,6 +52,7 @@ import io.dkron.core.secret.Secret;
 import io.dkron.core.secret.SecretRecords;
 import io.dkron.core.store.Codec;
 import io.dkron.core.store.Keys;
+import io.dkron.core.task.PartitionTurn;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskIndexEntry;
 import io.dkron.core.task.TaskJson;
@@ -299,11 +300,11 @@ public final class StoredKinds {
                     .ifDamaged("its task is neither started nor listed"));
 
     /** The sequence of the task whose turn it is. A partition without such a task has no record. */
-    public static final StoredKind<Long> TASK_PARTITIONS = register(StoredKind.<Long>of(
+    public static final StoredKind<PartitionTurn> TASK_PARTITIONS = register(StoredKind.<PartitionTurn>of(
                     "task-partition",
                     "_dkron/task-partitions/",
                     USER_DATA,
-                    Codec.of(holder -> TEXT.write(holder.toString()), value -> Long.valueOf(TEXT.read(value))))
+                    Codec.of(turn -> TEXT.write(turn.text()), value -> PartitionTurn.parse(TEXT.read(value))))
             .ifDamaged("two tasks of its partition may run at once"));
 
     /** An older leader ignores these, and meets the fault as it always did. So they need no feature. */

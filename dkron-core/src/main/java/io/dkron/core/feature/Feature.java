@@ -38,7 +38,8 @@ public enum Feature {
     WORKER_REFILLS("reports of workers that claim their next runs"),
     SUSPENDED_RESTORE("restoring a backup with all jobs and notifications suspended"),
     FILE_MODES("file_mode in the processor files"),
-    LOST_RUNS("on_lost, repeating lost runs on request, and keeping the payloads of cancelled tasks");
+    LOST_RUNS("on_lost, repeating lost runs on request, and keeping the payloads of cancelled tasks"),
+    TASK_CONTROLS("running a task now, deleting ended tasks, and successors that move to another partition");
 
     private final String description;
 

@@ -1,5 +1,6 @@
 package io.dkron.core.task;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,7 +11,9 @@ public enum BulkChange {
     CANCEL_FAILED,
     RETRY_HELD,
     CANCEL_HELD,
-    CANCEL_SCHEDULED;
+    CANCEL_SCHEDULED,
+    /** Forgets the keys of succeeded and cancelled tasks before they expire. */
+    DELETE_ENDED;
 
     public String text() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -20,8 +23,13 @@ public enum BulkChange {
         return Stream.of(values()).filter(change -> change.text().equals(text)).findFirst();
     }
 
-    public TaskState state() {
-        return this == RETRY_FAILED || this == CANCEL_FAILED ? TaskState.FAILED : TaskState.SCHEDULED;
+    /** The states of the tasks that it applies to. */
+    public List<TaskState> states() {
+        return switch (this) {
+            case RETRY_FAILED, CANCEL_FAILED -> List.of(TaskState.FAILED);
+            case RETRY_HELD, CANCEL_HELD, CANCEL_SCHEDULED -> List.of(TaskState.SCHEDULED);
+            case DELETE_ENDED -> List.of(TaskState.SUCCESS, TaskState.CANCELLED);
+        };
     }
 
     public boolean onlyHeld() {

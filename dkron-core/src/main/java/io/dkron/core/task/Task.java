@@ -1,22 +1,18 @@
 package io.dkron.core.task;
 
-import io.dkron.core.text.Digests;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The record of a task's key. Its payload is a record of its own, so that a change of state writes little.
  *
  * @param epoch a task from an earlier one than its job's is held (protocol P43)
- * @param time while it is scheduled or runs, when its attempt is due; afterwards, when it ended
+ * @param time while it is scheduled or runs, the time by which it is ordered, see {@link #dueAt}; afterwards, when it ended
  * @param successor takes its place when its running attempt has ended
- * @param requests digests of the last requests that changed it, the newest last
  */
 public record Task(
         String key,
@@ -26,17 +22,24 @@ public record Task(
         Instant time,
         Attempts attempts,
         Optional<Work> successor,
-        List<String> requests) {
-    private static final int MAX_REQUESTS = 16;
+        TaskRequestLog requests) {
+    /** No task is ordered before this time, since the entries that hand on a partition must come first. */
+    public static final Instant EARLIEST = Instant.EPOCH.plusNanos(1);
 
     /**
      * What a request asked for.
      *
      * @param sequence grows with each task of the job, and names its {@link TaskPayload}
+     * @param at when it is due, which is not before it arrived
+     * @param asked the time by which it is ordered in its partition; before {@code at} if a past one was asked for
      * @param partition empty for none
      * @param payloadBytes see {@link TaskPayload#bytes}; 0 if it has no such record
      */
-    public record Work(long sequence, Instant at, String partition, int payloadBytes) {
+    public record Work(long sequence, Instant at, Instant asked, String partition, int payloadBytes) {
+        public Work(long sequence, Instant at, String partition, int payloadBytes) {
+            this(sequence, at, at, partition, payloadBytes);
+        }
+
         public boolean hasPayload() {
             return payloadBytes > 0;
         }
@@ -71,6 +74,16 @@ public record Task(
             return new Attempts(count - 1, unstarted + 1, repeats, false, false, last);
         }
 
+        /** The last one was taken back before a worker had claimed it. */
+        public Attempts withdrawn() {
+            return new Attempts(count - 1, unstarted, repeats, false, false, last);
+        }
+
+        /** Whether a node or worker was given one. The task then keeps the turn in its partition until it ends. */
+        public boolean hasBegun() {
+            return count + unstarted > 0;
+        }
+
         /** The last one was lost, and runs again. */
         public Attempts repeated() {
             return new Attempts(count, unstarted, repeats + 1, false, false, last);
@@ -85,16 +98,25 @@ public record Task(
         }
     }
 
-    public Task {
-        requests = List.copyOf(requests);
-    }
-
     public static Task scheduled(String key, Work work, int epoch) {
-        return new Task(key, work, TaskState.SCHEDULED, epoch, work.at(), Attempts.NONE, Optional.empty(), List.of());
+        return new Task(
+                key,
+                work,
+                TaskState.SCHEDULED,
+                epoch,
+                work.asked(),
+                Attempts.NONE,
+                Optional.empty(),
+                TaskRequestLog.EMPTY);
     }
 
     public long sequence() {
         return work.sequence();
+    }
+
+    /** When its attempt is due, or when it ended. A task that is ordered by a past time has not waited since then. */
+    public Instant dueAt() {
+        return state.ended() || time.isAfter(work.at()) ? time : work.at();
     }
 
     /** Whether it has ended, but keeps its payload for a retry. */
@@ -104,7 +126,19 @@ public record Task(
 
     /** Scheduled anew for other work. */
     public Task replacedBy(Work next, int inEpoch) {
-        return new Task(key, next, TaskState.SCHEDULED, inEpoch, next.at(), Attempts.NONE, Optional.empty(), requests);
+        return new Task(
+                key, next, TaskState.SCHEDULED, inEpoch, next.asked(), Attempts.NONE, Optional.empty(), requests);
+    }
+
+    /** Its successor, as that is scheduled once the running attempt has ended. */
+    public Task asSuccessor() {
+        return replacedBy(successor.orElseThrow(), epoch);
+    }
+
+    /** Due at this earlier time. */
+    public Task advancedTo(Instant at) {
+        Work moved = attempts.hasBegun() ? work : new Work(sequence(), at, work.partition(), work.payloadBytes());
+        return new Task(key, moved, state, epoch, at, attempts, successor, requests);
     }
 
     /** In that state, without a successor. */
@@ -120,25 +154,8 @@ public record Task(
         return new Task(key, work, state, epoch, time, attempts, Optional.of(next), requests);
     }
 
-    public Task changedBy(String requestId) {
-        List<String> last = Stream.concat(
-                        requests.stream().skip(Math.max(0, requests.size() + 1 - MAX_REQUESTS)),
-                        Stream.of(digest(requestId)))
-                .toList();
-        return new Task(key, work, state, epoch, time, attempts, successor, last);
-    }
-
-    public boolean wasChangedBy(String requestId) {
-        return requests.contains(digest(requestId));
-    }
-
-    /** Not known any more once it was changed very often. */
-    public boolean wasCreatedBy(String requestId) {
-        return requests.size() < MAX_REQUESTS && requests.indexOf(digest(requestId)) == 0;
-    }
-
-    private static String digest(String requestId) {
-        return Digests.hex(requestId.getBytes(StandardCharsets.UTF_8), 8);
+    public Task changedBy(String requestId, TaskRequest request) {
+        return new Task(key, work, state, epoch, time, attempts, successor, requests.with(requestId, request));
     }
 
     /** The sequences of the payload records that it still needs. */

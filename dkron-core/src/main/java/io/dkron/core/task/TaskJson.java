@@ -5,7 +5,9 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.store.Codec;
 import io.dkron.core.time.Rfc3339;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -40,7 +42,8 @@ public final class TaskJson {
                 .put("cancel_requested", task.attempts().cancelRequested())
                 .put("last", task.attempts().last().map(TaskJson::json))
                 .put("successor", task.successor().map(TaskJson::json))
-                .put("requests", task.requests())
+                .put("requests", task.requests().digests())
+                .put("kinds", task.requests().kinds())
                 .fields;
     }
 
@@ -59,21 +62,28 @@ public final class TaskJson {
                         in.flag("run_cancelled"),
                         in.object("last").map(TaskJson::result)),
                 in.object("successor").map(TaskJson::work),
-                in.list("requests").stream().map(String.class::cast).toList());
+                new TaskRequestLog(
+                        in.list("requests").stream().map(String.class::cast).toList(), in.text("kinds")));
     }
 
     private static Map<String, Object> json(Task.Work work) {
         return new TaskJsonWriter()
                 .put("sequence", work.sequence())
                 .put("at", work.at())
+                .put("asked", unless(work.asked(), work.at()))
                 .put("partition", work.partition())
                 .put("bytes", work.payloadBytes())
                 .fields;
     }
 
     private static Task.Work work(TaskJsonReader in) {
+        Instant at = in.time("at").orElseThrow();
         return new Task.Work(
-                in.number("sequence"), in.time("at").orElseThrow(), in.text("partition"), in.integer("bytes"));
+                in.number("sequence"), at, in.time("asked").orElse(at), in.text("partition"), in.integer("bytes"));
+    }
+
+    private static Optional<Instant> unless(Instant time, Instant usual) {
+        return time.equals(usual) ? Optional.empty() : Optional.of(time);
     }
 
     /** The API has the same fields. */
@@ -111,17 +121,20 @@ public final class TaskJson {
                 .put("sequence", entry.sequence())
                 .put("epoch", entry.epoch())
                 .put("time", entry.time())
+                .put("due", unless(entry.dueAt(), entry.time()))
                 .put("partition", entry.partition())
                 .put("bytes", entry.payloadBytes())
                 .fields;
     }
 
     private static TaskIndexEntry entry(TaskJsonReader in) {
+        Instant time = in.time("time").orElseThrow();
         return new TaskIndexEntry(
                 in.text("key"),
                 in.number("sequence"),
                 in.integer("epoch"),
-                in.time("time").orElseThrow(),
+                time,
+                in.time("due").orElse(time),
                 in.text("partition"),
                 in.integer("bytes"));
     }
@@ -174,10 +187,11 @@ public final class TaskJson {
                 .put("key", task.key())
                 .put("state", task.state().text())
                 .put("at", Rfc3339.format(task.work().at()))
+                .put("asked_at", unless(task.work().asked(), task.work().at()).map(Rfc3339::format))
                 .put("partition", task.work().partition())
                 .put("held", totals.holds(task))
                 .put("retriable", task.attempts().runCancelled())
-                .put(task.state().ended() ? "finished_at" : "due_at", Rfc3339.format(task.time()))
+                .put(task.state().ended() ? "finished_at" : "due_at", Rfc3339.format(task.dueAt()))
                 .put("cancel_requested", task.attempts().cancelRequested())
                 .put("successor_at", task.successor().map(next -> Rfc3339.format(next.at())));
         json.fields.put("attempts", task.attempts().count());

@@ -7,19 +7,27 @@ import java.util.Map;
 /** The responses to each {@link TaskRequest}. */
 public sealed interface TaskReply extends ResponseBody {
 
-    /** A task that existed before the request. */
-    record Shown(Task task, TaskTotals totals) implements TaskReply {
+    /**
+     * A task that existed before the request.
+     *
+     * @param replayed a request with the client's idempotency key has changed it before
+     */
+    record Shown(Task task, TaskTotals totals, boolean replayed) implements TaskReply {
         @Override
         public Map<String, Object> toJson() {
-            return TaskJson.shown(task, totals);
+            Map<String, Object> json = TaskJson.shown(task, totals);
+            if (replayed) {
+                json.put("replayed", true);
+            }
+            return json;
         }
     }
 
     /** @param created whether its key was new */
-    record Stored(Task task, TaskTotals totals, boolean created) implements TaskReply {
+    record Stored(Shown task, boolean created) implements TaskReply {
         @Override
         public Map<String, Object> toJson() {
-            Map<String, Object> json = TaskJson.shown(task, totals);
+            Map<String, Object> json = task.toJson();
             json.put("created", created);
             return json;
         }

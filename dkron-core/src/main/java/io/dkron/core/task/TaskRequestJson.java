@@ -17,6 +17,8 @@ public final class TaskRequestJson {
             return Map.of("cancel", cancel.key());
         } else if (request instanceof TaskRequest.Retry retry) {
             return Map.of("retry", retry.key());
+        } else if (request instanceof TaskRequest.RunNow run) {
+            return Map.of("run", run.key());
         }
         return Map.of("bulk", ((TaskRequest.Bulk) request).change().text());
     }
@@ -33,6 +35,8 @@ public final class TaskRequestJson {
             return new TaskRequest.Cancel(in.text("cancel"));
         } else if (fields.containsKey("retry")) {
             return new TaskRequest.Retry(in.text("retry"));
+        } else if (fields.containsKey("run")) {
+            return new TaskRequest.RunNow(in.text("run"));
         }
         return new TaskRequest.Bulk(BulkChange.named(in.text("bulk")).orElseThrow());
     }

@@ -8,6 +8,7 @@ import io.dkron.core.time.GoDuration;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -85,6 +86,13 @@ public record TaskSpec(String key, Optional<Instant> at, Duration delay, String 
     public Instant dueAt(Instant now) {
         Instant wanted = at.orElseGet(() -> now.plus(delay));
         return wanted.isBefore(now) ? now : wanted;
+    }
+
+    /** The time by which it is ordered. In a partition, that may be a past one. */
+    public Instant orderedAt(Instant now) {
+        return partition.isEmpty()
+                ? dueAt(now)
+                : Collections.max(List.of(at.orElseGet(() -> dueAt(now)), Task.EARLIEST));
     }
 
     public TaskSpec withKey(String other) {

@@ -1,6 +1,7 @@
 package io.dkron.core.engine;
 
 import io.dkron.core.kind.StoredKind;
+import io.dkron.core.task.PartitionTurn;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskIndexEntry;
 import io.dkron.core.task.TaskNames;
@@ -24,8 +25,8 @@ final class ObservedTasks {
     TaskTotals totals;
 
     private final Map<String, Task> running = new HashMap<>();
-    private final Map<String, TaskIndexEntry> index = new HashMap<>();
-    private final Map<String, Long> partitions = new HashMap<>();
+    private final TreeMap<String, TaskIndexEntry> index = new TreeMap<>();
+    private final Map<String, PartitionTurn> partitions = new HashMap<>();
 
     ObservedTasks(TaskTotals totals) {
         this.totals = totals;
@@ -34,6 +35,14 @@ final class ObservedTasks {
 
     Optional<Task> find(String key) {
         return Optional.ofNullable(tasks.get(names.task(key)));
+    }
+
+    /** The entry that the leader looks at next. */
+    Optional<TaskIndexEntry> firstDue() {
+        String due = names.due(totals.epoch());
+        return Optional.ofNullable(index.ceilingEntry(due))
+                .filter(first -> first.getKey().startsWith(due))
+                .map(Map.Entry::getValue);
     }
 
     boolean isChangedBy(ObservedCommit commit) {

@@ -68,7 +68,7 @@ final class RunQueue {
     QueuedRun draft(JobEntry entry, PendingRun run, Lane lane, Instant now) {
         Optional<QueuedRun> earlier = superseded(entry, lane);
         long position = earlier.map(QueuedRun::position) // or a job that is due often would never get to the front
-                .orElseGet(() -> Math.max(lastPosition + 1, Nanos.of(now) + positionOffset));
+                .orElseGet(() -> nextPosition(now));
         return new QueuedRun(
                 run.id(),
                 run,
@@ -83,6 +83,15 @@ final class RunQueue {
     /** Computed on demand, since it takes a hash, and most runs meet no other in the queue. */
     Supplier<QueuedRun.Rank> rank(JobEntry entry, PendingRun run, Lane lane, Instant now) {
         return () -> draft(entry, run, lane, now).rank(entry.definition());
+    }
+
+    /** A task is behind the runs of backfills that are queued already, unless its priority is higher. */
+    QueuedRun.Rank rankOfTask(JobEntry entry, Instant now) {
+        return QueuedRun.Rank.of(entry.definition(), true, nextPosition(now), "");
+    }
+
+    private long nextPosition(Instant now) {
+        return Math.max(lastPosition + 1, Nanos.of(now) + positionOffset);
     }
 
     /** The run whose place a new one in this lane takes. */

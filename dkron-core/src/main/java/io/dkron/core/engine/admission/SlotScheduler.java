@@ -93,7 +93,11 @@ final class SlotScheduler {
 
     /** For work that waits outside the queue: called whenever slots may have become free, or are no longer kept for a run. */
     void onRoom(Runnable listener) {
-        onRoom = listener;
+        Runnable earlier = onRoom;
+        onRoom = () -> {
+            earlier.run();
+            listener.run();
+        };
     }
 
     /** Sets the job's candidate. */
@@ -240,8 +244,7 @@ final class SlotScheduler {
     private boolean canStart(Line line) {
         SortedMap<String, Integer> pools = line.demand.pools();
         JobEntry entry = line.candidates.first().entry();
-        boolean tooLarge = pools.entrySet().stream().anyMatch(need -> need.getValue() > usage.slots(need.getKey()));
-        if (tooLarge) {
+        if (exceedsPool(pools)) {
             move(line, Set.of(), false); // no slot that is freed can help it, so it must hold nobody up
             return false;
         }
@@ -279,7 +282,12 @@ final class SlotScheduler {
         }
     }
 
-    private boolean fits(String pool, int need, Rank rank) {
+    /** Whether one of these pools is smaller than what is needed of it. */
+    boolean exceedsPool(Map<String, Integer> needs) {
+        return needs.entrySet().stream().anyMatch(need -> need.getValue() > usage.slots(need.getKey()));
+    }
+
+    boolean fits(String pool, int need, Rank rank) {
         TreeSet<Line> there = waiting.get(pool);
         if (there != null && there.first().rank.isBefore(rank)) {
             return false;

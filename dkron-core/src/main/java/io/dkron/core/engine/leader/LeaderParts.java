@@ -90,6 +90,7 @@ final class LeaderParts {
 
     private static final FeatureSet PERIODS = FeatureSet.of(Set.of(Feature.PIPELINE_PERIODS));
     private static final FeatureSet LOST_RUNS = FeatureSet.of(Set.of(Feature.LOST_RUNS));
+    private static final FeatureSet TASK_CONTROLS = FeatureSet.of(Set.of(Feature.TASK_CONTROLS));
     private static final FeatureSet REFILLS = FeatureSet.of(Set.of(Feature.WORKER_REFILLS));
 
     private final LeaderContext context;
@@ -205,7 +206,8 @@ final class LeaderParts {
                 notifications,
                 tickets,
                 uids,
-                lostRuns);
+                lostRuns,
+                new FeatureSwitch(TASK_CONTROLS, members, commits));
         firing = new Firing(context, jobs, commits, admission, pending, misses);
         ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
         removal = new Removal(
@@ -264,6 +266,7 @@ final class LeaderParts {
                 changes,
                 declarer,
                 admission,
+                tasks.gate(),
                 new FeatureSwitch(REFILLS, members, commits));
         load(takeover);
         alerts = new Alerts(

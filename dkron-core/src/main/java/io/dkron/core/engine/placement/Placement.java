@@ -75,13 +75,42 @@ public final class Placement {
             return method.filter(target -> workers.takesTasks(target) && !workers.isBusy(target, entry))
                     .map(Placement::application);
         }
+        return best(entry, withRoom(nodesForTasks(job), job, reserved));
+    }
+
+    /**
+     * Whether {@link #chooseForTask} would find a node, and for a method, whether a worker would have a slot.
+     *
+     * @param ahead the methods of earlier tasks, each of which needs a worker's slot
+     */
+    public boolean hasRoomForTask(JobEntry entry, ToIntFunction<String> reserved, List<WorkerTarget> ahead) {
+        JobDefinition job = entry.definition();
+        return WorkerTarget.of(job)
+                .map(method -> workers.hasRoomForTask(method, ahead) && !workers.isBusy(method, entry))
+                .orElseGet(() -> !withRoom(nodesForTasks(job), job, reserved).isEmpty());
+    }
+
+    /** Where to keep slots for a waiting task: on the first node that has room, or else on all. */
+    public List<String> nodesToReserve(JobEntry entry, ToIntFunction<String> reserved) {
+        if (!members.anyHasSlots()) {
+            return List.of();
+        }
+        List<Member> all = nodesForTasks(entry.definition());
+        List<Member> free = withRoom(all, entry.definition(), reserved);
+        return (free.isEmpty() ? all : free.subList(0, 1))
+                .stream().map(Member::name).toList();
+    }
+
+    private List<Member> nodesForTasks(JobDefinition job) {
         return TargetSelector.wantsMoreThan(0, job.tags())
-                ? best(
-                        entry,
-                        available(job).stream()
-                                .filter(member -> member.runsTasks() && slots.hasRoom(member, job, reserved))
-                                .toList())
-                : Optional.empty();
+                ? available(job).stream().filter(Member::runsTasks).toList()
+                : List.of();
+    }
+
+    private List<Member> withRoom(List<Member> nodes, JobDefinition job, ToIntFunction<String> reserved) {
+        return nodes.stream()
+                .filter(member -> slots.hasRoom(member, job, reserved))
+                .toList();
     }
 
     /** A node that runs the job's tasks, although it may be full. */
@@ -182,6 +211,11 @@ public final class Placement {
     /** The listener gets a node that may have room again. It is called in the middle of a step, so it must start nothing. */
     public void onRoom(Consumer<String> listener) {
         slots.onRoom(listener);
+    }
+
+    /** As {@link #onRoom}, for the slots of workers. */
+    public void onWorkerRoom(Runnable listener) {
+        workers.onRoom(listener);
     }
 
     /** Whether the job would run on more nodes than are available. */

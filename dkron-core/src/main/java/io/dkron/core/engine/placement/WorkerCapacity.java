@@ -3,6 +3,7 @@ package io.dkron.core.engine.placement;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.WaitReason;
+import java.util.List;
 import java.util.Optional;
 
 /** Says whether workers can take a run. */
@@ -15,4 +16,14 @@ public interface WorkerCapacity {
 
     /** See {@link WaitReason#WORKERS_BUSY}. */
     boolean isBusy(WorkerTarget target, JobEntry entry);
+
+    /**
+     * Whether a worker has a slot for a task of this method, beside those that unclaimed runs need.
+     *
+     * @param ahead the methods of further tasks that come first
+     */
+    boolean hasRoomForTask(WorkerTarget target, List<WorkerTarget> ahead);
+
+    /** The listener is called in the middle of a step when a worker may have got a free slot. */
+    void onRoom(Runnable listener);
 }

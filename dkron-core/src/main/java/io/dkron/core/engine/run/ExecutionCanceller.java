@@ -5,6 +5,7 @@ import io.dkron.core.engine.dispatch.Cancellations;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.Termination;
 import java.time.Instant;
 
@@ -38,6 +39,20 @@ public record ExecutionCanceller(Writes writes, Results results, Cancellations c
             results.reviewAlerts(entry); // its alert must no longer offer a retry
         }
         return asked;
+    }
+
+    /** Ends the attempt of a task that no worker has claimed, without cancelling the task. */
+    public void withdraw(JobEntry entry, Execution unclaimed, String reason, Instant now) {
+        Execution ended = unclaimed
+                .ended(
+                        ExecutionState.CANCELLED,
+                        now,
+                        now,
+                        Outputs.reason("withdrawn before a worker began it: " + reason))
+                .with()
+                .details(unclaimed.details().with(RunDetails.BEGUN, "false"))
+                .build();
+        results.finish(entry, ended, false, now);
     }
 
     static Execution asCancelled(Execution execution, String caller) {

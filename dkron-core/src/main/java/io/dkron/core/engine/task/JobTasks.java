@@ -4,6 +4,8 @@ import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskNames;
 import io.dkron.core.task.TaskTotals;
+import io.dkron.core.task.TaskVolume;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -15,7 +17,13 @@ final class JobTasks {
     TaskTotals totals;
 
     /** Room under the limits that requests in progress count on. */
-    long reserved;
+    TaskVolume reserved = TaskVolume.NONE;
+
+    /** When the job's rate lets a worker claim the next attempt. */
+    Instant nextClaim = Instant.EPOCH;
+
+    /** Whether the last look at the job found a task that lacked only slots. */
+    boolean awaitsSlots;
 
     JobTasks(TaskTotals totals) {
         this.totals = totals;

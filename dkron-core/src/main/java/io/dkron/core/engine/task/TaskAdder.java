@@ -41,11 +41,12 @@ final class TaskAdder {
         this.replace = replace;
     }
 
-    /** Near a limit, and if it is late, all keys are read first: then it may have to be refused as a whole. */
+    /** Near a limit, if it is late, and if it replaces under a client's key, all keys are read first: it may have to be refused as a whole. */
     void start(JobEntry entry, Instant now) {
-        JobTasks tasks = call.tasks();
         TaskVolume whole = volume(specs);
-        boolean inParts = handler.refuseMore(tasks, entry, specs.size(), whole).isEmpty() && !call.isLate();
+        boolean inParts = handler.refuseMore(call, entry, specs.size(), whole).isEmpty()
+                && !call.isLate()
+                && !(replace && call.event().request().clientKey());
         reserve(inParts ? whole : TaskVolume.NONE);
         next(inParts, now);
     }
@@ -67,6 +68,7 @@ final class TaskAdder {
         handler.withTasks(
                 call.answering(this::finish), part.stream().map(TaskSpec::key).toList(), now, (entry, later) -> {
                     Optional<Outcome> refusal = handler.refuseAdding(call.tasks(), entry)
+                            .or(() -> answers.isEmpty() ? refuseReuse(part) : Optional.empty())
                             .or(() -> inParts ? Optional.empty() : refusal(entry));
                     if (refusal.isPresent()) {
                         finish(refusal.get());
@@ -87,6 +89,12 @@ final class TaskAdder {
         call.answer().accept(outcome);
     }
 
+    private Optional<Outcome> refuseReuse(List<TaskSpec> part) {
+        return part.stream()
+                .flatMap(spec -> handler.task(call.tasks(), spec.key()).flatMap(call::refuseReuse).stream())
+                .findFirst();
+    }
+
     private Optional<Outcome> refusal(JobEntry entry) {
         long opened = 0;
         TaskVolume more = TaskVolume.NONE;
@@ -105,30 +113,28 @@ final class TaskAdder {
                 more = more.plus(new TaskVolume(0, spec.payload().bytes() - freed));
             }
         }
-        return handler.refuseMore(call.tasks(), entry, opened, more);
+        return handler.refuseMore(call, entry, opened, more);
     }
 
     private boolean replaces(Task known) {
-        return replace && !known.wasChangedBy(call.requestId());
+        return replace && !call.hasChanged(known);
     }
 
     private void add(TaskSpec spec) {
         JobTasks tasks = call.tasks();
         Optional<Task> known = handler.task(tasks, spec.key());
         Task task = known.filter(old -> !replaces(old)).orElseGet(() -> {
-            Task.Work work = ledger.newWork(tasks, spec.dueAt(call.arrivedAt()), spec.partition(), spec.payload());
-            Task changed = known.map(old -> old.state() == TaskState.RUNNING
+            Task.Work work = ledger.newWork(tasks, spec, call.arrivedAt());
+            Task changed = call.stamp(known.map(old -> old.state() == TaskState.RUNNING
                             ? old.withSuccessor(work)
                             : old.replacedBy(work, tasks.totals.epoch()))
-                    .orElseGet(() -> Task.scheduled(spec.key(), work, tasks.totals.epoch()))
-                    .changedBy(call.requestId());
+                    .orElseGet(() -> Task.scheduled(spec.key(), work, tasks.totals.epoch())));
             handler.store(tasks, known, changed);
             return changed;
         });
         // A server repeats a request whose answer a change of leader has lost.
         answers.add(new TaskReply.Stored(
-                task,
-                tasks.totals,
-                known.map(old -> old.wasCreatedBy(call.requestId())).orElse(true)));
+                call.shown(known, task),
+                known.map(old -> old.requests().beginsWith(call.requestId())).orElse(true)));
     }
 }

@@ -87,6 +87,12 @@ final class TaskAgenda {
         return has(tasks, needed, () -> needed);
     }
 
+    /** Whether the job is looked at again without waiting for anything but the store. */
+    boolean isImminent(JobTasks tasks, Instant now) {
+        return loading.contains(tasks)
+                || (byJob.containsKey(tasks) && !byJob.get(tasks).at().isAfter(now));
+    }
+
     Optional<Instant> nextDue() {
         return queue.isEmpty() ? Optional.empty() : Optional.of(queue.first().at());
     }

@@ -15,6 +15,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.LeaderTask;
 import io.dkron.core.engine.state.SizeLimits;
+import io.dkron.core.engine.worker.TaskGate;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -42,6 +43,8 @@ public final class TaskCoordinator implements LeaderTask {
     private final TaskSweeper sweeper;
     private final TaskResultHandler results;
     private final TaskRequestHandler requests;
+    private final TaskAdmission admission;
+    private final TaskGate gate;
 
     public TaskCoordinator(
             LeaderContext context,
@@ -54,7 +57,8 @@ public final class TaskCoordinator implements LeaderTask {
             NotificationPolicy notifications,
             LongSupplier tickets,
             Supplier<String> uids,
-            FeatureSwitch keptPayloads) {
+            FeatureSwitch keptPayloads,
+            FeatureSwitch controls) {
         this.jobs = jobs;
         this.writes = writes;
         window = new RecordWindow(
@@ -64,21 +68,24 @@ public final class TaskCoordinator implements LeaderTask {
                 Math.min(context.settings().jobsHeap() / WINDOW_SHARE, 32 << 20));
         ledger = new TaskLedger(takeover, jobs, writes, window);
         TaskReporter reporter = new TaskReporter(jobs, writes, ledger, notifications);
-        dispatcher = new TaskDispatcher(jobs, ledger, window, admission, reporter, uids);
+        dispatcher = new TaskDispatcher(jobs, ledger, window, admission, reporter, uids, controls);
+        this.admission = admission;
+        ExecutionCanceller canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
+        gate = new UnclaimedTaskHandler(ledger, dispatcher, canceller);
         sweeper = new TaskSweeper(jobs, ledger, window, dispatcher.agenda);
         results = new TaskResultHandler(ledger, dispatcher, sweeper, reporter, keptPayloads);
         requests = new TaskRequestHandler(
                 ledger,
                 window,
                 writes,
-                new ExecutionCanceller(writes, runs.results(), runs.cancellations()),
+                canceller,
                 sweeper.agenda,
                 sizes.taskPayload(),
                 context.settings().taskLimit());
         ledger.onChange(this::changed);
         admission.onJobChange(dispatcher.agenda::jobChanged);
         admission.onJobChange(sweeper.agenda::jobChanged);
-        admission.onRoom(dispatcher::slotsFreed);
+        admission.onRoom(dispatcher::nodesChanged);
     }
 
     /** A change of a known task may have freed its partition, or may close an alert. */
@@ -91,6 +98,10 @@ public final class TaskCoordinator implements LeaderTask {
 
     public RunListener listener() {
         return results;
+    }
+
+    public TaskGate gate() {
+        return gate;
     }
 
     /** Holds the tasks that may have run although the store does not say so (protocol P43). Call it after the runs are recovered. */
@@ -169,6 +180,7 @@ public final class TaskCoordinator implements LeaderTask {
 
     @Override
     public boolean advance(Instant now) {
+        admission.wakeReady(now);
         if (!writes.busy() && (dispatcher.agenda.advance(now) || sweeper.agenda.advance(now))) {
             return true;
         }

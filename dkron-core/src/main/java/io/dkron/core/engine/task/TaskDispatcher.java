@@ -1,7 +1,9 @@
 package io.dkron.core.engine.task;
 
+import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.admission.TaskAdmission;
+import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.task.RecordWindow.Listed;
@@ -16,7 +18,6 @@ import io.dkron.core.job.TaskPolicy;
 import io.dkron.core.queue.WaitReason;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskIndexEntry;
-import io.dkron.core.task.TaskNames;
 import io.dkron.core.task.TaskPayload;
 import io.dkron.core.task.TaskResult;
 import io.dkron.core.task.TaskState;
@@ -33,7 +34,6 @@ import java.util.stream.Stream;
 
 /** Starts the due tasks of each job in their order, within its limits and one at a time in each partition (protocol P42). */
 final class TaskDispatcher {
-
     /** The engine wakes a little late, and without this much catching up a high rate could not be reached. */
     private static final Duration RATE_TOLERANCE = Duration.ofMillis(20);
 
@@ -47,7 +47,8 @@ final class TaskDispatcher {
     private final TaskAdmission admission;
     private final TaskReporter reporter;
     private final Supplier<String> uids;
-    private final Set<JobTasks> withoutSlots = new LinkedHashSet<>();
+    private final PartitionScheduler partitions;
+    private final Set<JobTasks> withoutNodes = new LinkedHashSet<>();
     final TaskAgenda agenda;
 
     TaskDispatcher(
@@ -56,7 +57,8 @@ final class TaskDispatcher {
             RecordWindow window,
             TaskAdmission admission,
             TaskReporter reporter,
-            Supplier<String> uids) {
+            Supplier<String> uids,
+            FeatureSwitch successorTurns) {
         this.jobs = jobs;
         this.ledger = ledger;
         this.window = window;
@@ -64,19 +66,23 @@ final class TaskDispatcher {
         this.reporter = reporter;
         this.uids = uids;
         prefetcher = new TaskPrefetcher(window);
-        agenda =
-                new TaskAgenda(window, (tasks, now) -> ledger.jobOf(tasks).ifPresent(entry -> look(tasks, entry, now)));
+        partitions = new PartitionScheduler(ledger, window, successorTurns);
+        agenda = new TaskAgenda(window, this::look);
     }
 
-    /** A pool or a node may have room, or nodes or workers have come. */
-    void slotsFreed() {
-        withoutSlots.forEach(tasks -> agenda.by(tasks, Instant.EPOCH));
-        withoutSlots.clear();
+    /** Nodes or workers may have come. */
+    void nodesChanged() {
+        withoutNodes.forEach(tasks -> agenda.by(tasks, Instant.EPOCH));
+        withoutNodes.clear();
     }
 
-    private void awaitSlots(JobTasks tasks) {
-        withoutSlots.add(tasks);
-        agenda.afterJobChange(tasks);
+    /** A job keeps its place among those that wait for slots only while it waits for them, or is about to ask again. */
+    private void look(JobTasks tasks, Instant now) {
+        tasks.awaitsSlots = false;
+        ledger.jobOf(tasks).ifPresent(entry -> look(tasks, entry, now));
+        if (!tasks.awaitsSlots && !agenda.isImminent(tasks, now)) {
+            admission.leave(tasks.totals.jobUid());
+        }
     }
 
     private void look(JobTasks tasks, JobEntry entry, Instant now) {
@@ -120,39 +126,14 @@ final class TaskDispatcher {
         return agenda.has(tasks, needed, () -> prefetcher.withNext(prefetcher.index(tasks, entry), tasks, entry, now));
     }
 
-    /** Gives a partition to its first parked task, if the task that has left it was the one whose turn it was. */
     private void handOn(JobTasks tasks, JobEntry entry, String name, TaskIndexEntry release, Instant now) {
-        if (!has(tasks, entry, TaskPrefetcher.withRecords(window.query(), tasks, release), now)) {
-            return;
+        if (has(tasks, entry, TaskPrefetcher.withRecords(window.query(), tasks, release), now)) {
+            discard(tasks, partitions.handOn(tasks, name, release), now);
         }
-        String partition = tasks.names.partition(release);
-        if (window.get(StoredKinds.TASK_PARTITIONS, partition).equals(Optional.of(release.sequence()))) {
-            Optional<Listed<TaskIndexEntry>> next = window.first(StoredKinds.TASK_INDEX, tasks.names.parked(release))
-                    .findFirst();
-            if (next.filter(parked -> parked.value().isEmpty()).isPresent()) {
-                discard(tasks, next.get().name(), now); // it is damaged; the next look takes the one behind it
-                return;
-            }
-            next.flatMap(Listed::value)
-                    .ifPresentOrElse(
-                            holder -> {
-                                ledger.unpark(tasks, holder);
-                                window.put(
-                                        StoredKinds.TASK_INDEX,
-                                        tasks.names.due(holder.epoch()) + TaskNames.position(holder),
-                                        holder);
-                                window.put(StoredKinds.TASK_PARTITIONS, partition, holder.sequence());
-                            },
-                            () -> {
-                                window.delete(StoredKinds.TASK_PARTITIONS, partition);
-                                window.forget(StoredKinds.TASK_INDEX, tasks.names.parked(release));
-                            });
-        }
-        discard(tasks, name, now);
     }
 
     private void dispatch(JobTasks tasks, JobEntry entry, String name, TaskIndexEntry first, Instant now) {
-        watchAge(tasks, entry, Optional.of(first.time()), now);
+        watchAge(tasks, entry, Optional.of(first.dueAt()), now);
         if (first.time().isAfter(now)) {
             agenda.by(tasks, first.time());
             if (first.time().isAfter(now.plus(SOON))) {
@@ -166,10 +147,16 @@ final class TaskDispatcher {
             agenda.afterJobChange(tasks);
             entry.definition().startsAt().filter(now::isBefore).ifPresent(start -> agenda.by(tasks, start));
         } else if (!reasons.isEmpty()) {
-            awaitSlots(tasks);
+            withoutNodes.add(tasks);
+            agenda.afterJobChange(tasks);
         } else if (has(tasks, entry, TaskPrefetcher.withTurn(window.query(), tasks, first), now)) {
             parkOrStart(tasks, entry, name, first, now);
         }
+    }
+
+    /** Whether no task of the job may start now, whatever slots there are. */
+    boolean isStopped(JobTasks tasks, JobEntry entry, Instant now) {
+        return isStopped(tasks, admission.reasons(entry, now));
     }
 
     private static boolean isStopped(JobTasks tasks, Set<WaitReason> reasons) {
@@ -185,12 +172,7 @@ final class TaskDispatcher {
     }
 
     private void parkOrStart(JobTasks tasks, JobEntry entry, String name, TaskIndexEntry first, Instant now) {
-        boolean blocked = !first.partition().isEmpty()
-                && window.get(StoredKinds.TASK_PARTITIONS, tasks.names.partition(first))
-                        .filter(holder -> holder != first.sequence())
-                        .isPresent();
-        if (blocked) {
-            ledger.park(tasks, first);
+        if (partitions.parkIfBlocked(tasks, first)) {
             discard(tasks, name, now);
         } else if (has(tasks, entry, TaskPrefetcher.withRecords(window.query(), tasks, first), now)) {
             ledger.taskOf(tasks, first, TaskState.SCHEDULED)
@@ -230,23 +212,23 @@ final class TaskDispatcher {
             reporter.failed(tasks, task.key(), now);
             return;
         }
-        Task running = task.become(TaskState.RUNNING, task.time(), made.started());
-        Runnable record = () -> {
-            if (!task.work().partition().isEmpty()) {
-                window.put(
-                        StoredKinds.TASK_PARTITIONS, tasks.names.partition(TaskIndexEntry.of(task)), task.sequence());
-            }
-            if (!nextStart.equals(tasks.totals.nextStart())) {
-                ledger.put(tasks, tasks.totals.withNextStart(nextStart));
-            }
-            ledger.change(tasks, Optional.of(task), running);
-            prefetcher.started(tasks, TaskIndexEntry.of(task));
-        };
-        if (admission.start(entry, run(entry, running, payload.get(), RunTicket.NONE, now), record, now)) {
-            agenda.by(tasks, now);
-        } else {
-            awaitSlots(tasks);
+        Optional<Member> node = admission.request(entry, task.dueAt(), () -> agenda.by(tasks, Instant.EPOCH), now);
+        if (node.isEmpty()) {
+            tasks.awaitsSlots = true;
+            agenda.afterJobChange(tasks);
+            return;
         }
+        if (!task.work().partition().isEmpty()) {
+            ledger.giveTurn(tasks, TaskIndexEntry.of(task), true);
+        }
+        if (!nextStart.equals(tasks.totals.nextStart())) {
+            ledger.put(tasks, tasks.totals.withNextStart(nextStart));
+        }
+        Task running = task.become(TaskState.RUNNING, task.time(), made.started());
+        ledger.change(tasks, Optional.of(task), running);
+        prefetcher.started(tasks, TaskIndexEntry.of(task));
+        admission.start(entry, run(entry, running, payload.get(), RunTicket.NONE, now), node.get(), now);
+        agenda.by(tasks, now);
     }
 
     /**
@@ -258,7 +240,7 @@ final class TaskDispatcher {
         if (lost.ticket().pools().isEmpty()
                 || task.successor().isPresent()
                 || task.epoch() < tasks.totals.epoch()
-                || isStopped(tasks, admission.reasons(entry, now))) {
+                || isStopped(tasks, entry, now)) {
             return false;
         }
         Task running = task.become(TaskState.RUNNING, task.time(), made.started());

@@ -5,10 +5,11 @@ import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.task.PartitionTurn;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskIndexEntry;
 import io.dkron.core.task.TaskNames;
-import io.dkron.core.task.TaskPayload;
+import io.dkron.core.task.TaskSpec;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
 import io.dkron.core.task.TaskVolume;
@@ -67,7 +68,7 @@ final class TaskLedger {
 
     /** @param change of the room that requests in progress count on; negative to give it back */
     void reserve(JobTasks tasks, TaskVolume change) {
-        tasks.reserved += change.tasks();
+        tasks.reserved = tasks.reserved.plus(change);
         used = used.plus(change);
     }
 
@@ -109,11 +110,16 @@ final class TaskLedger {
     }
 
     /** Stores the payload of new work. A {@link #change} in the same step must use it. */
-    Task.Work newWork(JobTasks tasks, Instant at, String partition, TaskPayload payload) {
-        Task.Work work = new Task.Work(tasks.totals.nextSequence(), at, partition, payload.bytes());
+    Task.Work newWork(JobTasks tasks, TaskSpec spec, Instant arrival) {
+        Task.Work work = new Task.Work(
+                tasks.totals.nextSequence(),
+                spec.dueAt(arrival),
+                spec.orderedAt(arrival),
+                spec.partition(),
+                spec.payload().bytes());
         tasks.totals = tasks.totals.withSequenceUsed();
         if (work.hasPayload()) {
-            window.put(StoredKinds.TASK_PAYLOADS, tasks.names.payload(work.sequence()), payload);
+            window.put(StoredKinds.TASK_PAYLOADS, tasks.names.payload(work.sequence()), spec.payload());
         }
         return work;
     }
@@ -149,10 +155,20 @@ final class TaskLedger {
         if (partitioned && old.state() == TaskState.SCHEDULED && after.state() != TaskState.RUNNING) {
             unpark(tasks, entry);
         }
+        boolean withdrawn =
+                old.state() == TaskState.RUNNING && !after.attempts().hasBegun();
         if (partitioned
-                && (after.state().ended() || after.sequence() != old.sequence() || after.epoch() != old.epoch())) {
+                && (withdrawn
+                        || after.state().ended()
+                        || after.sequence() != old.sequence()
+                        || after.epoch() != old.epoch())) {
             leavePartition(tasks, entry);
         }
+        // A successor may have got the turn of another partition than its predecessor's.
+        old.successor()
+                .filter(next -> !next.partition().equals(entry.partition()))
+                .filter(next -> !next.equals(after.work()) && !after.successor().equals(old.successor()))
+                .ifPresent(dropped -> leavePartition(tasks, TaskIndexEntry.of(old.asSuccessor())));
         if (partitioned
                 && old.state() == TaskState.RUNNING
                 && after.state() != TaskState.RUNNING
@@ -179,9 +195,15 @@ final class TaskLedger {
     void keepTurn(JobTasks tasks, Task running) {
         TaskIndexEntry entry = TaskIndexEntry.of(running.inEpoch(tasks.totals.epoch()));
         if (!entry.partition().isEmpty()) {
-            window.put(StoredKinds.TASK_PARTITIONS, tasks.names.partition(entry), running.sequence());
+            giveTurn(tasks, entry, true);
             writes.endStep();
         }
+    }
+
+    /** @param begun see {@link PartitionTurn#begun} */
+    void giveTurn(JobTasks tasks, TaskIndexEntry entry, boolean begun) {
+        window.put(
+                StoredKinds.TASK_PARTITIONS, tasks.names.partition(entry), new PartitionTurn(entry.sequence(), begun));
     }
 
     /** Finding the next task takes a read, so this only notes that it may be due (protocol P42). Held tasks take no turns. */
@@ -205,7 +227,7 @@ final class TaskLedger {
     /** The loaded task of an index entry; empty if a damaged record has left the entry behind. */
     Optional<Task> taskOf(JobTasks tasks, TaskIndexEntry entry, TaskState state) {
         return window.get(StoredKinds.TASKS, tasks.names.task(entry.key()))
-                .filter(task -> task.state() == state && TaskIndexEntry.of(task).equals(entry));
+                .filter(task -> task.state() == state && entry.isOf(task));
     }
 
     /** For a task that does not run. */
@@ -213,9 +235,15 @@ final class TaskLedger {
         return task.become(TaskState.CANCELLED, now, task.attempts().withRunCancelled(false));
     }
 
-    /** A held task keeps its time and attempts; an ended one starts over. */
+    /** An ended task starts over. A held one keeps its attempts and its place, which is the first if it had its partition's turn. */
     static Task retried(Task task, TaskTotals totals, Instant now) {
-        Task.Attempts fresh = Task.Attempts.NONE.ended(task.attempts().last());
-        return (totals.holds(task) ? task : task.become(TaskState.SCHEDULED, now, fresh)).inEpoch(totals.epoch());
+        Task.Attempts made = task.attempts();
+        if (!totals.holds(task)) {
+            return task.become(TaskState.SCHEDULED, now, Task.Attempts.NONE.ended(made.last()))
+                    .inEpoch(totals.epoch());
+        }
+        boolean hadTurn = made.hasBegun() && !task.work().partition().isEmpty();
+        return task.become(TaskState.SCHEDULED, hadTurn ? Task.EARLIEST : task.time(), made)
+                .inEpoch(totals.epoch());
     }
 }

@@ -65,7 +65,7 @@ final class TaskPrefetcher {
     Optional<Instant> oldestBlocked(JobTasks tasks, JobEntry job) {
         return watchesAge(job)
                 ? entries(tasks.names.blocked(tasks.totals.epoch()), 1).stream()
-                        .map(TaskIndexEntry::time)
+                        .map(TaskIndexEntry::dueAt)
                         .findFirst()
                 : Optional.empty();
     }

@@ -10,7 +10,6 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.ParameterValues;
-import io.dkron.core.job.TaskPolicy;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.task.BulkChange;
@@ -24,6 +23,7 @@ import io.dkron.core.task.TaskTotals;
 import io.dkron.core.task.TaskVolume;
 import io.dkron.core.text.Digests;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** Answers requests about tasks, once the records that they concern are in memory. */
@@ -44,7 +45,7 @@ final class TaskRequestHandler {
     private final ExecutionCanceller canceller;
     private final TaskAgenda sweeper;
     private final int maxPayload;
-    private final TaskVolume storeLimit;
+    private final TaskLimitPolicy limits;
 
     /** A request in progress. */
     record Call(Event.ChangeTasks event, JobTasks tasks, boolean isLate, Consumer<Outcome> answer) {
@@ -54,6 +55,30 @@ final class TaskRequestHandler {
 
         Instant arrivedAt() {
             return event.now();
+        }
+
+        boolean hasChanged(Task task) {
+            return task.requests().contains(requestId());
+        }
+
+        /** The task with this request among those that changed it. */
+        Task stamp(Task task) {
+            return task.changedBy(requestId(), event.wanted());
+        }
+
+        Optional<Outcome> refuseReuse(Task known) {
+            return known.requests().conflictsWith(requestId(), event.wanted())
+                    ? Optional.of(new Outcome.TaskKeyReused(known.key()))
+                    : Optional.empty();
+        }
+
+        /** @param before the task as the request found it */
+        TaskReply.Shown shown(Optional<Task> before, Task after) {
+            return new TaskReply.Shown(
+                    after,
+                    tasks.totals,
+                    event.request().clientKey()
+                            && before.filter(this::hasChanged).isPresent());
         }
 
         Call answering(Consumer<Outcome> other) {
@@ -75,7 +100,7 @@ final class TaskRequestHandler {
         this.canceller = canceller;
         this.sweeper = sweeper;
         this.maxPayload = maxPayload;
-        this.storeLimit = storeLimit;
+        this.limits = new TaskLimitPolicy(ledger, storeLimit);
     }
 
     void handle(Event.ChangeTasks event, JobEntry job, Consumer<Outcome> answer, Instant now) {
@@ -94,20 +119,28 @@ final class TaskRequestHandler {
                 answer.accept(new Outcome.Invalid(problems.list()));
             }
         } else if (wanted instanceof TaskRequest.Cancel cancel) {
-            withTasks(
-                    call,
-                    List.of(cancel.key()),
-                    now,
-                    (entry, later) -> answer.accept(cancel(call, entry, cancel.key(), later)));
+            change(call, cancel.key(), now, (entry, later) -> cancel(call, entry, cancel.key(), later));
         } else if (wanted instanceof TaskRequest.Retry retry) {
-            withTasks(
-                    call,
-                    List.of(retry.key()),
-                    now,
-                    (entry, later) -> answer.accept(retry(call, entry, retry.key(), later)));
+            change(call, retry.key(), now, (entry, later) -> retry(call, entry, retry.key(), later));
+        } else if (wanted instanceof TaskRequest.RunNow run) {
+            change(call, run.key(), now, (entry, later) -> runNow(call, run.key(), later));
         } else {
             answer.accept(startBulk(call, ((TaskRequest.Bulk) wanted).change(), now));
         }
+    }
+
+    /** Makes a change of one task, unless this request has made it already. */
+    private void change(Call call, String key, Instant now, BiFunction<JobEntry, Instant, Outcome> change) {
+        withTasks(
+                call,
+                List.of(key),
+                now,
+                (entry, later) -> call.answer()
+                        .accept(task(call.tasks(), key)
+                                .filter(call::hasChanged)
+                                .map(known -> call.refuseReuse(known)
+                                        .orElseGet(() -> new Outcome.Reply(call.shown(Optional.of(known), known))))
+                                .orElseGet(() -> change.apply(entry, later))));
     }
 
     /** A key that the client left out follows from the request's id, so that a repeated request finds its tasks. */
@@ -174,7 +207,7 @@ final class TaskRequestHandler {
     }
 
     private Outcome reply(JobTasks tasks, Task task) {
-        return new Outcome.Reply(new TaskReply.Shown(task, tasks.totals));
+        return new Outcome.Reply(new TaskReply.Shown(task, tasks.totals, false));
     }
 
     private static Outcome takesNone(JobEntry job) {
@@ -198,51 +231,25 @@ final class TaskRequestHandler {
         return conflict("A change of many tasks (" + change.text() + ") is under way. Try again when it is done.");
     }
 
-    /**
-     * @param opened how many more tasks would be open
-     * @param more what would be stored in addition
-     */
-    Optional<Outcome> refuseMore(JobTasks tasks, JobEntry entry, long opened, TaskVolume more) {
-        int limit = entry.definition()
-                .get(JobFields.TASKS)
-                .orElse(TaskPolicy.DEFAULT)
-                .limit();
-        if (opened > 0 && tasks.totals.open() + tasks.reserved + opened > limit) {
-            return Optional.of(
-                    new Outcome.TasksRefused(
-                            Why.LIMIT,
-                            "Job " + entry.name() + " can have " + limit
-                                    + " scheduled, running and failed tasks. Wait, discard failed ones, or raise tasks.limit."));
-        }
-        TaskVolume left = storeLimit.minus(ledger.used());
-        if (more.tasks() > Math.max(0, left.tasks())) {
-            return storeFull(
-                    storeLimit.tasks() + " tasks of all jobs, ended ones included. Wait until some have expired.");
-        } else if (more.payloadBytes() > Math.max(0, left.payloadBytes())) {
-            return storeFull((storeLimit.payloadBytes() >> 20)
-                    + " MiB of payloads of all jobs. Wait until tasks have run, or discard failed ones.");
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<Outcome> storeFull(String limit) {
-        return Optional.of(new Outcome.TasksRefused(Why.LIMIT, "This store can hold " + limit));
+    /** See {@link TaskLimitPolicy#refusal}. */
+    Optional<Outcome> refuseMore(Call call, JobEntry entry, long opened, TaskVolume more) {
+        return limits.refusal(call.event().request().caller(), call.tasks(), entry, opened, more);
     }
 
     private Outcome cancel(Call call, JobEntry entry, String key, Instant now) {
         JobTasks tasks = call.tasks();
         Optional<Task> known = task(tasks, key);
         if (known.isEmpty()) { // the task may still be on its way
-            return refuseMore(tasks, entry, 0, new TaskVolume(1, 0)).orElseGet(() -> {
-                Task.Work none = ledger.newWork(tasks, now, "", TaskPayload.NONE);
-                Task tombstone = TaskLedger.cancelled(Task.scheduled(key, none, tasks.totals.epoch()), now)
-                        .changedBy(call.requestId());
+            return refuseMore(call, entry, 0, new TaskVolume(1, 0)).orElseGet(() -> {
+                TaskSpec none = new TaskSpec(key, Optional.empty(), Duration.ZERO, "", TaskPayload.NONE);
+                Task.Work work = ledger.newWork(tasks, none, now);
+                Task tombstone = call.stamp(TaskLedger.cancelled(Task.scheduled(key, work, tasks.totals.epoch()), now));
                 store(tasks, known, tombstone);
-                return new Outcome.Reply(new TaskReply.Stored(tombstone, tasks.totals, true));
+                return new Outcome.Reply(new TaskReply.Stored(call.shown(known, tombstone), true));
             });
         }
         Task task = known.get();
-        if ((task.state() == TaskState.CANCELLED && !task.isRetriable()) || task.wasChangedBy(call.requestId())) {
+        if (task.state() == TaskState.CANCELLED && !task.isRetriable()) {
             return reply(tasks, task);
         } else if (task.state() == TaskState.SUCCESS) {
             return conflict("The task has succeeded already.");
@@ -251,17 +258,14 @@ final class TaskRequestHandler {
         } else if (task.state() == TaskState.RUNNING) {
             stop(call, entry, task, now);
         } else {
-            store(tasks, known, TaskLedger.cancelled(task, now).changedBy(call.requestId()));
+            store(tasks, known, call.stamp(TaskLedger.cancelled(task, now)));
         }
         return reply(tasks, task(tasks, key).orElseThrow());
     }
 
     private void stop(Call call, JobEntry entry, Task task, Instant now) {
         Task.Attempts last = task.attempts().withCancelRequested();
-        ledger.change(
-                call.tasks(),
-                Optional.of(task),
-                task.become(TaskState.RUNNING, task.time(), last).changedBy(call.requestId()));
+        ledger.change(call.tasks(), Optional.of(task), call.stamp(task.become(TaskState.RUNNING, task.time(), last)));
         entry.unsettled().stream()
                 .filter(run -> !run.cancelAsked() && isAttemptOf(run.input(), task))
                 .forEach(run -> canceller.cancel(
@@ -276,12 +280,10 @@ final class TaskRequestHandler {
         JobTasks tasks = call.tasks();
         Optional<Task> known = task(tasks, key);
         if (known.isEmpty()) {
-            return new Outcome.TasksRefused(Why.NOT_FOUND, "Job " + tasks.totals.job() + " has no such task.");
+            return notFound(tasks);
         }
         Task task = known.get();
-        if (task.wasChangedBy(call.requestId())) {
-            return reply(tasks, task);
-        } else if (!task.isRetriable() && !tasks.totals.holds(task)) {
+        if (!task.isRetriable() && !tasks.totals.holds(task)) {
             return conflict("The task is neither failed nor held; its state is "
                     + task.state().text() + ".");
         } else if (tasks.totals.isUnderWay(BulkChange.CANCEL_SCHEDULED)) {
@@ -291,14 +293,40 @@ final class TaskRequestHandler {
         }
         if (task.state() == TaskState.CANCELLED) { // unlike a failed one, it does not count as open
             Optional<Outcome> refusal =
-                    refuseAdding(tasks, entry).or(() -> refuseMore(tasks, entry, 1, TaskVolume.NONE));
+                    refuseAdding(tasks, entry).or(() -> refuseMore(call, entry, 1, TaskVolume.NONE));
             if (refusal.isPresent()) {
                 return refusal.get();
             }
         }
-        Task again = TaskLedger.retried(task, tasks.totals, now).changedBy(call.requestId());
+        Task again = call.stamp(TaskLedger.retried(task, tasks.totals, now));
         store(tasks, known, again);
         return reply(tasks, again);
+    }
+
+    private Outcome runNow(Call call, String key, Instant now) {
+        JobTasks tasks = call.tasks();
+        Optional<Task> known = task(tasks, key);
+        if (known.isEmpty()) {
+            return notFound(tasks);
+        }
+        Task task = known.get();
+        if (task.state() != TaskState.SCHEDULED) {
+            return conflict(
+                    "The task is not scheduled; its state is " + task.state().text() + ".");
+        } else if (tasks.totals.holds(task)) {
+            return conflict("The task is held, since it may have run before a restore or rollback. Retry it first.");
+        } else if (!task.time().isAfter(now)) {
+            return reply(tasks, task);
+        } else if (call.isLate()) {
+            return new Outcome.TooLate();
+        }
+        Task due = call.stamp(task.advancedTo(now));
+        store(tasks, known, due);
+        return reply(tasks, due);
+    }
+
+    private static Outcome notFound(JobTasks tasks) {
+        return new Outcome.TasksRefused(Why.NOT_FOUND, "Job " + tasks.totals.job() + " has no such task.");
     }
 
     private Outcome startBulk(Call call, BulkChange change, Instant now) {
@@ -309,7 +337,9 @@ final class TaskRequestHandler {
         } else if (call.isLate()) {
             return new Outcome.TooLate();
         }
-        long count = change.onlyHeld() ? tasks.totals.held() : tasks.totals.count(change.state());
+        long count = change.onlyHeld()
+                ? tasks.totals.held()
+                : change.states().stream().mapToLong(tasks.totals::count).sum();
         if (count > 0) {
             ledger.put(tasks, tasks.totals.withBulk(Optional.of(new TaskTotals.Bulk(change, now))));
             sweeper.by(tasks, now);

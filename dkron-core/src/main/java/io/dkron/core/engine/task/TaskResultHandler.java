@@ -1,9 +1,12 @@
 package io.dkron.core.engine.task;
 
+import io.dkron.core.engine.run.RetryPause;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskResult;
@@ -59,6 +62,7 @@ final class TaskResultHandler implements RunListener {
     private void attemptEnded(JobTasks tasks, Task task, RunOutcome.Started run, Instant now) {
         Task next = after(task, run, now);
         if (run.last().repeat()
+                && !run.last().execution().details().hasNotBegun()
                 && !next.state().ended()
                 && dispatcher.restart(
                         tasks,
@@ -83,6 +87,9 @@ final class TaskResultHandler implements RunListener {
                 ended.execution().termination().isAnyOf(Termination.Reason.NOT_STARTED, Termination.Reason.NO_TARGET);
         if (run instanceof RunOutcome.Succeeded) {
             return task.become(TaskState.SUCCESS, now, counted);
+        } else if (ended.execution().details().hasNotBegun()
+                && !ended.execution().cancelAsked()) {
+            return notBegun(task, ended.execution(), now);
         } else if (run instanceof RunOutcome.Cancelled || made.cancelRequested()) {
             boolean keepsPayload = !made.cancelRequested() && task.successor().isEmpty() && keptPayloads.isOn();
             if (keepsPayload) {
@@ -99,14 +106,20 @@ final class TaskResultHandler implements RunListener {
                 .orElseGet(() -> task.become(TaskState.FAILED, now, counted));
     }
 
+    /** The leader has withdrawn the attempt, or its worker has given it back. Neither uses anything up. */
+    private static Task notBegun(Task task, Execution attempt, Instant now) {
+        if (attempt.state() == ExecutionState.CANCELLED) {
+            return task.become(TaskState.SCHEDULED, task.time(), task.attempts().withdrawn());
+        }
+        Duration pause =
+                attempt.details().retryAt().map(at -> RetryPause.until(at, now)).orElse(UNSTARTED_PAUSE);
+        Task.Attempts made = task.attempts().ended(Optional.of(TaskResult.of(attempt)));
+        return task.become(TaskState.SCHEDULED, now.plus(pause), made.notStarted());
+    }
+
     /** A successor replaces the task whatever its outcome, so that no retry runs with the older payload. */
     void settle(JobTasks tasks, Task running, Task outcome) {
-        ledger.change(
-                tasks,
-                Optional.of(running),
-                running.successor()
-                        .map(next -> running.replacedBy(next, running.epoch()))
-                        .orElse(outcome));
+        ledger.change(tasks, Optional.of(running), running.successor().isPresent() ? running.asSuccessor() : outcome);
         if (outcome.state() == TaskState.FAILED) {
             reporter.failed(tasks, running.key(), outcome.time());
         }

@@ -50,7 +50,7 @@ final class TaskSweeper {
             agenda.afterJobChange(tasks);
         } else if (ledger.jobOf(tasks).isEmpty()) {
             purge(tasks, now);
-        } else if (tasks.totals.bulk().isPresent()) {
+        } else if (tasks.totals.bulk().isPresent() && !tasks.totals.isUnderWay(BulkChange.DELETE_ENDED)) {
             sweep(tasks, tasks.totals.bulk().get(), now);
         } else {
             expire(tasks, now);
@@ -89,8 +89,7 @@ final class TaskSweeper {
         for (TaskState state : kept) {
             Optional<Listed<TaskIndexEntry>> first = window.first(StoredKinds.TASK_INDEX, tasks.names.index(state))
                     .findFirst();
-            Optional<Instant> expiry =
-                    first.flatMap(Listed::value).map(entry -> entry.time().plus(state.retention()));
+            Optional<Instant> expiry = first.flatMap(Listed::value).map(entry -> expiry(tasks, state, entry));
             if (expiry.filter(now::isBefore).isPresent()) {
                 agenda.by(tasks, Collections.max(List.of(expiry.get(), now.plus(EXPIRY_INTERVAL)))); // many in one go
             } else if (first.isPresent()) {
@@ -100,6 +99,18 @@ final class TaskSweeper {
             }
         }
         Stream.of(TaskState.values()).forEach(state -> window.forget(StoredKinds.TASK_INDEX, tasks.names.index(state)));
+        if (tasks.totals.bulk().isPresent()) {
+            ledger.put(tasks, tasks.totals.withBulk(Optional.empty()));
+        }
+    }
+
+    private static Instant expiry(JobTasks tasks, TaskState state, TaskIndexEntry entry) {
+        return tasks.totals
+                .bulk()
+                .filter(deletion -> deletion.change().states().contains(state)
+                        && !entry.time().isAfter(deletion.at()))
+                .map(any -> Instant.EPOCH)
+                .orElseGet(() -> entry.time().plus(state.retention()));
     }
 
     /** Its entry is deleted with any change of a task, so the record need not be read. */
@@ -116,7 +127,7 @@ final class TaskSweeper {
 
     private void sweep(JobTasks tasks, TaskTotals.Bulk bulk, Instant now) {
         BulkChange change = bulk.change();
-        String prefix = tasks.names.index(change.state());
+        String prefix = tasks.names.index(change.states().get(0));
         if (!agenda.has(tasks, window.query().first(StoredKinds.TASK_INDEX, prefix, PAGE))) {
             return;
         }
@@ -138,7 +149,7 @@ final class TaskSweeper {
     }
 
     private static boolean isMeant(JobTasks tasks, TaskTotals.Bulk bulk, TaskIndexEntry entry) {
-        return bulk.change().state() == TaskState.FAILED
+        return bulk.change().states().contains(TaskState.FAILED)
                 ? entry.time().isBefore(bulk.at()) // or one that fails again at once would be retried for ever
                 : !bulk.change().onlyHeld() || entry.epoch() < tasks.totals.epoch();
     }
@@ -160,7 +171,7 @@ final class TaskSweeper {
     private void apply(JobTasks tasks, BulkChange change, String name, TaskIndexEntry entry, Instant now) {
         window.delete(StoredKinds.TASK_INDEX, name);
         if (!entry.isRelease()) {
-            ledger.taskOf(tasks, entry, change.state())
+            ledger.taskOf(tasks, entry, change.states().get(0))
                     .ifPresent(task -> ledger.change(
                             tasks,
                             Optional.of(task),
@@ -168,7 +179,8 @@ final class TaskSweeper {
                                     ? TaskLedger.retried(task, tasks.totals, now)
                                     : TaskLedger.cancelled(task, now)));
         } else if (window.get(StoredKinds.TASK_PARTITIONS, tasks.names.partition(entry))
-                .equals(Optional.of(entry.sequence()))) {
+                .filter(turn -> turn.sequence() == entry.sequence())
+                .isPresent()) {
             window.delete(StoredKinds.TASK_PARTITIONS, tasks.names.partition(entry)); // its parked tasks are swept too
         }
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The live workers and the open runs of one application. */
 final class Application {
@@ -114,6 +115,27 @@ final class Application {
                 - worker.offered
                 - claimedBy(worker.id).size()
                 - orphanedByWorker.getOrDefault(worker.id, Set.of()).size();
+    }
+
+    /** The workers that could begin a task of this method now. */
+    List<Worker> readyFor(String method) {
+        return workers.values().stream()
+                .filter(worker ->
+                        worker.takesTasks && !worker.missedOffer && worker.has(method) && freeSlots(worker) > 0)
+                .toList();
+    }
+
+    /** @param ahead the methods of tasks that come first, beside the waiting runs */
+    boolean hasRoomForTask(String method, Stream<String> ahead) {
+        List<Worker> ready = readyFor(method);
+        long slots = ready.stream().mapToLong(this::freeSlots).sum();
+        Map<String, Boolean> competes = new HashMap<>();
+        return Stream.concat(ahead, waiting.stream().map(run -> run.method))
+                        .filter(other -> competes.computeIfAbsent(
+                                other, any -> ready.stream().anyMatch(worker -> worker.has(other))))
+                        .limit(slots)
+                        .count()
+                < slots;
     }
 
     void addOrphan(String worker, String run) {

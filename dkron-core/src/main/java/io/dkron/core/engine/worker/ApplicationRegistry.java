@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The applications that have workers or open runs. It notes what has to be decided; {@link WorkerCoordinator} decides it. */
 public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
@@ -44,6 +45,7 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
     private final Jobs jobs;
     private final SizeLimits sizes;
     private final Map<String, Application> byName = new TreeMap<>();
+    private Runnable onRoom = () -> {};
     private boolean workersKnown;
     private long second;
 
@@ -68,6 +70,26 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
         return find(target.app())
                 .filter(app -> app.servesTasks(target.method()))
                 .isPresent();
+    }
+
+    @Override
+    public boolean hasRoomForTask(WorkerTarget target, List<WorkerTarget> ahead) {
+        Stream<String> earlier =
+                ahead.stream().filter(other -> other.app().equals(target.app())).map(WorkerTarget::method);
+        return find(target.app())
+                .filter(app -> app.hasRoomForTask(target.method(), earlier))
+                .isPresent();
+    }
+
+    @Override
+    public void onRoom(Runnable listener) {
+        onRoom = listener;
+    }
+
+    /** A run may find a worker now, and a task a slot. */
+    void slotsChanged(Application app) {
+        changed.add(app);
+        onRoom.run();
     }
 
     @Override
@@ -142,7 +164,6 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
 
     @Override
     public void offer(JobEntry entry, Execution execution, Instant now) {
-
         // A firing may have used up its grace period already, while it waited in the admission.
         Instant due = execution.trigger() == Trigger.SCHEDULE
                         && execution.input().ticket().queuedAt().isEmpty()
@@ -178,7 +199,7 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
                 .ifPresent(app -> app.run(WorkerRunId.of(execution)).ifPresent(run -> {
                     outputBytes -= run.output.bytes().length;
                     app.remove(run);
-                    changed.add(app);
+                    slotsChanged(app);
                 }));
     }
 
@@ -194,7 +215,7 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
         WorkerClaim.of(execution).ifPresent(claim -> {
             Application app = open(WorkerClaim.app(execution));
             app.removeOrphan(claim.worker(), WorkerRunId.of(execution));
-            changed.add(app);
+            slotsChanged(app);
         });
     }
 

@@ -28,18 +28,21 @@ final class ClaimHandler {
     private final Writes writes;
     private final ExecutionFinisher finisher;
     private final RunAdmission admission;
+    private final TaskGate tasks;
 
     ClaimHandler(
             ApplicationRegistry applications,
             Jobs jobs,
             Writes writes,
             ExecutionFinisher finisher,
-            RunAdmission admission) {
+            RunAdmission admission,
+            TaskGate tasks) {
         this.applications = applications;
         this.jobs = jobs;
         this.writes = writes;
         this.finisher = finisher;
         this.admission = admission;
+        this.tasks = tasks;
     }
 
     WorkerReply.Claimed claim(String app, String worker, WorkerCall.Claim call, Instant now) {
@@ -72,6 +75,9 @@ final class ClaimHandler {
             finisher.end(execution, ExecutionState.FAILED, Reason.NOT_STARTED, reason, false, now);
             return Optional.empty();
         }
+        if (earlier.isEmpty() && run.isTask && !tasks.admit(entry, execution, now)) {
+            return Optional.empty();
+        }
         if (earlier.isEmpty()) {
             Execution claimed =
                     execution.with().journal(claim.journal()).startedAt(now).build();
@@ -82,8 +88,7 @@ final class ClaimHandler {
             jobs.lookAgain(entry);
             app.claim(run, claim.worker());
             admission.review(entry); // a queued run may take its place
-
-            applications.changed.add(app); // it may have been on offer to another worker
+            applications.slotsChanged(app); // it may have been on offer to another worker
         }
         run.heard = applications.second();
         return Optional.of(new RunGrant(

@@ -21,20 +21,27 @@ import java.util.List;
 
 /** Ends the runs that no worker will report: those that nobody claims, and those whose worker is silent (protocol P34). */
 final class DeadRunHandler {
-
     private final LeaderContext context;
     private final ApplicationRegistry applications;
     private final Jobs jobs;
     private final Writes writes;
     private final Results results;
     private final OnLostRule onLost;
+    private final TaskGate tasks;
 
-    DeadRunHandler(LeaderContext context, ApplicationRegistry applications, Jobs jobs, Writes writes, Results results) {
+    DeadRunHandler(
+            LeaderContext context,
+            ApplicationRegistry applications,
+            Jobs jobs,
+            Writes writes,
+            Results results,
+            TaskGate tasks) {
         this.context = context;
         this.applications = applications;
         this.jobs = jobs;
         this.writes = writes;
         this.results = results;
+        this.tasks = tasks;
         this.onLost = new OnLostRule(context);
     }
 
@@ -67,11 +74,23 @@ final class DeadRunHandler {
             jobs.quarantine().guard(run.job, () -> {
                 if (run.claimedBy.isPresent()) {
                     checkClaimed(app, run, now);
-                } else {
+                } else if (!run.isTask || staysOnOffer(app, run, now)) {
                     checkUnclaimed(app, run, now);
                 }
             });
         }
+    }
+
+    private boolean staysOnOffer(Application app, OpenRun task, Instant now) {
+        boolean hasWorker = task.offeredTo.isPresent()
+                || !applications.workersKnown()
+                || !app.readyFor(task.method).isEmpty();
+        boolean stays = applications
+                .execution(app.name, task.id)
+                .filter(execution -> tasks.review(jobs.find(task.job).orElseThrow(), execution, hasWorker, now))
+                .isPresent();
+        writes.endStep();
+        return stays;
     }
 
     private void checkUnclaimed(Application app, OpenRun run, Instant now) {

@@ -48,6 +48,10 @@ final class OfferHandler {
 
     void poll(Application app, Worker worker, String requestId, WorkerCall.Poll poll, Instant now) {
         endPoll(app, worker);
+        if (worker.missedOffer || poll.slots() > worker.slots) {
+            applications.slotsChanged(app);
+        }
+        worker.missedOffer = false;
         worker.slots = poll.slots();
         worker.heard = applications.second();
         worker.poll = Optional.of(requestId);
@@ -152,8 +156,9 @@ final class OfferHandler {
             if (run.offeredTo.isPresent()) {
                 run.withdrawOffer();
                 run.ignoredBy = Optional.of(worker.id);
+                worker.missedOffer = worker.poll.isEmpty();
                 app.waiting.add(run);
-                applications.changed.add(app);
+                applications.slotsChanged(app);
             }
         }
     }

@@ -13,6 +13,7 @@ final class Worker {
     final Request registration; // the audit log names its caller if this worker's deployment comes to rule
     int slots;
     int offered; // offers that are neither claimed nor lapsed
+    boolean missedOffer; // an offer has lapsed and it has not polled since, so it may be dead
     long heard; // see ApplicationRegistry.second()
     Optional<String> poll = Optional.empty(); // the request id of its open poll
     Optional<String> refillToken = Optional.empty(); // with which its next report may take runs

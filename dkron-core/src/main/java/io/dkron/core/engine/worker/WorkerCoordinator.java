@@ -70,6 +70,7 @@ public final class WorkerCoordinator implements LeaderTask {
             ChangeLog changes,
             JobDeclarer declarer,
             RunAdmission admission,
+            TaskGate tasks,
             FeatureSwitch refilling) {
         this.context = context;
         this.applications = applications;
@@ -83,10 +84,10 @@ public final class WorkerCoordinator implements LeaderTask {
         orphans = new OrphanedClaims(runs.orphans(), runs.superseded());
         offers = new OfferHandler(
                 applications, orphans, timers, writes, context.settings().lostAfter());
-        claims = new ClaimHandler(applications, jobs, writes, runs.results(), admission);
+        claims = new ClaimHandler(applications, jobs, writes, runs.results(), admission, tasks);
         reports = new ReportHandler(applications, runs.reports(), orphans, writes);
         refills = new RefillHandler(context, applications, claims, refilling);
-        deadRuns = new DeadRunHandler(context, applications, jobs, writes, runs.results());
+        deadRuns = new DeadRunHandler(context, applications, jobs, writes, runs.results(), tasks);
         viewer = new ApplicationViewer(applications, deployments, declarer, jobs);
     }
 

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Retries or cancels many tasks of a job. Not below {@code tasks}, where every word can be a key. */
+/** Retries, cancels or deletes many tasks of a job. Not below {@code tasks}, where every word can be a key. */
 @Path("v1/jobs/{job}/task-changes")
 @ApplicationScoped
 public class TaskChangesResource {

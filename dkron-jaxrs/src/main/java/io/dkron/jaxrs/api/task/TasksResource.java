@@ -213,6 +213,20 @@ public class TasksResource {
                 call, job, new TaskRequest.Retry(key), task -> warned(call.ok(Json.write(task)), job, List.of(task)));
     }
 
+    @POST
+    @Path("{key}/run")
+    @Needs(Role.RUN)
+    @OpenToOwnWorkers
+    public CompletionStage<Response> run(
+            @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("key") String key) {
+        Call call = Call.of(http);
+        Problems problems = new Problems();
+        checkKey(http, key, problems);
+        requireNone(problems);
+        return change(
+                call, job, new TaskRequest.RunNow(key), task -> warned(call.ok(Json.write(task)), job, List.of(task)));
+    }
+
     private Response.ResponseBuilder warned(Response.ResponseBuilder response, String job, List<?> scheduled) {
         Headers.warn(response, taskExpiry.ofTasks(new JobName(job), scheduled));
         return response;
@@ -227,9 +241,16 @@ public class TasksResource {
                         throw ApiProblem.fields(ProblemType.INVALID_TASK, invalid.problems());
                     }
                     return outcome instanceof Outcome.Reply reply
-                            ? answer.apply(reply.body()).build()
+                            ? answer.apply(reply.body())
+                                    .header("Idempotent-Replayed", isReplayed(reply.body()) ? "true" : null)
+                                    .build()
                             : OutcomeMapper.of(call, outcome);
                 }));
+    }
+
+    private static boolean isReplayed(Map<String, Object> reply) {
+        List<?> tasks = reply.get("tasks") instanceof List<?> several ? several : List.of(reply);
+        return tasks.stream().anyMatch(task -> Json.object(task).containsKey("replayed"));
     }
 
     /** JAX-RS cuts a segment at a semicolon, which would name another task. */

@@ -98,7 +98,8 @@ public record TaskService(RecordCache cache, Store store, Keys keys, LeaderRoute
         // The entries that hand on a partition have the time 0, and sort before this bound.
         return store.list(prefix, prefix + "0000000000000001", limit).entries().stream()
                 .flatMap(entry -> read(StoredKinds.TASK_INDEX, entry).stream())
-                .map(TaskIndexEntry::time)
+                .map(TaskIndexEntry::dueAt)
+                .sorted()
                 .toList();
     }
 

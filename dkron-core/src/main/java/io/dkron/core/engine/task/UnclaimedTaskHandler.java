@@ -1,0 +1,82 @@
+package io.dkron.core.engine.task;
+
+import io.dkron.core.engine.run.ExecutionCanceller;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.worker.TaskGate;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.TaskPolicy;
+import io.dkron.core.task.Task;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Keeps an attempt that is on offer to workers under the rules for scheduled tasks (protocol P47). */
+record UnclaimedTaskHandler(TaskLedger ledger, TaskDispatcher dispatcher, ExecutionCanceller canceller)
+        implements TaskGate {
+    /** Claims come in batches, and each takes a round trip. */
+    private static final Duration CLAIM_TOLERANCE = Duration.ofSeconds(1);
+
+    @Override
+    public boolean admit(JobEntry entry, Execution unclaimed, Instant now) {
+        return ledger.find(entry)
+                .flatMap(tasks -> obstacle(tasks, entry, unclaimed, now)
+                        .or(() -> Optional.of("the job's rate allows no start yet")
+                                .filter(any -> !keepsSlots(unclaimed) && !takeTurnAtRate(tasks, entry, now))))
+                .map(reason -> withdraw(entry, unclaimed, reason, now))
+                .orElse(true);
+    }
+
+    @Override
+    public boolean review(JobEntry entry, Execution unclaimed, boolean hasWorker, Instant now) {
+        return ledger.find(entry)
+                .flatMap(tasks -> obstacle(tasks, entry, unclaimed, now))
+                .or(() -> Optional.of("no worker has a free slot").filter(any -> !hasWorker && !keepsSlots(unclaimed)))
+                .map(reason -> withdraw(entry, unclaimed, reason, now))
+                .orElse(true);
+    }
+
+    /** It goes on in the place of a lost attempt (protocol P45). */
+    private static boolean keepsSlots(Execution attempt) {
+        return attempt.repeats() > 0 && !attempt.input().ticket().pools().isEmpty();
+    }
+
+    private Optional<String> obstacle(JobTasks tasks, JobEntry entry, Execution unclaimed, Instant now) {
+        if (unclaimed
+                .input()
+                .task()
+                .map(input -> tasks.running.get(input.key()))
+                .flatMap(Task::successor)
+                .isPresent()) {
+            return Optional.of("the task was replaced");
+        }
+        return Optional.of("the job's tasks may not start now").filter(any -> dispatcher.isStopped(tasks, entry, now));
+    }
+
+    /** The starts were spread by the rate, but workers that come back could claim many of them at once. */
+    private boolean takeTurnAtRate(JobTasks tasks, JobEntry entry, Instant now) {
+        Optional<Duration> interval = entry.definition().get(JobFields.TASKS).flatMap(TaskPolicy::interval);
+        if (interval.isEmpty()) {
+            return true;
+        }
+        Instant latest = now.plus(CLAIM_TOLERANCE);
+        // Further ahead than this, it is from a lower rate, or from before the clock was set back.
+        if (tasks.nextClaim.isBefore(now) || tasks.nextClaim.isAfter(latest.plus(interval.get()))) {
+            tasks.nextClaim = now;
+        }
+        boolean allowed = !tasks.nextClaim.isAfter(latest);
+        if (allowed) {
+            tasks.nextClaim = tasks.nextClaim.plus(interval.get());
+        }
+        Instant nextStart = tasks.nextClaim.minus(CLAIM_TOLERANCE);
+        if (nextStart.isAfter(tasks.totals.nextStart())) {
+            ledger.put(tasks, tasks.totals.withNextStart(nextStart));
+        }
+        return allowed;
+    }
+
+    private boolean withdraw(JobEntry entry, Execution unclaimed, String reason, Instant now) {
+        canceller.withdraw(entry, unclaimed, reason, now);
+        return false;
+    }
+}

@@ -1,0 +1,48 @@
+package io.dkron.core.task;
+
+import io.dkron.core.text.Digests;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The last requests that changed a task, the newest last, so that a repeated one changes nothing (protocol P16).
+ *
+ * @param digests of their ids
+ * @param kinds the {@link TaskRequest#kind} of the newest ones. An older server drops these when it writes the task
+ */
+public record TaskRequestLog(List<String> digests, String kinds) {
+    public static final TaskRequestLog EMPTY = new TaskRequestLog(List.of(), "");
+
+    private static final int MAX_REQUESTS = 16;
+
+    public TaskRequestLog {
+        digests = List.copyOf(digests);
+        kinds = kinds.substring(Math.max(0, kinds.length() - digests.size()));
+    }
+
+    public TaskRequestLog with(String requestId, TaskRequest request) {
+        Stream<String> kept = digests.stream().skip(Math.max(0, digests.size() + 1 - MAX_REQUESTS));
+        return new TaskRequestLog(
+                Stream.concat(kept, Stream.of(digest(requestId))).toList(), kinds + request.kind());
+    }
+
+    public boolean contains(String requestId) {
+        return digests.contains(digest(requestId));
+    }
+
+    /** Not known any more once the task was changed very often. */
+    public boolean beginsWith(String requestId) {
+        return digests.size() < MAX_REQUESTS && digests.indexOf(digest(requestId)) == 0;
+    }
+
+    /** Whether a request of another kind had this id. */
+    public boolean conflictsWith(String requestId, TaskRequest request) {
+        int index = digests.indexOf(digest(requestId)) - (digests.size() - kinds.length());
+        return index >= 0 && kinds.charAt(index) != request.kind();
+    }
+
+    private static String digest(String requestId) {
+        return Digests.hex(requestId.getBytes(StandardCharsets.UTF_8), 8);
+    }
+}
