@@ -69,6 +69,7 @@ final class JobGenerator {
         add(Bench.manual("left").parent(new JobName("root")));
         if (scenario.has(Option.TASKS)) {
             add(Bench.manual(TaskWorkload.OWN_JOB.value()));
+            add(Bench.manual(TaskWorkload.RIVAL_JOB.value()));
         }
         if (scenario.has(Option.PERIODS)) {
             add(Bench.manual("peer").schedule(PEER_DELAY + "/12 * * * * *"));

@@ -130,6 +130,15 @@ record ObservedCommit(
                         maintenanceBefore.of(StoredKinds.SUSPENSIONS).values());
     }
 
+    /** Both before and after the batch. */
+    boolean wasSuspendedThroughout(Job job) {
+        return Suspension.isSuspended(
+                        job, maintenance.of(StoredKinds.SUSPENSIONS).values())
+                && Suspension.isSuspended(
+                        previous(job),
+                        maintenanceBefore.of(StoredKinds.SUSPENSIONS).values());
+    }
+
     /** The records of this kind that the batch wrote, by name. */
     <T> Map<String, T> written(StoredKind<T> kind) {
         return written(kind, keys, batch);

@@ -65,6 +65,7 @@ final class SimulationRunner {
                 new CompletenessChecker(history, joins),
                 turns,
                 tasks,
+                new TaskSlotChecker(history, tasks),
                 new OutcomeChecker(history),
                 repeats,
                 progress,

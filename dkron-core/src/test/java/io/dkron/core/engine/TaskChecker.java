@@ -60,6 +60,7 @@ final class TaskChecker implements Checker {
     private final Map<String, Work> owners = new HashMap<>(); // by payload
     private final Map<Work, String> payloads = new HashMap<>();
     private final Map<Work, String> partitions = new HashMap<>();
+    private final Map<Work, Instant> askedTimes = new HashMap<>();
     private final Map<Work, Long> writtenIn = new HashMap<>(); // the number of the last such commit
     private final Map<Work, Integer> startedInEpoch = new HashMap<>();
     private final Map<Work, Execution> lastAttempts = new HashMap<>();
@@ -69,6 +70,8 @@ final class TaskChecker implements Checker {
     private final Map<String, Start> lastStarts = new HashMap<>(); // by job uid
     private final Map<Key, Long> retriedIn = new HashMap<>(); // the last commit after which that was asked for
     private final Map<Key, Long> cancelledIn = new HashMap<>();
+    private final Set<Key> advanced = new HashSet<>(); // asked to run now
+    private final Set<Work> withSuccessor = new HashSet<>(); // before the present batch
     private final Set<Key> replaced = new HashSet<>();
     private final Set<Work> cancelled = new HashSet<>(); // and acknowledged
     private final Map<JobName, Long> deletedIn = new HashMap<>();
@@ -88,8 +91,17 @@ final class TaskChecker implements Checker {
         return of(job).map(records -> List.copyOf(records.tasks.values())).orElse(List.of());
     }
 
-    private Optional<ObservedTasks> of(Job job) {
+    Optional<ObservedTasks> of(Job job) {
         return Optional.ofNullable(stored.get(job.state().uid()));
+    }
+
+    /** Whether the attempt's task had a successor both before and after the present batch. */
+    boolean hadSuccessor(Execution attempt) {
+        return withSuccessor.contains(Work.of(attempt))
+                && stored.get(attempt.key().jobUid())
+                        .find(input(attempt).key())
+                        .flatMap(Task::successor)
+                        .isPresent();
     }
 
     private static TaskInput input(Execution attempt) {
@@ -117,6 +129,8 @@ final class TaskChecker implements Checker {
             retriedIn.put(new Key(job, retry.key()), cluster.store.commits());
         } else if (change.wanted() instanceof TaskRequest.Cancel cancel) {
             cancelledIn.put(new Key(job, cancel.key()), cluster.store.commits());
+        } else if (change.wanted() instanceof TaskRequest.RunNow run) {
+            advanced.add(new Key(job, run.key()));
         } else {
             noteBulk(job, ((TaskRequest.Bulk) change.wanted()).change());
         }
@@ -162,6 +176,9 @@ final class TaskChecker implements Checker {
         Map<String, Task> before = new TreeMap<>(records.tasks);
         TaskTotals totalsBefore = records.totals;
         records.apply(commit);
+        before.values().stream()
+                .filter(task -> task.successor().isPresent())
+                .forEach(task -> withSuccessor.add(new Work(totalsBefore.jobUid(), task.sequence())));
         JobName job = records.totals.job();
         String uid = records.totals.jobUid();
         if (commit.job(job, uid).isEmpty()) {
@@ -202,6 +219,7 @@ final class TaskChecker implements Checker {
     private void noteWork(ObservedTasks records, Task task) {
         Work work = new Work(records.totals.jobUid(), task.sequence());
         partitions.put(work, task.work().partition());
+        askedTimes.put(work, task.work().asked());
         Optional.ofNullable(records.payloads.get(records.names.payload(task.sequence())))
                 .map(payload -> payload.json())
                 .filter(json -> !json.isEmpty())
@@ -216,10 +234,24 @@ final class TaskChecker implements Checker {
                             || !(asked.spec().key().isEmpty()
                                     || asked.spec().key().equals(task.key()))
                             || !asked.spec().partition().equals(task.work().partition())
-                            || task.work().at().isBefore(asked.due())) {
+                            || !(advanced.contains(new Key(asked.job(), task.key())) || isTimedAs(asked, task))) {
                         history.violation("P41 not stored as requested: " + json + " " + task.work());
                     }
                 });
+    }
+
+    /** In a partition, the time by which it is ordered must be the client's. */
+    private static boolean isTimedAs(Requested asked, Task task) {
+        Task.Work work = task.work();
+        boolean waitsFirstTime =
+                task.state() == TaskState.SCHEDULED && task.attempts().equals(Task.Attempts.NONE);
+        return !work.at().isBefore(asked.due())
+                && work.asked()
+                        .equals(asked.spec()
+                                .at()
+                                .filter(any -> !work.partition().isEmpty())
+                                .orElse(work.at()))
+                && (!waitsFirstTime || task.time().equals(work.asked()));
     }
 
     private void checkChange(TaskTotals totals, Task old, Task task) {
@@ -273,7 +305,10 @@ final class TaskChecker implements Checker {
                 .filter(task -> task.sequence() == input.sequence());
         history.saw(Situation.TASK_RETRY, input.attempt() > 1);
         // A retry by hand is due at once, even if the clock was set back since the first attempt.
-        if (previous.isEmpty() && first.startedAt().isBefore(first.input().at().orElseThrow())) {
+        if (previous.isEmpty()
+                && first.startedAt()
+                        .isBefore(
+                                askedTimes.getOrDefault(work, first.input().at().orElseThrow()))) {
             history.violation("P42 started before its time: " + first);
         }
         if (cancelled.contains(work)) {
@@ -341,34 +376,43 @@ final class TaskChecker implements Checker {
         running(first, commit).stream()
                 .filter(other -> other.group() != first.group() && partition.equals(partitions.get(Work.of(other))))
                 .forEach(other -> history.violation("P42 two of a partition at once: " + first + " and " + other));
-        Task own = before.get(records.names.task(input(first).key()));
-        if (own == null || own.sequence() != work.sequence() || own.epoch() != records.totals.epoch()) {
-            return;
-        }
-        before.forEach((name, other) -> {
-            if (other.state() == TaskState.SCHEDULED
-                    && other.epoch() == own.epoch()
-                    && other.work().partition().equals(partition)
-                    && !other.equals(own)
-                    && other.equals(records.tasks.get(name))) {
-                history.saw(Situation.WAIT_FOR_PARTITION);
-                if (comesFirst(work.jobUid(), other, own)) {
-                    history.violation("P42 out of order in its partition: " + first + " before " + other);
-                }
-            }
-        });
+        Optional<Task> own = Optional.ofNullable(
+                        before.get(records.names.task(input(first).key())))
+                .flatMap(TaskChecker::waiting)
+                .filter(task -> task.sequence() == work.sequence() && task.epoch() == records.totals.epoch());
+        own.ifPresent(started -> before.forEach((name, earlier) -> waiting(earlier)
+                .filter(other -> other.epoch() == started.epoch()
+                        && other.work().partition().equals(partition)
+                        && other.sequence() != started.sequence()
+                        && waiting(records.tasks.get(name)).equals(Optional.of(other)))
+                .ifPresent(other -> {
+                    history.saw(Situation.WAIT_FOR_PARTITION);
+                    history.saw(
+                            Situation.TASK_PASSED_EARLIER_ARRIVAL,
+                            other.sequence() < started.sequence()
+                                    && started.work()
+                                            .asked()
+                                            .isBefore(started.work().at()));
+                    if (comesFirst(work.jobUid(), other, started)) {
+                        history.violation("P42 out of order in its partition: " + first + " before " + other);
+                    }
+                })));
     }
 
-    /**
-     * A task keeps its turn during the pause before a retry, but not while it is held. One that came after the other may have
-     * found the turn given away, however early its time is.
-     */
+    /** The task if it is scheduled, or its successor. */
+    private static Optional<Task> waiting(Task task) {
+        return task.successor().isPresent()
+                ? Optional.of(task.asSuccessor())
+                : Optional.of(task).filter(any -> task.state() == TaskState.SCHEDULED);
+    }
+
+    /** A task keeps its turn during the pause before a retry. If it is held, it comes first once it is released. */
     private boolean comesFirst(String uid, Task other, Task own) {
         if (hasTurn(uid, own) || hasTurn(uid, other)) {
             return hasTurn(uid, other);
         }
-        return writtenIn.get(new Work(uid, other.sequence())) <= writtenIn.get(new Work(uid, own.sequence()))
-                && position(other).compareTo(position(own)) < 0;
+        return !own.attempts().hasBegun()
+                && (other.attempts().hasBegun() || position(other).compareTo(position(own)) < 0);
     }
 
     private boolean hasTurn(String uid, Task task) {

@@ -16,6 +16,7 @@ import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,14 @@ final class TaskWorkload implements Workload {
     /** It always takes tasks, since other features rule that out for most jobs. */
     static final JobName OWN_JOB = new JobName("tasks");
 
+    /** It mostly needs the same slots as {@link #OWN_JOB}. */
+    static final JobName RIVAL_JOB = new JobName("tasks-rival");
+
     private static final Duration FAR = Duration.ofDays(3);
+    /** The checks rely on keys that stay known. */
+    private static final List<BulkChange> BULK_CHANGES =
+            List.copyOf(EnumSet.complementOf(EnumSet.of(BulkChange.DELETE_ENDED)));
+
     private static final JobDefinition PLAIN = Bench.manual("plain").build();
 
     private final SimulatedCluster cluster;
@@ -49,6 +57,7 @@ final class TaskWorkload implements Workload {
         JobName name = job.build().name();
         Job stored = cluster.history.jobs().get(name.value());
         if (name.equals(OWN_JOB)
+                || name.equals(RIVAL_JOB)
                 || (stored != null && stored.definition().isSet(JobFields.TASKS) && !simulation.oneIn(3))) {
             job.concurrency(Concurrency.ALLOW)
                     .set(JobFields.OVERLAP, PLAIN.get(JobFields.OVERLAP))
@@ -63,6 +72,14 @@ final class TaskWorkload implements Workload {
                     .executorConfig(new WorkerTarget(WorkerBench.APP, "changed").config())
                     .lostAfter("30s");
         }
+        Optional.ofNullable(cluster.history.jobs().get(OWN_JOB.value()))
+                .filter(any -> name.equals(RIVAL_JOB))
+                .map(Job::definition)
+                .ifPresent(own -> job.executor(own.executor())
+                        .executorConfig(own.executorConfig())
+                        .lostAfter(own.lostAfter())
+                        .tags(own.tags())
+                        .set(JobFields.POOLS, own.get(JobFields.POOLS)));
         job.set(
                 JobFields.TASKS,
                 Optional.of(new TaskPolicy(
@@ -78,6 +95,9 @@ final class TaskWorkload implements Workload {
     @Override
     public void act() {
         Optional.ofNullable(cluster.history.jobs().get(OWN_JOB.value())).ifPresent(this::actOn);
+        Optional.ofNullable(cluster.history.jobs().get(RIVAL_JOB.value()))
+                .filter(any -> simulation.oneIn(3))
+                .ifPresent(this::actOn);
         cluster.anyJob(job -> job.isSet(JobFields.TASKS)).ifPresent(this::actOn);
     }
 
@@ -103,7 +123,7 @@ final class TaskWorkload implements Workload {
                 send(job, new TaskRequest.Cancel(key(job, task -> !task.state().ended())));
             case 2 -> send(job, new TaskRequest.Cancel(key(job, task -> simulation.oneIn(2))));
             case 3, 4 -> send(job, new TaskRequest.Retry(key(job, Task::isRetriable)));
-            case 5 -> send(job, new TaskRequest.Bulk(simulation.any(List.of(BulkChange.values()))));
+            case 5 -> send(job, new TaskRequest.Bulk(simulation.any(BULK_CHANGES)));
             case 6, 7 -> add(job, Set.of(key(job, task -> task.state() == TaskState.RUNNING)), true);
             case 8, 9, 10 -> {
                 Set<String> keys = new LinkedHashSet<>();
@@ -114,6 +134,7 @@ final class TaskWorkload implements Workload {
             }
             case 11 -> add(job, Set.of(""), false);
             case 12, 13 -> add(job, Set.of(key(job, task -> true)), simulation.oneIn(2));
+            case 14 -> send(job, new TaskRequest.RunNow(key(job, task -> task.state() == TaskState.SCHEDULED)));
             default -> add(job, Set.of(cluster.uid()), false);
         }
     }
