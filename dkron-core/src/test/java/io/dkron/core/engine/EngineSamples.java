@@ -135,6 +135,7 @@ public final class EngineSamples {
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Add(tasks(), true)),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Cancel("order-17")),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Retry("order-17")),
+                new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.RunNow("order-17")),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Bulk(BulkChange.CANCEL_HELD)),
                 new Event.DeleteExecutions(NOW, REQUEST, JOB),
                 new Event.Restore(NOW, REQUEST, List.of(job(), job()), true),

@@ -250,6 +250,7 @@ final class ExtremeCommands {
             addTask(b, job, in);
             b.fail(job);
             changeTasks(b, job, new TaskRequest.Retry(Json.text(in, "key")));
+            changeTasks(b, job, new TaskRequest.RunNow(Json.text(in, "key")));
             changeTasks(b, job, new TaskRequest.Cancel(Json.text(in, "key")));
         });
         repeat("change many tasks", List.of(BulkChange.values()), (b, change) -> {

@@ -145,6 +145,7 @@ class ForwardMessagesTest {
                 new Outcome.NotResumable("It is running."),
                 new Outcome.NotRepeatable(JOB, "1-a", "it was cancelled"),
                 new Outcome.TasksRefused(Outcome.TasksRefused.Why.LIMIT, "It has too many."),
+                new Outcome.TaskKeyReused("order-17"),
                 new Outcome.NotRunning(JOB),
                 new Outcome.CapacityExceeded("why"),
                 new Outcome.NeedsUpgrade("why"),
@@ -219,6 +220,7 @@ class ForwardMessagesTest {
                         "suspension-holds[job, scope]",
                         "not-queued[id]",
                         "run-lost[job]",
+                        "task-key-reused[task]",
                         "not-repeatable[job, execution, reason]",
                         "alert-not-found[job, kind]");
         assertThat(AnswerMessages.of(new Outcome.RunLost(new JobName("a")), 1, true)

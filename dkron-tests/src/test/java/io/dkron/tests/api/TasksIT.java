@@ -124,6 +124,44 @@ class TasksIT {
     }
 
     @Test
+    void aTaskRunsNowOnRequestAndOnlyAnAdminDeletesItAfterwards() throws IOException {
+        save("echo ran >> " + folder + "/log", "'tasks':{}");
+        assertThat(withKey("PUT", "/a", "{\"in\":\"72h\"}").header("Idempotent-Replayed"))
+                .isEmpty();
+        assertThat(withKey("PUT", "/a", "{\"in\":\"72h\"}").header("Idempotent-Replayed"))
+                .contains("true");
+        assertThat(withKey("DELETE", "/a", "").status()).isEqualTo(422);
+
+        assertThat(status("POST", TASKS + "/a/run", "")).isEqualTo(200);
+        awaitState("a", "success");
+        assertThat(Files.readAllLines(folder.resolve("log"))).containsExactly("ran");
+        assertThat(status("POST", TASKS + "/a/run", "")).isEqualTo(409);
+
+        String editor = as(admin, "POST", "tokens", "{'name':'task-shop','grants':['edit']}")
+                .json()
+                .path("token")
+                .asText();
+        String changes = "jobs/task-remind/task-changes";
+        assertThat(as(editor, "POST", changes, "{'change':'delete-ended'}").status())
+                .isEqualTo(403);
+        assertThat(status("POST", changes, "{'change':'delete-ended'}")).isEqualTo(202);
+        await().atMost(TIMEOUT).until(() -> status("GET", TASKS + "/a", "") == 404);
+    }
+
+    private Api.Answer withKey(String method, String task, String body) {
+        return LoginServer.get()
+                .api()
+                .send(
+                        method,
+                        "/v1/" + TASKS + task,
+                        body.getBytes(StandardCharsets.UTF_8),
+                        "Authorization",
+                        "Bearer " + admin,
+                        "Idempotency-Key",
+                        "task-remind-1");
+    }
+
+    @Test
     void anApplicationReachesOnlyTheTasksOfItsOwnJobs() {
         save("true", "'tasks':{}");
         String method =
