@@ -27,7 +27,7 @@ paths:
                     description: of the earliest scheduled task
                   under_way:
                     type: string
-                    enum: [retry-failed, cancel-failed, retry-held, cancel-held, cancel-scheduled]
+                    enum: [retry-failed, cancel-failed, retry-held, cancel-held, cancel-scheduled, delete-ended]
                     description: a change of many tasks that has not ended
                   tasks: {type: array, items: {$ref: '#/components/schemas/Task'}}
                   cursor: {type: string, description: absent on the last page}
@@ -112,10 +112,24 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Task'}}}
         default: {$ref: '#/components/responses/Problem'}
 
+  /v1/jobs/{job}/tasks/{key}/run:
+    post:
+      operationId: runTask
+      summary: Make a scheduled task due now
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/KeyInPath'
+      responses:
+        '200':
+          description: the task
+          content: {application/json: {schema: {$ref: '#/components/schemas/Task'}}}
+        default: {$ref: '#/components/responses/Problem'}
+
   /v1/jobs/{job}/task-changes:
     post:
       operationId: changeTasks
-      summary: Retry or cancel many tasks of a job
+      summary: Retry, cancel or delete many tasks of a job
       x-role: run
       parameters:
         - $ref: '#/components/parameters/JobInPath'
@@ -126,7 +140,10 @@ paths:
               type: object
               required: [change]
               properties:
-                change: {type: string, enum: [retry-failed, cancel-failed, retry-held, cancel-held, cancel-scheduled]}
+                change:
+                  type: string
+                  enum: [retry-failed, cancel-failed, retry-held, cancel-held, cancel-scheduled, delete-ended]
+                  description: delete-ended needs the role admin
       responses:
         '202':
           description: begun
@@ -145,7 +162,7 @@ components:
         key:
           type: string
           description: 1 to 200 letters, digits or characters of ._:@=+~-; generated if the path has none either
-        at: {type: string, format: date-time, description: 'default, and for a past time: now'}
+        at: {type: string, format: date-time, description: 'by default now; a past time orders it in its partition'}
         in: {type: string, description: 'a duration such as 72h or 3d, instead of at'}
         params: {type: object, additionalProperties: true}
         payload: {description: 'any JSON, up to 64 KiB or the limit of the store'}
@@ -158,6 +175,7 @@ components:
         key: {type: string}
         state: {type: string, enum: [scheduled, running, success, failed, cancelled]}
         at: {type: string, format: date-time, description: the time that it was scheduled for}
+        asked_at: {type: string, format: date-time, description: a past time that orders it in its partition}
         partition: {type: string}
         held: {type: boolean, description: waits for a decision after a restore or rollback}
         due_at: {type: string, format: date-time, description: until it has ended}
@@ -174,5 +192,6 @@ components:
         created:
           type: boolean
           description: 'when adding, and when cancelling an unknown key: whether the key was new'
+        replayed: {type: boolean, description: a request with this Idempotency-Key had changed it already}
         params: {type: object, additionalProperties: {type: string}, description: only when it is read by its key}
         payload: {description: only when it is read by its key}

@@ -167,6 +167,9 @@ paths:
                       error: {type: string}
                       reason: {type: string, enum: [error, timeout, node-stopped]}
                       late: {type: boolean, description: 'of success: the method completed after its time limit'}
+                      retry: {type: boolean, description: 'of failed: false if a retry is pointless'}
+                      retry_at: {type: string, format: date-time, description: 'of failed: when to retry'}
+                      begun: {type: boolean, description: 'of failed: false if the method was not called'}
                       logs_captured:
                         type: boolean
                         description: false if the worker does not send the method's log as output
@@ -260,6 +263,7 @@ components:
         traceparent:
           type: string
           description: the run's span as W3C Trace Context; absent if the server sends no traces
+        last_attempt: {type: boolean, description: no retry follows if it fails}
         timeout_ms: {type: integer, description: 0 for no limit, format: int64}
         params: {type: object, additionalProperties: {type: string}}
         upstream: {type: object, additionalProperties: {type: object, additionalProperties: {type: string}}}
