@@ -119,11 +119,11 @@ public sealed interface Outcome {
     }
 
     /** The request's idempotency key has made another kind of change to this task; nothing was done. */
-    record TaskKeyReused(String task) implements Outcome, DescribedRefusal {
+    record TaskKeyReused(String key) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
-                    "key-reuse", "This Idempotency-Key was used for another change of task " + task + ".");
+                    "key-reuse", "This Idempotency-Key was used for another change of task " + key + ".");
         }
     }
 

@@ -219,9 +219,9 @@ final class WaitBench {
     }
 
     private void claimAll() {
-        for (List<String> offers = runs.worker.offers(runs.worker.poll(200));
+        for (List<String> offers = runs.worker.offers(runs.worker.poll(2 * MAX_UNCLAIMED));
                 !offers.isEmpty();
-                offers = runs.worker.offers(runs.worker.poll(200))) {
+                offers = runs.worker.offers(runs.worker.poll(2 * MAX_UNCLAIMED))) {
             runs.worker.claim("all", offers.toArray(String[]::new));
         }
     }

@@ -220,7 +220,7 @@ class ForwardMessagesTest {
                         "suspension-holds[job, scope]",
                         "not-queued[id]",
                         "run-lost[job]",
-                        "task-key-reused[task]",
+                        "task-key-reused[key]",
                         "not-repeatable[job, execution, reason]",
                         "alert-not-found[job, kind]");
         assertThat(AnswerMessages.of(new Outcome.RunLost(new JobName("a")), 1, true)
