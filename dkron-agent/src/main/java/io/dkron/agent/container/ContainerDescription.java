@@ -34,6 +34,10 @@ final class ContainerDescription {
         return "/tmp/" + name + ".result";
     }
 
+    static String retryFile(String name) {
+        return "/tmp/" + name + ".retry";
+    }
+
     /** @param volumes with their real paths */
     Map<String, Object> json(String node, List<Volume> volumes, String network) throws RunFailure {
         Map<String, Object> json = new LinkedHashMap<>();
@@ -69,6 +73,7 @@ final class ContainerDescription {
         config.env().forEach(variable -> variables.put(variable.getKey(), variable.getValue()));
         variables.put("ENV_JOB_NAME", context.order().job().value());
         variables.put(RunVariables.RESULT, resultFile(name));
+        variables.put(RunVariables.RETRY, retryFile(name));
         // Last, since the masking reads them back from the container.
         SecretUse.variables(context.order().config())
                 .forEach((variable, secret) -> variables.put(

@@ -13,6 +13,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -101,7 +102,7 @@ final class ContainerWatcher implements AutoCloseable {
         }
     }
 
-    /** Reads the rest of the log, which a following reader can miss, and the result file of a container that has ended. */
+    /** Reads the rest of the log, which a following reader can miss, and the files of a container that has ended. */
     void collect(InspectedContainer container, String name) throws EngineException, InterruptedException {
         endFollower();
         LogCopier copier = copier(container);
@@ -110,16 +111,21 @@ final class ContainerWatcher implements AutoCloseable {
         } catch (EngineException e) {
             lostUnlessRepeatable("the container's log", e);
         }
+        copy(container, ContainerDescription.resultFile(name), context.resultFile());
+        copy(container, ContainerDescription.retryFile(name), context.retryFile());
+    }
+
+    private void copy(InspectedContainer container, String from, Path to) throws EngineException {
+        String what = "the container's " + to.getFileName() + " file";
         try {
-            Optional<byte[]> result =
-                    engine.file(container.id(), ContainerDescription.resultFile(name), ResultValues.MAX_BYTES + 1);
-            if (result.isPresent()) {
-                PrivateFiles.write(context.resultFile(), masked(result.get(), secrets(container)));
+            Optional<byte[]> content = engine.file(container.id(), from, ResultValues.MAX_BYTES + 1);
+            if (content.isPresent()) {
+                PrivateFiles.write(to, masked(content.get(), secrets(container)));
             }
         } catch (EngineException e) {
-            lostUnlessRepeatable("the container's result file", e);
+            lostUnlessRepeatable(what, e);
         } catch (IOException e) {
-            context.output().lost("the container's result file could not be copied: " + e.getMessage());
+            context.output().lost(what + " could not be copied: " + e.getMessage());
         }
     }
 

@@ -72,10 +72,11 @@ final class OrderScript {
                 .append(quote(command.cwd().toString()))
                 .append(" || exit 125\n");
         if (command.user().isPresent()) {
-            // Its user cannot enter the run's directory, but can open the file through a descriptor of the first
+            // Its user cannot enter the run's directory, but can open the files through descriptors of the first
             // process.
-            script.append("exec 8<\"$_dk_d/result\"\n")
-                    .append("export " + RunVariables.RESULT + "=\"/proc/${_dk_me%% *}/fd/8\"\n");
+            script.append("exec 8<\"$_dk_d/result\" 6<\"$_dk_d/retry\"\n")
+                    .append("export " + RunVariables.RESULT + "=\"/proc/${_dk_me%% *}/fd/8\"\n")
+                    .append("export " + RunVariables.RETRY + "=\"/proc/${_dk_me%% *}/fd/6\"\n");
         }
         if (task && command.user().isPresent()) { // likewise; not 9, which scripts take for flock
             script.append("exec 7<\"$_dk_d/payload\"\n")

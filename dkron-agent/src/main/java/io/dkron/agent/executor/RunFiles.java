@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  * {@code input}; {@code payload}, of a task; {@code claim}, which only the one that starts the run can create; {@code status}, how it ended,
  * preallocated; {@code pipe}, if the output has to go through one, and {@code copier}, the pid of its reader;
  * {@code stop}, once the node has signalled the run;
- * {@code result}, which the process creates unless it runs as another user. They outlive both.
+ * {@code result} and {@code retry}, which the process creates unless it runs as another user. They outlive both.
  */
 final class RunFiles {
     private static final Logger LOG = System.getLogger(RunFiles.class.getName());
@@ -107,6 +107,7 @@ final class RunFiles {
         }
         if (command.user().isPresent()) {
             writeForUser("result", new byte[0], command.user());
+            writeForUser("retry", new byte[0], command.user());
         }
         PrivateFiles.write(directory.resolve("status"), NO_STATUS);
         if (piped) {

@@ -182,9 +182,11 @@ public final class ShellExecutor implements Executor, AutoCloseable {
                 order.config(), order.job().value(), order.variables().params(), accounts);
         Map<String, String> variables = new HashMap<>(order.variables().environment());
         context.traceParent().ifPresent(span -> variables.put("TRACEPARENT", span));
-        if (command.user().isEmpty()) { // another user reaches the file in another way; see OrderScript
+        if (command.user().isEmpty()) { // another user reaches the files in another way; see OrderScript
             variables.put(
                     RunVariables.RESULT, context.resultFile().toAbsolutePath().toString());
+            variables.put(
+                    RunVariables.RETRY, context.retryFile().toAbsolutePath().toString());
         }
         return command.withDefaults(variables);
     }

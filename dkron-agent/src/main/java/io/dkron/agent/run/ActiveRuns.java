@@ -209,10 +209,18 @@ final class ActiveRuns {
 
     private void ended(ActiveRun run, RunResult reported) {
         RunResult result = run.withStopReason(reported, stopping);
-        RunOrder order = run.order();
         run.endOutput();
         outputs.ended(run);
-        results.add(() -> new RunReport(
+        results.add(() -> report(run, result));
+    }
+
+    private RunReport report(ActiveRun run, RunResult result) {
+        RunOrder order = run.order();
+        RetryHint retry = result.state() == ExecutionState.FAILED
+                        && run.printed().onDisk().isPresent()
+                ? RetryHint.read(run.retryFile(), result.finishedAt())
+                : RetryHint.NONE;
+        return new RunReport(
                 order.id(),
                 order.key(),
                 order.job(),
@@ -223,8 +231,10 @@ final class ActiveRuns {
                 tail(run), // before lost(): reading may fail too
                 order.secrets().masked(run.printed().lost()),
                 result.termination(),
-                values(run).withWarning(order.variables().upstreamCollision().orElse("")),
-                run.details().with(RunDetails.PHASE, "")));
+                values(run)
+                        .withWarning(order.variables().upstreamCollision().orElse(""))
+                        .withWarning(retry.warning()),
+                retry.addTo(run.details().with(RunDetails.PHASE, "")));
     }
 
     private static ResultValues values(ActiveRun run) {

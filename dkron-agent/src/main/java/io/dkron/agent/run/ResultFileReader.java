@@ -4,9 +4,6 @@ import io.dkron.core.execution.ResultValues;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.job.SecretUse;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 /** Reads the result that a run has written to its file. Stateless. */
@@ -15,17 +12,11 @@ final class ResultFileReader {
 
     /** @param order as it was accepted, with references to secrets */
     static ResultValues read(Path file, RunOrder order) {
-        if (!file.toFile().exists()) { // most runs write none, and this way costs no exception
-            return ResultValues.NONE;
-        }
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) { // opening a pipe would block all results
-            return ResultValues.dropped("it is not a regular file");
-        }
         byte[] bytes;
-        try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-            bytes = in.readNBytes(ResultValues.MAX_BYTES + 1);
+        try {
+            bytes = RunFileReader.read(file);
         } catch (IOException e) {
-            return ResultValues.dropped("it could not be read: " + e.getMessage());
+            return ResultValues.dropped(e.getMessage());
         }
         if (bytes.length == 0) {
             return ResultValues.NONE;

@@ -37,6 +37,8 @@ class ContainerTaskTest {
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final Map<String, String> bodies = new ConcurrentHashMap<>();
     private volatile String uploadResponse = OK;
+    private volatile String retryResponse = NOT_FOUND;
+    private volatile int exitCode;
 
     private RunReport run(RunOrder order) throws IOException {
         Path socket = directory.resolve("s");
@@ -53,7 +55,8 @@ class ContainerTaskTest {
         while (server.isOpen()) {
             try (SocketChannel client = server.accept()) {
                 BufferedReader in = new BufferedReader(Channels.newReader(client, ISO_8859_1));
-                String call = String.valueOf(in.readLine()).replaceFirst("(\\?.*)? HTTP.*", "");
+                String request = String.valueOf(in.readLine());
+                String call = request.replaceFirst("(\\?.*)? HTTP.*", "");
                 int length = in.lines()
                         .takeWhile(line -> !line.isEmpty())
                         .filter(line -> line.startsWith("Content-Length: "))
@@ -65,7 +68,7 @@ class ContainerTaskTest {
                 }
                 calls.add(call);
                 bodies.put(call, body.toString());
-                client.write(ISO_8859_1.encode(response(call)));
+                client.write(ISO_8859_1.encode(request.contains(".retry ") ? retryResponse : response(call)));
             } catch (IOException e) {
                 calls.add("closed: " + e);
             }
@@ -75,7 +78,7 @@ class ContainerTaskTest {
     private String response(String call) {
         if (call.contains("/containers/dkron-")) {
             String state = calls.contains(START)
-                    ? "\"Status\":\"exited\",\"ExitCode\":0,\"StartedAt\":\"2026-01-02T03:04:05Z\""
+                    ? "\"Status\":\"exited\",\"ExitCode\":" + exitCode + ",\"StartedAt\":\"2026-01-02T03:04:05Z\""
                     : "\"Status\":\"created\"";
             return calls.contains(CREATE) ? OK + "{\"Id\":\"c1\",\"State\":{" + state + "}}" : NOT_FOUND;
         }
@@ -122,5 +125,15 @@ class ContainerTaskTest {
 
         assertThat(calls).contains(START).doesNotContain(UPLOAD);
         assertThat(bodies.get(CREATE)).doesNotContain("DKRON_PAYLOAD");
+    }
+
+    @Test
+    void theRetryFileIsFetchedFromTheContainer() throws IOException {
+        exitCode = 3;
+        retryResponse = OK + new String(TarWriter.singleFile("f", "never\n".getBytes(ISO_8859_1)), ISO_8859_1);
+
+        assertThat(run(TestNode.order("docker", "image", "app")).details().forbidsRetry())
+                .isTrue();
+        assertThat(bodies.get(CREATE)).containsPattern("DKRON_RETRY=/tmp/dkron-[^\"]+\\.retry");
     }
 }

@@ -11,6 +11,7 @@ import io.dkron.agent.journal.Journal;
 import io.dkron.agent.rpc.Messages;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.ResultValues;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.RunVariables;
@@ -188,5 +189,37 @@ class VariablesAndResultTest {
             assertThat(result.warning())
                     .startsWith("DKRON_FROM_LOAD_EU_ROWS holds rows of load-eu, which hides eu_rows of load:");
         }
+    }
+
+    @Test
+    void theRetryFileCountsOnlyForAFailureAndOnlyIfItIsRegular() {
+        try (TestNode node = new TestNode(directory)) {
+            assertThat(node.run(shell("echo never >$DKRON_RETRY; false"))
+                            .details()
+                            .forbidsRetry())
+                    .isTrue();
+            assertThat(node.run(shell("echo never >$DKRON_RETRY")).details()).isEqualTo(RunDetails.NONE);
+            for (String make : List.of("mkfifo", "echo never >$DKRON_RETRY.x; ln -s $DKRON_RETRY.x")) {
+                RunReport report = node.run(shell(make + " $DKRON_RETRY; false"));
+                assertThat(report.details()).isEqualTo(RunDetails.NONE);
+                assertThat(report.result().warning()).isEqualTo("$DKRON_RETRY was ignored: it is not a regular file");
+            }
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void anotherUserCanWriteTheRetryFile() {
+        assumeTrue("root".equals(System.getProperty("user.name")), "only root may change its user");
+        try (TestNode node = new TestNode(directory)) {
+            RunReport report = node.run(shell("echo never >$DKRON_RETRY; false", "su", "nobody", "cwd", "/"));
+            assertThat(report.details().forbidsRetry()).isTrue();
+        }
+    }
+
+    @Test
+    void theRetryFileSurvivesARestartOfTheNodeEvenWithSecrets() throws IOException {
+        RunReport report = acrossRestart("echo 90s >$DKRON_RETRY; false", "A=x");
+        assertThat(report.details().retryAt()).contains(report.finishedAt().plusSeconds(90));
     }
 }

@@ -46,6 +46,9 @@ public record RunVariables(
     /** Names the file for the run's result. The executor sets it, since it knows how the process sees that file. */
     public static final String RESULT = "DKRON_RESULT";
 
+    /** Names the file in which a run can refuse its retry or choose its time. The executor sets it too. */
+    public static final String RETRY = "DKRON_RETRY";
+
     /** Only the runs of tasks have it. */
     public static final String TASK_KEY = "DKRON_TASK_KEY";
 
@@ -56,7 +59,8 @@ public record RunVariables(
     public static final String PAYLOAD = "DKRON_PAYLOAD";
 
     private static final List<String> TASK_NAMES = List.of(TASK_KEY, TASK_ID, PAYLOAD);
-    private static final List<String> NAMES = List.of(SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT);
+    private static final List<String> NAMES =
+            List.of(SCHEDULED_AT, SCHEDULED_DATE, RUN_ID, ATTEMPT, TRIGGER, RESULT, RETRY);
     private static final Pattern MENTION = Pattern.compile("\\b(?:" + String.join("|", NAMES) + ")\\b");
 
     /** Without a payload. Plug-ins may be compiled against this constructor. */
@@ -163,7 +167,7 @@ public record RunVariables(
         return size;
     }
 
-    /** All variables of a process, except for {@value #RESULT} and {@value #PAYLOAD}. */
+    /** All variables of a process, except for those that name files. */
     public SortedMap<String, String> environment() {
         SortedMap<String, String> all = new TreeMap<>(run);
         params.forEach((name, value) -> all.put(JobParameter.variable(name), value));

@@ -22,6 +22,14 @@ public interface RunContext {
         return directory().resolve("result");
     }
 
+    /**
+     * The file to which the run may write {@code never}, or the time or delay of its retry. The node reads it when the run has
+     * failed. It does not exist before.
+     */
+    default Path retryFile() {
+        return directory().resolve("retry");
+    }
+
     /** The output of the run. Safe from any thread. Counts and drops bytes beyond the limit. */
     OutputSink output();
 
