@@ -29,7 +29,8 @@ const MAIN_KEYS = { shell: ['shell'], docker: ['command', 'shell'], kafka: ['mes
 
 /** Keys in whose text a reference to a secret is replaced. */
 const SECRET_TEXTS = {
-    http: ['url', 'headers', 'body', 'signingSecret'], grpc: ['url', 'headers', 'body'], kafka: ['saslUsername', 'saslPassword', 'message'],
+    http: ['url', 'headers', 'body', 'signingSecret', 'previousSigningSecret'], grpc: ['url', 'headers', 'body'],
+    kafka: ['saslUsername', 'saslPassword', 'message'],
     nats: ['url', 'userName', 'password', 'message'], rabbitmq: ['url', 'message.body'],
 };
 

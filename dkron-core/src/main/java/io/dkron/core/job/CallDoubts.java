@@ -34,6 +34,9 @@ final class CallDoubts {
                     .ifPresent(any -> doubts.add(
                             "executor_config.expectCode",
                             "no expectCode: every status counts as success, even 500; set it to 2xx, for example"));
+            ExpectedCodes.parse(
+                    config.getOrDefault("finalCode", ""),
+                    why -> doubts.add("executor_config.finalCode", "finalCode " + why + FAILS));
         } else if (!codes.isEmpty() && !codes.matches("1[0-6]|[0-9]")) {
             doubts.add(
                     "executor_config.expectCode",

@@ -31,7 +31,7 @@ public final class SecretUse {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{secret:([^{}]*)}");
     private static final Map<String, List<String>> TEXTS = Map.of(
             "http",
-            List.of("url", "headers", "body", "signingSecret"),
+            List.of("url", "headers", "body", "signingSecret", "previousSigningSecret"),
             "grpc",
             List.of("url", "headers", "body"),
             "kafka",

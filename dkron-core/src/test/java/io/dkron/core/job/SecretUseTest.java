@@ -98,7 +98,7 @@ class SecretUseTest {
                         "nothing replaces ${secret:…} in command: a process gets secrets in variables, by env_secrets");
         assertThat(doubts("http", call))
                 .containsExactly(
-                        "nothing replaces ${secret:…} in expectBody: secrets can stand in url, headers, body and signingSecret");
+                        "nothing replaces ${secret:…} in expectBody: secrets can stand in url, headers, body, signingSecret and previousSigningSecret");
     }
 
     private static List<String> doubts(String executor, Map<String, String> config) {

@@ -87,6 +87,8 @@ class JobExamplesIT {
         assertThat(api.send("PUT", "/v1/secrets/api-token", secret).status()).isEqualTo(204);
         assertThat(api.send("PUT", "/v1/secrets/deploy-hook", secret).status()).isEqualTo(204);
         assertThat(api.send("PUT", "/v1/secrets/partner-key", secret).status()).isEqualTo(204);
+        assertThat(api.send("PUT", "/v1/secrets/old-partner-key", secret).status())
+                .isEqualTo(204);
         assertThat(api.send("PUT", "/v1/secrets/broker", secret).status()).isEqualTo(204);
         byte[] weekend = "{\"weekdays\":[\"SAT\",\"SUN\"]}".getBytes(StandardCharsets.UTF_8);
         assertThat(api.send("PUT", "/v1/calendars/weekend", weekend).status()).isIn(200, 201);

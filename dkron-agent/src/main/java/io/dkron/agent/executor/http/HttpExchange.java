@@ -48,8 +48,14 @@ final class HttpExchange {
         return run.context().order().variables().isTask();
     }
 
-    private void reportRetryAfter(ResponseHandler.Head head) {
-        if (isTask() && !job.codes().accept(head.status())) {
+    /** Tells the leader whether and when an unexpected response is retried. */
+    private void describeRetry(ResponseHandler.Head head) {
+        if (job.codes().accept(head.status())) {
+            return;
+        }
+        if (job.isFinal(head.status())) {
+            run.context().describe(RunDetails.RETRY, RunDetails.NEVER);
+        } else if (isTask()) {
             long seconds =
                     RetryAfter.seconds(head.retryAfter(), run.context().clock().instant());
             if (seconds > 0) {
@@ -123,16 +129,17 @@ final class HttpExchange {
         public void onHead(Head head) {
             try {
                 Optional<HttpStep> next = step.after(head.status(), head.location());
-                // The success of the GET that follows would hide that the task was never delivered.
-                boolean dropsBody = isTask() && next.isPresent() && next.get().body().length < step.body().length;
-                if (dropsBody && !job.codes().accept(head.status())) {
-                    run.fail("the redirect " + head.status()
-                            + " would drop the task's body: correct the url, or add the code to expectCode");
-                } else if (next.isPresent() && !dropsBody) {
+                Optional<String> harm = next.filter(any -> isTask())
+                        .flatMap(to -> TaskRequests.harmOfRedirect(step, head.status(), to));
+                if (harm.isPresent() && !job.codes().accept(head.status())) {
+                    describeRetry(head);
+                    run.fail("the redirect " + head.status() + " would " + harm.get()
+                            + ": correct the url, or add the code to expectCode");
+                } else if (next.isPresent() && harm.isEmpty()) {
                     abort.run();
                     new Request(next.get()).send();
                 } else {
-                    reportRetryAfter(head);
+                    describeRetry(head);
                     body = Optional.of(
                             new ResponseBody(run, head, job.expression().isPresent()));
                 }

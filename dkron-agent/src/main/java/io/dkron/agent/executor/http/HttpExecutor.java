@@ -52,12 +52,18 @@ public final class HttpExecutor implements Executor, AutoCloseable {
                         false,
                         "Seconds to wait for the whole response; 30 by default, 0 for no limit."),
                 new ConfigKey("expectCode", false, false, "Accepted codes or classes, 200,3xx; empty for any."),
+                new ConfigKey("finalCode", false, false, "Unexpected codes or classes that are not retried, 400,404."),
                 new ConfigKey("expectBody", false, false, "RE2 expression that the response must contain."),
                 new ConfigKey(
                         "signingSecret",
                         false,
                         true,
                         "whsec_… key that signs the requests of tasks by Standard Webhooks; other runs are not signed."),
+                new ConfigKey(
+                        "previousSigningSecret",
+                        false,
+                        true,
+                        "A second key that signs too, while receivers change to the new one."),
                 new ConfigKey("debug", false, false, "If not empty, the output begins with the configuration.")));
         keys.addAll(CallTls.keys());
         return List.copyOf(keys);

@@ -27,6 +27,7 @@ import java.util.function.Consumer;
  *
  * @param headers as sent, with what follows from the address
  * @param timeout zero for no limit
+ * @param finalCodes unexpected statuses that are not retried
  * @param expression what must be found in the response
  * @param remarks what the output begins with
  */
@@ -37,6 +38,7 @@ record HttpJob(
         List<Header> headers,
         Duration timeout,
         ExpectedCodes codes,
+        ExpectedCodes finalCodes,
         Optional<Re2> expression,
         CallTls tls,
         String remarks) {
@@ -63,7 +65,8 @@ record HttpJob(
                 body,
                 headers,
                 timeout,
-                codes(config.getOrDefault("expectCode", "")),
+                codes(config, "expectCode"),
+                codes(config, "finalCode"),
                 expression(config.getOrDefault("expectBody", "")),
                 CallTls.of(config),
                 remarks.toString());
@@ -136,11 +139,11 @@ record HttpJob(
         return List.copyOf(sent);
     }
 
-    private static ExpectedCodes codes(String text) throws BadConfigException {
+    private static ExpectedCodes codes(Map<String, String> config, String key) throws BadConfigException {
         StringBuilder fault = new StringBuilder();
-        Optional<ExpectedCodes> codes = ExpectedCodes.parse(text, fault::append);
+        Optional<ExpectedCodes> codes = ExpectedCodes.parse(config.getOrDefault(key, ""), fault::append);
         if (codes.isEmpty()) {
-            throw new BadConfigException("expectCode " + fault);
+            throw new BadConfigException(key + " " + fault);
         }
         return codes.get();
     }
@@ -161,7 +164,7 @@ record HttpJob(
                 key,
                 switch (key) {
                     case "url" -> Secrets.url(value);
-                    case "signingSecret" -> Secrets.MASK;
+                    case "signingSecret", "previousSigningSecret" -> Secrets.MASK;
                     case "body" -> value.getBytes(StandardCharsets.UTF_8).length + " bytes";
                     case "headers" -> {
                         Consumer<String> ignored = fault -> {}; // a run that has one fails before this
@@ -174,8 +177,13 @@ record HttpJob(
         return new String(Json.write(shown), StandardCharsets.UTF_8);
     }
 
+    boolean isFinal(int status) {
+        return !finalCodes.items().isEmpty() && finalCodes.accept(status);
+    }
+
     HttpJob withHeaders(List<Header> others) {
-        return new HttpJob(url, method, body, List.copyOf(others), timeout, codes, expression, tls, remarks);
+        return new HttpJob(
+                url, method, body, List.copyOf(others), timeout, codes, finalCodes, expression, tls, remarks);
     }
 
     /** Method and address, fit for messages. */

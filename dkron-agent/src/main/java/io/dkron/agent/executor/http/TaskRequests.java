@@ -8,6 +8,7 @@ import io.dkron.core.job.HeaderLines.Header;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,26 +33,47 @@ final class TaskRequests {
         if (payload.isPresent() && !HttpJob.has(headers, "Content-Type")) {
             headers.add(new Header("Content-Type", "application/json"));
         }
-        String secret = config.getOrDefault("signingSecret", "");
-        if (!secret.isEmpty()) {
-            List<Header> signed = signed(secret, order.variables().run().get(RunVariables.TASK_ID), now, job.body());
-            headers.removeIf(header -> HttpJob.has(signed, header.name()));
-            headers.addAll(signed);
-        }
+        List<Header> signed = signed(config, order.variables().run().get(RunVariables.TASK_ID), now, job.body());
+        headers.removeIf(header -> HttpJob.has(signed, header.name()));
+        headers.addAll(signed);
         return job.withHeaders(headers);
     }
 
-    private static List<Header> signed(String secret, String id, Instant now, byte[] body) throws BadConfigException {
-        String timestamp = Long.toString(now.getEpochSecond());
-        try {
-            // A secret that was read from a file often ends with a line break.
-            String signature = HookVerifier.standardSignature(secret.strip(), id, timestamp, body);
-            return List.of(
-                    new Header("webhook-id", id),
-                    new Header("webhook-timestamp", timestamp),
-                    new Header("webhook-signature", signature));
-        } catch (IllegalArgumentException notAKey) { // its message quotes a character of the secret
-            throw new BadConfigException("signingSecret must be whsec_ followed by a key in base64");
+    /**
+     * Why a task must not follow this redirect; empty if it may. The success of a GET, such as that of a login page, would hide
+     * that the task was never delivered.
+     */
+    static Optional<String> harmOfRedirect(HttpStep from, int status, HttpStep to) {
+        if (to.body().length < from.body().length) {
+            return Optional.of("drop the task's body");
         }
+        boolean moved = status == 301 || status == 302; // 303 says that the request was processed
+        return moved && from.method().equalsIgnoreCase("POST")
+                ? Optional.of("turn the task's POST into a GET")
+                : Optional.empty();
+    }
+
+    /** No headers if the job has no key. A receiver accepts a request if one of its signatures is valid. */
+    private static List<Header> signed(Map<String, String> config, String id, Instant now, byte[] body)
+            throws BadConfigException {
+        String timestamp = Long.toString(now.getEpochSecond());
+        List<String> signatures = new ArrayList<>();
+        for (String key : List.of("signingSecret", "previousSigningSecret")) {
+            String secret = config.getOrDefault(key, "");
+            try {
+                if (!secret.isEmpty()) {
+                    // A secret that was read from a file often ends with a line break.
+                    signatures.add(HookVerifier.standardSignature(secret.strip(), id, timestamp, body));
+                }
+            } catch (IllegalArgumentException notAKey) { // its message quotes a character of the secret
+                throw new BadConfigException(key + " must be whsec_ followed by a key in base64");
+            }
+        }
+        return signatures.isEmpty()
+                ? List.of()
+                : List.of(
+                        new Header("webhook-id", id),
+                        new Header("webhook-timestamp", timestamp),
+                        new Header("webhook-signature", String.join(" ", signatures)));
     }
 }

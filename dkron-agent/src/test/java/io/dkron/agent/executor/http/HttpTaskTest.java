@@ -103,6 +103,62 @@ class HttpTaskTest {
         assertThat(site.last().body()).isEqualTo(PAYLOAD);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {301, 302})
+    void aPostWithoutPayloadIsNotTurnedIntoAGet(int status) {
+        site.redirect("/moved", status, "/ok");
+
+        assertThat(node.run(TestNode.task(order("/moved"), "")).error())
+                .contains(status + " would turn the task's POST into a GET");
+        assertThat(node.run(TestNode.task(order("/moved", "expectCode", "3xx"), ""))
+                        .state())
+                .isEqualTo(ExecutionState.SUCCESS);
+        assertThat(site.asked).extracting(Site.Asked::target).containsOnly("/moved");
+    }
+
+    @Test
+    void otherRedirectsWithoutABodyAreFollowed() {
+        site.redirect("/done", 303, "/ok").redirect("/moved", 302, "/ok");
+
+        node.run(TestNode.task(order("/done"), ""));
+        node.run(TestNode.task(order("/moved", "method", "GET"), ""));
+        node.run(order("/moved", "method", "POST"));
+
+        assertThat(site.asked)
+                .extracting(Site.Asked::target)
+                .containsExactly("/done", "/ok", "/moved", "/ok", "/moved", "/ok");
+    }
+
+    @Test
+    void aFinalStatusForbidsTheRetryOfAnyRun() {
+        site.redirect("/moved", 302, "/ok");
+
+        assertThat(task("/broken", "finalCode", "404, 5xx").details().forbidsRetry())
+                .isTrue();
+        assertThat(task("/moved", "finalCode", "3xx").details().forbidsRetry()).isTrue();
+        assertThat(node.run(order("/broken", "method", "GET", "expectCode", "200", "finalCode", "500"))
+                        .details()
+                        .forbidsRetry())
+                .isTrue();
+        assertThat(Stream.of(task("/broken"), task("/broken", "finalCode", "4xx"), task("/ok", "finalCode", "200")))
+                .extracting(RunReport::details)
+                .containsOnly(RunDetails.NONE);
+        assertThat(task("/ok", "finalCode", "gone").error()).startsWith("finalCode must be codes");
+    }
+
+    @Test
+    void bothKeysSignDuringARotation() {
+        node.run(TestNode.task(order("/ok", "signingSecret", "whsec_AAAA"), "{}"));
+        String current = site.last().headers().get("webhook-signature").get(0);
+
+        node.run(TestNode.task(
+                order("/ok", "signingSecret", "whsec_AAAA", "previousSigningSecret", "${secret:x}"), "{}"));
+
+        assertThat(site.last().headers().get("webhook-signature"))
+                .containsExactly(current + " v1,FqmBSjHXTv86nA0ly0EAlc3HoBIkeH2OoFoQQ0EJKs0=");
+        assertThat(task("/ok", "previousSigningSecret", "no key!").error()).startsWith("previousSigningSecret must be");
+    }
+
     @Test
     void only2xxSucceedsUnlessTheJobSaysOtherwise() {
         assertThat(task("/broken").error()).endsWith("500, expected 2xx");
@@ -115,6 +171,11 @@ class HttpTaskTest {
             value = {
                 "429 | 120 | 120",
                 "503 | Thu, 25 Feb 2021 15:03:40 GMT | 90",
+                "503 | Thursday, 25-Feb-21 15:03:40 GMT | 90",
+                "503 | Sunday, 06-Nov-94 08:49:37 GMT |",
+                "503 | Thu Feb 25 15:03:40 2021 | 90",
+                "503 | Mon Mar  1 15:03:40 2021 | 86400",
+                "503 | Thu Feb 99 15:03:40 2021 |",
                 "503 | 99999999999999999999999 | 86400",
                 "503 | Thu, 25 Feb 2021 15:00:00 GMT |",
                 "503 | -5 |",
@@ -159,9 +220,10 @@ class HttpTaskTest {
 
     @Test
     void neitherSecretNorPayloadIsShown() {
-        assertThat(text(task("/ok", "signingSecret", "whsec_AAAA", "debug", "true")))
+        assertThat(text(task(
+                        "/ok", "signingSecret", "whsec_AAAA", "previousSigningSecret", "whsec_BBBB", "debug", "true")))
                 .contains("signingSecret")
-                .doesNotContain("AAAA", "echo");
+                .doesNotContain("AAAA", "BBBB", "echo");
         assertThat(task("/ok", "signingSecret", "whsec_no key!").error())
                 .isEqualTo("signingSecret must be whsec_ followed by a key in base64");
         assertThat(site.asked).hasSize(1);
