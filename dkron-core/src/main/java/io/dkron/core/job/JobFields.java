@@ -204,7 +204,8 @@ public final class JobFields {
 
     public static final JobField<String> RETRY_DELAY = field(
                     "retry_delay", duration(), FieldGroup.RETRIES, "First delay")
-            .help("The delay before the first retry. Empty: it depends on how long the attempt took.")
+            .help(
+                    "The delay before the first retry. Empty: 1s for a task; else it depends on how long the attempt took.")
             .example("1m")
             .advanced()
             .written(IN_V4)
@@ -212,7 +213,7 @@ public final class JobFields {
 
     public static final JobField<String> RETRY_MAX_DELAY = field(
                     "retry_max_delay", duration(), FieldGroup.RETRIES, "Maximum delay")
-            .help("No delay between attempts is longer than this.")
+            .help("Limits the first delay and those that grow from it, before the jitter.")
             .example("10m")
             .defaultValue(RetryPolicy.NONE.maxDelay())
             .advanced()

@@ -116,6 +116,7 @@ public final class JobRules {
         }
         Jitter.warning(job).ifPresent(text -> doubts.add("jitter", text));
         HookType.warning(job).ifPresent(text -> doubts.add("hook.dedupe", text));
+        CappedFieldWarnings.of(job, doubts);
         CallDoubts.of(job, doubts);
         ShellDoubts.of(job, doubts);
         SecretUse.doubts(job, doubts);
