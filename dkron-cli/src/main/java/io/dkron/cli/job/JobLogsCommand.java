@@ -129,7 +129,7 @@ final class JobLogsCommand extends ApiCommand {
         for (Map<String, Object> run : executions) {
             if (executions.size() > 1) {
                 out().println((first ? "" : System.lineSeparator()) + "==> " + Safe.text(Runs.node(run)) + ", attempt "
-                        + Fields.number(run, "attempt") + ", " + Runs.state(run) + " <==");
+                        + Fields.number(run, "attempt") + ", " + Runs.state(run, when()) + " <==");
             }
             first = false;
             print(api, run);

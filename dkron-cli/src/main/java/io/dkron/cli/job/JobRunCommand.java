@@ -179,7 +179,7 @@ final class JobRunCommand extends ApiCommand {
             return;
         }
         String attempt = Fields.number(run, "attempt");
-        String line = Safe.text(Runs.node(run)) + ": " + Runs.state(run)
+        String line = Safe.text(Runs.node(run)) + ": " + Runs.state(run, when())
                 + (attempt.equals("1") ? "" : " in attempt " + attempt) + ", "
                 + Runs.took(run, surroundings().clock().instant());
         boolean success = Fields.flag(run, "success");

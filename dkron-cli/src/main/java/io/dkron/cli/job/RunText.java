@@ -70,13 +70,13 @@ final class RunText {
                             .orElse("");
         }
         if (state.equals("cancelled")) {
-            return Runs.isLeftOut(run) ? "not started" : state + by(run, "cancelled_by");
+            return Runs.isLeftOut(run) ? "not started" : Runs.state(run, when) + by(run, "cancelled_by");
         }
         if (!state.equals("failed") || reason.isEmpty()) {
-            return Runs.state(run);
+            return Runs.state(run, when);
         }
-        return state + " (" + (reason.equals("exit-code") ? "exit code " + Fields.number(run, "exit_code") : reason)
-                + ")";
+        return Runs.state(
+                run, when, reason.equals("exit-code") ? "exit code " + Fields.number(run, "exit_code") : reason);
     }
 
     /** Empty without a login, where all callers have the same name. */

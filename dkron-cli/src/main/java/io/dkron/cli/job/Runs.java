@@ -11,6 +11,7 @@ import io.dkron.core.queue.DropReason;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -149,10 +150,21 @@ final class Runs {
                 && !execution.containsKey("worker");
     }
 
-    /** Its state, marked if a method succeeded after its time limit. */
-    static String state(Map<String, Object> execution) {
-        boolean late = "true".equals(Fields.texts(execution, "details").get(RunDetails.LATE));
-        return Fields.text(execution, "state") + (late ? " (late)" : "");
+    /** Its state, with the given remarks and those that follow from its details, such as {@code success (late)}. */
+    static String state(Map<String, Object> execution, When when, String... given) {
+        RunDetails details = RunDetails.of(Fields.texts(execution, "details"));
+        List<String> remarks = new ArrayList<>(List.of(given));
+        if ("true".equals(details.values().get(RunDetails.LATE))) {
+            remarks.add("late");
+        }
+        if (details.hasNotBegun()) {
+            remarks.add("not begun");
+        }
+        if (details.forbidsRetry()) {
+            remarks.add("asked for no retry");
+        }
+        details.retryAt().ifPresent(at -> remarks.add("asked for a retry at " + when.zoned(at)));
+        return Fields.text(execution, "state") + (remarks.isEmpty() ? "" : " (" + String.join(", ", remarks) + ")");
     }
 
     /** Why a method has no output, if its worker said so. */

@@ -22,13 +22,15 @@ import picocli.CommandLine.Parameters;
 /** {@code dkron task} and its subcommands. */
 @Command(
         name = "task",
-        description = "Add, list, cancel and retry tasks: single runs of a job, each with a key and a payload.",
+        description = "Add, list, run, cancel and retry tasks: single runs of a job, each with a key and a payload.",
         subcommands = {
             TaskAddCommand.class,
             TaskCommand.Show.class,
             TaskCommand.Get.class,
+            TaskRunCommand.class,
             TaskCommand.Cancel.class,
-            TaskCommand.Retry.class
+            TaskCommand.Retry.class,
+            TaskDeleteEndedCommand.class
         })
 public final class TaskCommand {
     /** A subcommand: it sends one request about the tasks of a job, and prints the answer. */
@@ -60,9 +62,18 @@ public final class TaskCommand {
             return Optional.empty();
         }
 
+        /** An older server would refuse the request without saying that it is too old. */
+        boolean isSupportedBy(ApiClient api) {
+            return true;
+        }
+
         @Override
         protected final int run(ApiClient api) {
             Call call = request();
+            if (!isSupportedBy(api)) {
+                failed("the server does not support this command; upgrade it");
+                return FAILED;
+            }
             Optional<String> question = question();
             if (question.isPresent() && surroundings().terminal().person() && !agrees(question.get())) {
                 err().println("nothing was changed");
@@ -181,9 +192,21 @@ public final class TaskCommand {
                 if (name.equals("at") || name.endsWith("_at")) {
                     text = Fields.time(task, name).map(when()::both).orElse(text);
                 }
-                rows.add(List.of(Safe.text(name), Safe.text(text)));
+                List<String> lines = name.equals("error") ? lines(text) : List.of(text);
+                for (int i = 0; i < lines.size(); i++) {
+                    rows.add(List.of(i == 0 ? Safe.text(name) : "", Safe.text(lines.get(i))));
+                }
             });
             TextTable.print(rows, out());
+        }
+
+        /** Without colours and tabs, which would be printed as escapes. */
+        private static List<String> lines(String output) {
+            return output.replaceAll("\\e\\[[0-9;]*m", "")
+                    .replace("\t", "    ")
+                    .stripTrailing()
+                    .lines()
+                    .toList();
         }
     }
 

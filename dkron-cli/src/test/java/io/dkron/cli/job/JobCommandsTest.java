@@ -87,6 +87,20 @@ class JobCommandsTest extends CommandTest {
     }
 
     @Test
+    void historySaysWhatARunAskedForAndWhetherItBegan() {
+        server.executions(
+                "backup",
+                run("7-a", "a", "failed", 1).replace("}", ",\"details\":{\"retry\":\"never\"}}"),
+                run("8-a", "a", "failed", 1).replace("}", ",\"details\":{\"retry_at\":\"2026-01-05T03:04:05Z\"}}"),
+                run("9-a", "a", "cancelled", 1).replace("}", ",\"details\":{\"begun\":\"false\"}}"));
+        assertThat(dkron("job", "history", "backup").out())
+                .contains(
+                        "asked for no retry)",
+                        "asked for a retry at 2026-01-05 04:04:05 CET)",
+                        "cancelled (not begun)");
+    }
+
+    @Test
     void aLateSuccessIsMarked() {
         server.executions(
                 "backup", run("7-a", "app:shop", "success", 1).replace("}", ",\"details\":{\"late\":\"true\"}}"));

@@ -9,6 +9,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TaskCommandTest extends CommandTest {
     private static final String SCHEDULED = "'key':'k','state':'scheduled','due_at':'2026-01-05T03:04:05Z'";
 
+    private static final String CONTROLS = "[{'name':'task-controls'}]";
+
     private String sent() {
         return server.lastBody().replace('"', '\'');
     }
@@ -65,6 +67,40 @@ class TaskCommandTest extends CommandTest {
                 .containsPattern("due_at +2026-01-05 04:04:05 CET")
                 .containsPattern("payload +\"17\"");
         assertThat(server.asked()).containsExactly("GET /v1/jobs/a/tasks/k%2B1");
+    }
+
+    @Test
+    void getPrintsAnErrorLineByLineWithoutControlCharacters() {
+        answers("{'error':'exit status 1\\r\\n\\u001b[31mBoom\\u001b[0m\\n\\tat A\\u0007\\n','key':'k'}");
+        assertThat(dkron("task", "get", "a", "k").ends(0).out().lines())
+                .containsExactly("error  exit status 1", "       Boom", "           at A\\u0007", "key    k");
+    }
+
+    @Test
+    void runMakesATaskDue() {
+        answers(CONTROLS, "{" + SCHEDULED + "}");
+        assertThat(dkron("task", "run", "a", "k").ends(0).out()).startsWith("task k: scheduled, due");
+        assertThat(server.asked()).endsWith("POST /v1/jobs/a/tasks/k/run");
+    }
+
+    @Test
+    void endedTasksAreDeletedOnlyIfThePersonAgrees() {
+        answers(CONTROLS, CONTROLS, "{'count':3}");
+        on(PERSON);
+        typed("\n");
+        dkron("task", "delete-ended", "a").ends(1);
+        assertThat(server.asked()).containsOnly("GET /v1/features");
+
+        assertThat(dkron("task", "delete-ended", "a", "-y").ends(0).out()).isEqualTo("ended tasks to delete: 3\n");
+        assertThat(sent()).isEqualTo("{'change':'delete-ended'}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"run a k", "delete-ended a"})
+    void anOlderServerIsNotSentWhatItDoesNotKnow(String line) {
+        answers("[{'name':'tasks'}]");
+        assertThat(dkron(("task " + line).split(" ")).ends(1).err()).contains("upgrade it");
+        assertThat(server.asked()).containsExactly("GET /v1/features");
     }
 
     @Test
