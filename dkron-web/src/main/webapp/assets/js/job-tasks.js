@@ -14,7 +14,8 @@ import { number, say, sayCount } from './words.js';
 
 /**
  * @typedef {import('./task-failures.js').Failure & {state: string, held?: boolean, due_at?: string, finished_at?: string, attempts: number,
- *     partition?: string, cancel_requested?: boolean, retriable?: boolean, successor_at?: string, execution?: string, result?: object, params?: object, payload?: string}} Task
+ *     partition?: string, cancel_requested?: boolean, retriable?: boolean, successor_at?: string, asked_at?: string, execution?: string,
+ *     result?: object, params?: object, payload?: string}} Task
  * @typedef {{state: string, cursor: string, task: string}} Place
  * @typedef {{counts: Record<string, number>, first_due_at: string|null, under_way?: string, tasks: Task[], cursor?: string}} TaskList
  * @typedef {Awaited<ReturnType<typeof readFailures>>} Failures
@@ -23,6 +24,7 @@ import { number, say, sayCount } from './words.js';
  */
 
 const STATES = ['scheduled', 'running', 'failed', 'success', 'cancelled'];
+const ENDED = ['success', 'cancelled']; // failed tasks still wait for a decision
 const KEY = /^(?!\.+$)[\w.:@=+~-]{1,200}$/; // as on the server; in a path, dots alone would name the job
 const CURSOR = /^[\w-]{1,120}$/;
 const PAGE_SIZE = 50;
@@ -169,6 +171,7 @@ class TasksTab {
             return key ? this.#go({ task: key }) : this.#reload();
         });
         const { counts, under_way: bulk } = list;
+        const ended = ENDED.includes(place.state) && endedCount(counts);
         const first = list.first_due_at ? Date.parse(list.first_due_at) : null;
         /** @type {(node: HTMLElement, shown: unknown[], build: () => unknown[]) => void} */
         const draw = (node, shown, build) => setChildren(node, JSON.stringify([place, Boolean(job.tasks), shown]), () => build().filter(Boolean));
@@ -179,7 +182,7 @@ class TasksTab {
         draw(this.#found, [found], () => (place.task ? this.#foundNodes(job, place.task, found, actions) : []));
         draw(this.#counts, [counts, first, Number(first) <= Date.now()], () => [this.#countLinks(place, counts), backlog(job, first)]);
         draw(this.#failures, [failures, counts.failed, bulk], () => (failures ? this.#failureNodes(failures, list, actions) : []));
-        draw(this.#list, [list.tasks, list.cursor, counts[place.state], bulk], () => this.#listNodes(job, place, list, actions));
+        draw(this.#list, [list.tasks, list.cursor, counts[place.state], ended, bulk], () => this.#listNodes(job, place, list, actions));
         if (place.task !== this.#shownKey) {
             this.#shownKey = this.#search.value = place.task;
             (place.task ? this.#found : this.#search).focus();
@@ -188,7 +191,7 @@ class TasksTab {
 
     /** @param {TaskList} list */
     #bulkNotice({ under_way: change, counts }) {
-        const left = counts[change?.split('-')[1] ?? ''] ?? 0;
+        const left = change === 'delete-ended' ? endedCount(counts) : counts[change?.split('-')[1] ?? ''] ?? 0;
         this.#bulkTotal = change ? Math.max(this.#bulkTotal, left, 1) : 0;
         return change && el('p', { class: 'banner' }, el('progress', { max: this.#bulkTotal, value: this.#bulkTotal - left, 'aria-label': say('tasks.progress') }),
             say(`tasks.${change}.progress`, number(left)));
@@ -253,7 +256,8 @@ class TasksTab {
             el('td', {}, el('div', { class: 'names' }, actions.forTask(task, 'list'))));
         return [
             el('div', { class: 'task-bar' }, el('h3', { id: 'h-task-list', class: 'grow' }, say(`tasks.list.${state}`)),
-                state === 'scheduled' && list.counts.scheduled > 0 && actions.forAll('cancel-scheduled', list.counts.scheduled, Boolean(list.under_way))),
+                state === 'scheduled' && list.counts.scheduled > 0 && actions.forAll('cancel-scheduled', list.counts.scheduled, Boolean(list.under_way)),
+                ENDED.includes(state) && list.counts[state] > 0 && actions.forAll('delete-ended', endedCount(list.counts), Boolean(list.under_way))),
             list.tasks.length === 0 ? el('p', { class: 'muted none' }, say(cursor || list.cursor ? 'tasks.noneOnPage' : 'tasks.none'))
                 : el('table', { 'aria-labelledby': 'h-task-list' },
                     el('thead', {}, el('tr', {}, ['key', time, 'attempts', 'error', 'actions'].map((name) => el('th', { scope: 'col' }, say(`tasks.${name}`))))),
@@ -263,6 +267,11 @@ class TasksTab {
                 list.cursor && this.#link({ cursor: list.cursor }, { class: 'button small', 'data-focus': 'next page' }, say('tasks.nextPage'))),
         ];
     }
+}
+
+/** @param {TaskList['counts']} counts */
+function endedCount(counts) {
+    return counts.success + counts.cancelled;
 }
 
 /** @param {TaskList} list @param {TaskActions} actions */
@@ -302,12 +311,13 @@ function lines(text) {
 
 /** @param {Job} job @param {Task} task */
 function factsOf(job, task) {
-    const { partition, successor_at: successor, params, payload, error, result, execution } = task;
+    const { partition, asked_at: asked, successor_at: successor, params, payload, error, result, execution } = task;
     const ending = causeOf(task).ending;
     return [
         fact(say(task.finished_at ? 'tasks.ended' : 'tasks.due'), timeOf(job, task), task.cancel_requested ? el('span', { class: 'muted below' }, say('tasks.stopping')) : null),
         fact(say('tasks.attempts'), number(task.attempts)),
         partition ? fact(say('tasks.partition'), bdi(partition)) : null,
+        asked ? fact(say('tasks.asked'), timeNode(Date.parse(asked), job.timezone)) : null,
         successor ? fact(say('tasks.successor'), timeNode(Date.parse(successor), job.timezone)) : null,
         pairs(params).length > 0 ? fact(say('tasks.params'), pairs(params)) : null,
         payload === undefined ? null : fact(say('tasks.payload'), lines(payload)),

@@ -337,6 +337,16 @@ function containerFacts({ state, details = {} }) {
     ];
 }
 
+/** @param {{details?: Record<string, string>}} execution */
+function retryFacts({ details = {} }) {
+    const at = instant(details.retry_at);
+    return [
+        details.begun === 'false' ? fact(say('run.begun'), say('run.begun.no')) : null,
+        details.retry === 'never' ? fact(say('run.retry'), say('run.retry.never')) : null,
+        at === null ? null : fact(say('run.retryAt'), timeNode(at)),
+    ];
+}
+
 function factsOf(execution) {
     const started = instant(execution.started_at);
     const ended = instant(execution.finished_at);
@@ -362,6 +372,7 @@ function factsOf(execution) {
         fact(say('run.took'), ended === null ? el('span', { 'data-since': started }) : span(ended - started)),
         ...containerFacts(execution),
         execution.exit_code === undefined ? null : fact(say('run.exitCode'), String(execution.exit_code)),
+        ...retryFacts(execution),
         execution.output_size > 0 ? fact(say('run.printed'), say('run.bytes', number(execution.output_size))) : null,
     ].filter(Boolean);
 }

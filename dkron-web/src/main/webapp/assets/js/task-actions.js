@@ -51,11 +51,12 @@ export class TaskActions {
      * @param {string} words
      * @param {(button: HTMLElement) => unknown} click
      * @param {string} [refusal]
+     * @param {string} [role]
      * @returns {HTMLElement}
      */
-    #button(id, words, click, refusal = '') {
+    #button(id, words, click, refusal = '', role = 'run') {
         const button = el('button', { type: 'button', class: 'button small', 'data-focus': id, on: { click: () => button.hasAttribute('aria-busy') || click(button) } }, words);
-        return setRefusal(needsLeader(button, 'run'), roleRefusal('run', this.#job) || refusal);
+        return setRefusal(needsLeader(button, role), roleRefusal(role, this.#job) || refusal);
     }
 
     /** @param {HTMLElement} button @param {() => Promise<unknown>} work */
@@ -64,9 +65,9 @@ export class TaskActions {
         this.#changed();
     }
 
-    /** @param {string} key @param {boolean} retry */
-    #send(key, retry) {
-        return retry ? request(jobApi(this.#job.name, 'tasks', key, 'retry'), { method: 'POST' }) : request(jobApi(this.#job.name, 'tasks', key), { method: 'DELETE' });
+    /** @param {string} key @param {string} verb run, retry or cancel */
+    #send(key, verb) {
+        return verb === 'cancel' ? request(jobApi(this.#job.name, 'tasks', key), { method: 'DELETE' }) : request(jobApi(this.#job.name, 'tasks', key, verb), { method: 'POST' });
     }
 
     /**
@@ -74,12 +75,13 @@ export class TaskActions {
      * @param {Task} task
      * @param {string} place tells two sets of buttons for one task apart
      */
-    forTask({ key, state, held, retriable }, place) {
+    forTask({ key, state, held, retriable, due_at: due }, place) {
+        const scheduled = Date.parse(due ?? '') > Date.now() ? ['run', 'cancel'] : ['cancel'];
         const kind = held ? 'held' : state;
-        const changes = { held: ['retry', 'cancel'], failed: ['retry', 'cancel'], scheduled: ['cancel'], running: ['cancel'], cancelled: retriable ? ['retry'] : [] }[kind] ?? [];
+        const changes = { held: ['retry', 'cancel'], failed: ['retry', 'cancel'], scheduled, running: ['cancel'], cancelled: retriable ? ['retry'] : [] }[kind] ?? [];
         return changes.map((verb) => this.#button(`${place} ${verb} ${key}`, say(`tasks.${verb}-${kind}`), async (button) => {
             if (`${verb}-${kind}` === 'retry-failed' || await confirmChange(`${verb}-${kind}`, 1, bdi(key, { class: 'mono' }))) {
-                await this.#change(button, () => this.#send(key, verb === 'retry'));
+                await this.#change(button, () => this.#send(key, verb));
             }
         }));
     }
@@ -95,7 +97,7 @@ export class TaskActions {
             if (await confirmChange(change, count)) {
                 await this.#change(button, () => request(jobApi(this.#job.name, 'task-changes'), { method: 'POST', body: JSON.stringify({ change }) }));
             }
-        }, busy ? say('tasks.busy') : '');
+        }, busy ? say('tasks.busy') : '', change === 'delete-ended' ? 'admin' : 'run');
     }
 
     /** @param {FailureGroup} group */
@@ -103,7 +105,7 @@ export class TaskActions {
         const cause = [group.ending, group.line].filter(Boolean).join(': ');
         return ['retry', 'cancel'].map((verb) => this.#button(`group ${verb} ${cause}`, say(`tasks.${verb}-failed`), async (button) => {
             if (await confirmChange(`${verb}-failed`, group.keys.length, bdi(cause, { class: 'mono' }))) {
-                await this.#change(button, () => this.#changeGroup(group, verb === 'retry'));
+                await this.#change(button, () => this.#changeGroup(group, verb));
             }
         }));
     }
@@ -111,9 +113,9 @@ export class TaskActions {
     /**
      * The API has no bulk change by error, so this sends a request for each task. It stops at the first that is refused.
      * @param {FailureGroup} group
-     * @param {boolean} retry
+     * @param {string} verb retry or cancel
      */
-    async #changeGroup(group, retry) {
+    async #changeGroup(group, verb) {
         // Discarding a task that somebody has retried since the page was drawn would cancel it.
         const { groups } = await readFailures(this.#job.name);
         const current = groups.find(({ ending, line }) => ending === group.ending && line === group.line)?.keys ?? [];
@@ -125,12 +127,12 @@ export class TaskActions {
             for (let done = 0; done < keys.length; done += AT_ONCE) {
                 bar.value = done;
                 setText(words, say('tasks.group.progress', number(done), number(keys.length)));
-                await Promise.all(keys.slice(done, done + AT_ONCE).map((key) => this.#send(key, retry)));
+                await Promise.all(keys.slice(done, done + AT_ONCE).map((key) => this.#send(key, verb)));
             }
         } finally {
             progress.remove();
         }
-        note('done', sayCount(retry ? 'tasks.group.retried' : 'tasks.group.discarded', keys.length));
+        note('done', sayCount(verb === 'retry' ? 'tasks.group.retried' : 'tasks.group.discarded', keys.length));
     }
 
     forAdding() {
@@ -183,6 +185,6 @@ function confirmChange(change, count, subject) {
         title: sayCount(`tasks.${change}.title`, count),
         effect: [subject ? el('p', { class: 'task-subject' }, subject) : null, el('p', {}, say(`tasks.${change}.effect`))],
         go: say(`tasks.${change}.go`),
-        look: change === 'retry-failed' ? 'primary' : 'danger',
+        look: ['retry-failed', 'run-scheduled'].includes(change) ? 'primary' : 'danger',
     });
 }

@@ -66,6 +66,23 @@ class LimitedRolesIT {
     }
 
     @Test
+    void onlyAnAdminMayDeleteEndedTasks() {
+        ObjectNode job = Api.shell("offer-mine", "@manually", "true");
+        job.putObject("tasks");
+        assertThat(LoginServer.dkron(job.toString(), "apply", "-f", "-").exit()).isZero();
+        LoginServer.dkron("", "task", "cancel", "offer-mine", "paid");
+        LoginServer.dkron("correct horse\n", "user", "add", "olga", "--role", "edit");
+        logInAt("/ui/jobs/offer-mine?tab=tasks&state=cancelled");
+
+        assertThat(visitor.at("button:text-is('Add task')")).isEnabled();
+        assertThat(visitor.at("button:text-is('Delete all ended')")).isDisabled();
+        visitor.photograph("tasks-limited");
+        assertThat(LoginServer.dkron("", "task", "delete-ended", "offer-mine").output())
+                .contains("ended tasks to delete: 1");
+        assertThat(visitor.at(".task-counts [data-state=cancelled] strong")).hasText("0");
+    }
+
+    @Test
     void refusedActionsAreHiddenOrSayWhy(@TempDir Path files) throws IOException {
         for (String job : JOBS) {
             Files.writeString(

@@ -71,7 +71,10 @@ class TasksTabIT {
     @Test
     void tasksAreFoundRetriedAddedAndCancelled() throws IOException {
         ObjectNode job = Api.shell(
-                "tab-tasks", "@manually", "echo $DKRON_TASK_KEY $(cat $DKRON_PAYLOAD); test -e " + files + "/mended");
+                "tab-tasks",
+                "@manually",
+                "echo $DKRON_TASK_KEY $(cat $DKRON_PAYLOAD); echo never >$DKRON_RETRY; test -e " + files + "/mended");
+        job.put("retries", 3);
         job.putObject("tags");
         job.putObject("tasks");
         api.post("/v1/jobs", job.toString());
@@ -91,6 +94,8 @@ class TasksTabIT {
         retryOneGroupAndDiscardTheOther();
         addATaskThatWaits();
         pageAndCancelAll();
+        deleteTheEndedTasks();
+        runATaskNowThatRefusesItsRetry();
         visitor.heardNoComplaint();
     }
 
@@ -153,5 +158,33 @@ class TasksTabIT {
         visitor.at("button:text-is('Cancel all')").click();
         confirm("Cancel 52 scheduled tasks?");
         assertThat(visitor.at(".task-counts [data-state=cancelled] strong")).hasText("53");
+    }
+
+    private void deleteTheEndedTasks() {
+        visitor.page.setViewportSize(1280, 800);
+        visitor.at(".task-counts [data-state=success]").click();
+        assertThat(visitor.at("#h-task-list")).containsText("Successful");
+        visitor.photograph("tasks-ended");
+        visitor.at("button:text-is('Delete all ended')").click();
+        confirm("Delete 55 ended tasks?");
+        awaitCount("success", 0);
+        awaitCount("cancelled", 0);
+    }
+
+    private void runATaskNowThatRefusesItsRetry() throws IOException {
+        Files.delete(files.resolve("mended"));
+        api.post(JOB + "/toggle");
+        add("{'key':'mail-a','in':'72h'}");
+        visitor.open("/ui/jobs/tab-tasks?tab=tasks&task=mail-a");
+        visitor.at(".task-found button:text-is('Run now')").click();
+        confirm("Run 1 scheduled task now?");
+        awaitCount("failed", 1);
+        Assertions.assertThat(
+                        api.get(JOB + "/tasks/mail-a").json().path("attempts").asInt())
+                .isEqualTo(1);
+
+        visitor.at(".task-found dd a").click();
+        assertThat(visitor.at("dk-run")).containsText("none, this failure is final");
+        visitor.photograph("run-final");
     }
 }
