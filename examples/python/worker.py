@@ -13,11 +13,24 @@ import traceback
 import urllib.error
 import urllib.request
 from collections.abc import Callable
+from datetime import datetime, timezone
 from typing import Any
 
 Json = dict[str, Any]
 # A method gets the grant and a request to stop. It returns its output, and may put a "result" into the grant.
 Method = Callable[[Json, threading.Event], str]
+
+
+class NoRetryError(Exception):
+    """A method raises it if a retry is pointless."""
+
+
+class RetryAtError(Exception):
+    """A method raises it to choose the time of its retry. A time without a zone is local."""
+
+    def __init__(self, message: str, at: datetime) -> None:
+        super().__init__(message)
+        self.at = at.astimezone(timezone.utc)
 
 
 class Worker:
@@ -85,9 +98,13 @@ class Worker:
         if limit:
             timer.start()
         try:
-            end = {"state": "success", "output": self.methods[grant["method"]][1](grant, stop)[-60_000:]}
+            end: Json = {"state": "success", "output": self.methods[grant["method"]][1](grant, stop)[-60_000:]}
         except Exception as error:
             end = {"state": "failed", "error": repr(error)[:1000], "output": traceback.format_exc()[-60_000:]}
+            if isinstance(error, NoRetryError):
+                end["retry"] = False
+            elif isinstance(error, RetryAtError):
+                end["retry_at"] = error.at.isoformat()
         timer.cancel()
         took = time.monotonic() - began
         if stop.is_set():
@@ -118,9 +135,12 @@ def hello(run: Json, stop: threading.Event) -> str:
 
 def remind(run: Json, stop: threading.Event) -> str:
     payload = json.loads(run["task"]["payload"])
-    return f"Task {run['task']['key']}: a reminder of order {payload['order']}\n"
+    if not isinstance(payload, dict) or "order" not in payload:
+        raise NoRetryError("the payload names no order")
+    last = " (last attempt)" if run.get("last_attempt") else ""  # older servers do not say
+    return f"Task {run['task']['key']}: a reminder of order {payload['order']}{last}\n"
 
 
 if __name__ == "__main__":
-    reminders: Json = {"tasks": {"parallel": 4}, "on_lost": "retry"}  # running one twice does no harm
+    reminders: Json = {"tasks": {"parallel": 4}, "retries": 3, "on_lost": "retry"}  # a repeat does no harm
     Worker({"hello": ({"schedule": "@every 10s"}, hello), "remind": (reminders, remind)}).serve()

@@ -5,8 +5,9 @@ import os
 import pathlib
 import sys
 import threading
+from datetime import datetime, timezone
 
-from worker import Json, Worker
+from worker import Json, NoRetryError, RetryAtError, Worker
 
 
 def echo(run: Json, stop: threading.Event) -> str:
@@ -22,6 +23,12 @@ def flaky(run: Json, stop: threading.Event) -> str:
     if run["attempt"] == 1:
         raise ValueError("first attempt")
     return ""
+
+
+def choosy(run: Json, stop: threading.Event) -> str:
+    if run["attempt"] == 1:
+        raise RetryAtError("busy", datetime.now(timezone.utc))
+    raise NoRetryError("hopeless")
 
 
 def task(run: Json, stop: threading.Event) -> str:
@@ -40,6 +47,7 @@ Worker(
         "echo": ({"params": {"text": {"type": "string", "default": "none"}}}, echo),
         "follower": ({"parent_job": os.environ["DKRON_APP"] + "-echo"}, follower),
         "flaky": ({"retries": 1, "retry_delay": "0s", "schedule": os.environ.get("SCHEDULE", "@manually")}, flaky),
+        "choosy": ({"tasks": {}, "retries": 5, "retry_delay": "1h", "retry_max_delay": "1h"}, choosy),
         "task": ({"tasks": {}}, task),
         "gated": ({}, gated),
         "slow": ({"timeout": "1s"}, gated),
