@@ -48,8 +48,8 @@ final class TaskRequests {
             return Optional.of("drop the task's body");
         }
         boolean moved = status == 301 || status == 302; // 303 says that the request was processed
-        return moved && from.method().equalsIgnoreCase("POST")
-                ? Optional.of("turn the task's POST into a GET")
+        return moved && !from.method().equals(to.method())
+                ? Optional.of("turn the task's " + from.method() + " into a GET")
                 : Optional.empty();
     }
 
