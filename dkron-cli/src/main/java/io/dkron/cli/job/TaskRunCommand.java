@@ -1,5 +1,6 @@
 package io.dkron.cli.job;
 
+import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
@@ -19,7 +20,14 @@ final class TaskRunCommand extends TaskCommand.Subcommand {
 
     @Override
     boolean isSupportedBy(ApiClient api) {
-        return api.supports(Feature.TASK_CONTROLS);
+        try {
+            return api.supports(Feature.TASK_CONTROLS);
+        } catch (ApiException e) {
+            if (e.type().equals("forbidden")) { // an application's token may run its tasks, but not read the features
+                return true;
+            }
+            throw e;
+        }
     }
 
     @Override
