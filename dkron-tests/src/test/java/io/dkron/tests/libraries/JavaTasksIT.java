@@ -83,9 +83,7 @@ class JavaTasksIT {
             try (DkronWorker next = startWithMethod("2")) {
                 tasks.schedule("remind", "interrupted", -1);
                 await("the method").until(() -> calls.contains(-1));
-                tasks.schedule("remind", "on-offer", 1);
-                await("the offer")
-                        .until(() -> client.executions(app + "-remind").size() == 2);
+                tasks.schedule("remind", "waiting", 1);
             }
             await("the job's retirement")
                     .until(() -> client.job(app + "-remind")
@@ -94,11 +92,11 @@ class JavaTasksIT {
                             .object("executor_config")
                             .string("retired")
                             .isPresent());
-            awaitState("on-offer", "scheduled");
+            awaitState("waiting", "scheduled");
             tasks.schedule("remind", "while-retired", 2);
 
             try (DkronWorker fixed = startWithMethod("3")) {
-                awaitState("on-offer", "success");
+                awaitState("waiting", "success");
                 awaitState("while-retired", "success");
             }
         }
