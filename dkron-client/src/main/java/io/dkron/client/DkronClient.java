@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -185,7 +186,7 @@ public final class DkronClient {
     /**
      * Adds a task to a job that takes tasks. Beyond a limit, the error's type is {@code task-limit}.
      *
-     * @return the task of that key, which may be an earlier one
+     * @return the task of that key, which may be an earlier one; see {@link Task#wasCreated}
      */
     public Task addTask(String job, TaskRequest task) {
         return addTask(job, task, UUID.randomUUID().toString());
@@ -197,6 +198,22 @@ public final class DkronClient {
                 .withBodyText(task.body())
                 .withHeader("Idempotency-Key", idempotencyKey);
         return taskIn(send(task.isReplace() ? request.withQuery("replace", "true") : request));
+    }
+
+    /**
+     * Adds up to 1,000 tasks with different keys in one request. If one is invalid or a limit is reached, none is added.
+     *
+     * @return the tasks of these keys, in their order
+     * @throws IllegalArgumentException if one of the requests replaces
+     */
+    public List<Task> addTasks(String job, List<TaskRequest> tasks) {
+        if (tasks.stream().anyMatch(TaskRequest::isReplace)) {
+            throw new IllegalArgumentException("a batch cannot replace tasks; use addTask");
+        }
+        String body = tasks.stream().map(TaskRequest::body).collect(Collectors.joining(",", "[", "]"));
+        return send(ApiRequest.of("POST", JOB + "/tasks", job).withBodyText(body)).objects().stream()
+                .map(Task::of)
+                .toList();
     }
 
     /** Empty if the job or the key is unknown. */
@@ -221,6 +238,17 @@ public final class DkronClient {
     /** Schedules a failed task again, or releases a held one. For any other, the error's type is {@code task-conflict}. */
     public Task retryTask(String job, String key) {
         return taskIn(send(ApiRequest.of("POST", TASK + "/retry", job, key)));
+    }
+
+    /** Makes a scheduled task due now. For any other, or a held one, the error's type is {@code task-conflict}. */
+    public Task runTask(String job, String key) {
+        return runTask(job, key, UUID.randomUUID().toString());
+    }
+
+    /** @param idempotencyKey lets the caller repeat the call after the task has started */
+    public Task runTask(String job, String key, String idempotencyKey) {
+        return taskIn(
+                send(ApiRequest.of("POST", TASK + "/run", job, key).withHeader("Idempotency-Key", idempotencyKey)));
     }
 
     /** @param filter parameters of {@code GET /v1/events}: {@code job} and {@code types} */

@@ -46,6 +46,11 @@ public final class Task {
         return fields.object("result");
     }
 
+    /** Whether the call that returned this task made its key known. False for a task that was only read. */
+    public boolean wasCreated() {
+        return fields.isTrue("created");
+    }
+
     /** All fields, by their names in the API. */
     public JsonMap fields() {
         return fields;

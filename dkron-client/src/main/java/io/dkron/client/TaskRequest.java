@@ -52,7 +52,7 @@ public final class TaskRequest {
         return with("at", null).with("in", delay.isNegative() ? Duration.ZERO : delay);
     }
 
-    /** The tasks of one partition run one at a time, by due time and then by arrival. */
+    /** The tasks of one partition run one at a time, by the time asked for and then by arrival. */
     public TaskRequest withPartition(String partition) {
         if (partition.length() > MAX_PARTITION) {
             throw new IllegalArgumentException(
