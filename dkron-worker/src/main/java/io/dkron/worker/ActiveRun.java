@@ -26,10 +26,11 @@ final class ActiveRun implements JobRun {
 
     private final String app;
     private final JsonMap grant;
-    private final long grantedNanos = System.nanoTime();
     private final OutputTail tail = new OutputTail();
     private final Map<String, String> result = new LinkedHashMap<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private long startNanos = System.nanoTime();
+    private boolean held;
     private int resultBytes;
     private Thread thread;
     private Verdict stop;
@@ -67,6 +68,23 @@ final class ActiveRun implements JobRun {
         return verdict != null;
     }
 
+    /** Until {@link #release}, the timeout does not run, and a failure is reported as one of an attempt that never began. */
+    synchronized void hold() {
+        held = true;
+    }
+
+    synchronized void release() {
+        if (verdict == null) {
+            held = false;
+            startNanos = System.nanoTime();
+        }
+    }
+
+    /** Whether the server takes back an attempt that never began without using a retry. Such servers send this field. */
+    boolean canBeGivenBack() {
+        return grant.asMap().containsKey("last_attempt");
+    }
+
     /** Stores a verdict whatever happens, and allocates nothing for that. */
     void execute(JobHandler handler) {
         Verdict outcome = Verdict.FAILED;
@@ -85,7 +103,7 @@ final class ActiveRun implements JobRun {
         } catch (Throwable failure) { // an Error too must end the run, or it would block its job
             outcome = failure instanceof OutOfMemoryError ? Verdict.OUT_OF_MEMORY : outcome;
             failure.printStackTrace(output());
-            outcome = Verdict.failed(failure.toString());
+            outcome = Verdict.thrown(failure);
             if (taskKey().isPresent()) { // a task keeps only the end of the output, which would be stack frames
                 output().println(shortened(failure.toString(), MAX_ERROR));
             }
@@ -136,7 +154,7 @@ final class ActiveRun implements JobRun {
     /** Enforces the timeout, once. */
     void stopIfOverdue() {
         synchronized (this) {
-            if (stop != null || timeoutMs() == 0 || elapsedMs() < timeoutMs()) {
+            if (held || stop != null || timeoutMs() == 0 || elapsedMs() < timeoutMs()) {
                 return;
             }
         }
@@ -144,7 +162,7 @@ final class ActiveRun implements JobRun {
     }
 
     private long elapsedMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - grantedNanos);
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     }
 
     private void end(Verdict outcome) {
@@ -185,6 +203,10 @@ final class ActiveRun implements JobRun {
             if (!verdict.reason().isEmpty()) {
                 fields.put("reason", verdict.reason());
                 fields.put("error", shortened(verdict.error(), MAX_ERROR));
+                fields.putAll(verdict.retry().reportFields());
+                if (held) {
+                    fields.put("begun", false);
+                }
             }
             if (!result.isEmpty()) {
                 fields.put("result", new LinkedHashMap<>(result));
@@ -211,6 +233,11 @@ final class ActiveRun implements JobRun {
     @Override
     public int attempt() {
         return (int) grant.integer("attempt").orElse(1);
+    }
+
+    @Override
+    public boolean isLastAttempt() {
+        return grant.isTrue("last_attempt");
     }
 
     @Override

@@ -32,6 +32,15 @@ public @interface DkronTask {
     /** Further attempts after a failure. */
     int retries() default 0;
 
+    /** The delay before the first retry, such as {@code 30s}; by default a second. */
+    String retryDelay() default "";
+
+    /** The longest delay between attempts, such as {@code 1h}; by default a minute. It also limits {@link #retryDelay}. */
+    String retryMaxDelay() default "";
+
+    /** The factor by which each delay exceeds the one before, from 1; 0 for the server's default of 2. */
+    double retryBackoff() default 0;
+
     /** Whether an attempt runs again if its instance dies or shuts down. */
     OnLost onLost() default OnLost.WAIT;
 
@@ -41,6 +50,6 @@ public @interface DkronTask {
     /** What the job does, for people. */
     String description() default "";
 
-    /** Further fields of the job as a JSON object, such as <code>{"retry_delay": "1m"}</code>. */
+    /** Further fields of the job as a JSON object, such as <code>{"retry_jitter": 0}</code>. */
     String fields() default "";
 }

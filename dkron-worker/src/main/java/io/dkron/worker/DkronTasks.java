@@ -7,7 +7,11 @@ import io.dkron.worker.internal.LazyConverter;
 import io.dkron.worker.internal.TaskApi;
 import io.dkron.worker.internal.TaskChange;
 import io.dkron.worker.internal.WorkerLink;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.sql.Connection;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +30,7 @@ import javax.sql.DataSource;
  */
 public final class DkronTasks implements AutoCloseable {
     private final PayloadConverter converter;
+    private final Optional<JobRegistry> declarations;
     private final TaskSender sender;
     private final Optional<Outbox> outbox;
     private final boolean local;
@@ -36,6 +41,7 @@ public final class DkronTasks implements AutoCloseable {
         Optional<WorkerLink> link = builder.jobs.map(JobRegistry::link);
         TaskTransactions transactions = builder.transactions;
         converter = builder.converter;
+        declarations = builder.declarations;
         local = servers.isEmpty();
         outbox = servers.flatMap(
                 api -> builder.dataSource.map(database -> new Outbox(new OutboxTable(api.app()), database, api)));
@@ -51,6 +57,7 @@ public final class DkronTasks implements AutoCloseable {
 
     private DkronTasks(DkronTasks original, Consumer<TaskChange> changes) {
         this.converter = original.converter;
+        this.declarations = original.declarations;
         this.sender = original.sender;
         this.outbox = original.outbox;
         this.local = original.local;
@@ -100,8 +107,26 @@ public final class DkronTasks implements AutoCloseable {
      * @param payload is converted at once, so it may be changed afterwards; {@code null} leaves the request as it is
      */
     public void schedule(String name, TaskRequest request, Object payload) {
-        TaskRequest task = payload == null ? request : request.withPayloadJson(toJson(request.key(), payload));
-        changes.accept(TaskChange.schedule(checkedName(name), task));
+        changes.accept(scheduling(name, request, payload));
+    }
+
+    /**
+     * Like {@link #schedule(String, TaskRequest, Object)}, but waits for a server's response. So it takes no part in a
+     * transaction, and overtakes changes that wait for a commit or in the outbox. The job must have been declared.
+     *
+     * @return false if the key was already known
+     */
+    public boolean scheduleDirectly(String name, TaskRequest request, Object payload) {
+        return sender.sendNow(scheduling(name, request, payload));
+    }
+
+    /**
+     * Makes a scheduled task due now. Like {@link #scheduleDirectly}, it uses neither a transaction nor the outbox.
+     *
+     * @return false if Dkron knows no scheduled task of this key, or holds it after a restore
+     */
+    public boolean runNow(String name, String key) {
+        return sender.runNow(checkedName(name), TaskRequest.of(key).key());
     }
 
     /**
@@ -132,6 +157,16 @@ public final class DkronTasks implements AutoCloseable {
                 .orElse(this);
     }
 
+    /**
+     * How long the oldest row has waited in the outbox, by the last look at the table; zero if none waits. Refused rows do not
+     * count. It does not query the database, so it suits metrics and health checks.
+     *
+     * @return empty without an outbox
+     */
+    public Optional<Duration> outboxAge() {
+        return outbox.map(Outbox::age);
+    }
+
     /** Waits up to 5 s for changes that are still to be sent, and stops the outbox's thread. Close the worker first. */
     @Override
     public void close() {
@@ -152,14 +187,31 @@ public final class DkronTasks implements AutoCloseable {
         return JobDeclaration.named(name).name();
     }
 
-    private String toJson(String key, Object payload) {
+    private TaskChange scheduling(String name, TaskRequest request, Object payload) {
+        TaskRequest task = payload == null ? request : request.withPayloadJson(toJson(name, request.key(), payload));
+        return TaskChange.schedule(checkedName(name), task);
+    }
+
+    private String toJson(String name, String key, Object payload) {
         PayloadConverter found = LazyConverter.resolve(converter);
+        Optional<Type> declared =
+                declarations.flatMap(jobs -> jobs.payloadType(name)).filter(type -> describes(type, payload));
         try {
-            return found.toJson(payload);
+            return declared.isPresent() ? found.toJson(payload, declared.get()) : found.toJson(payload);
         } catch (Exception e) {
             throw new IllegalArgumentException(
                     "the payload of task " + key + " cannot be converted to JSON: " + e.getMessage(), e);
         }
+    }
+
+    /** A caller may pass a map for a record. An abstract class or an interface would hide the payload's properties. */
+    private static boolean describes(Type type, Object payload) {
+        if (type instanceof ParameterizedType generic) {
+            return generic.getRawType() instanceof Class<?> raw && raw.isInstance(payload);
+        }
+        return type instanceof Class<?> plain
+                && plain.isInstance(payload)
+                && !Modifier.isAbstract(plain.getModifiers());
     }
 
     private record SendAfterCommit(TaskSender sender, TaskChange change) implements Runnable {
@@ -179,6 +231,7 @@ public final class DkronTasks implements AutoCloseable {
     public static final class Builder {
         private final Optional<DkronWorker.Builder> settings;
         private final Optional<JobRegistry> jobs;
+        private Optional<JobRegistry> declarations;
         private PayloadConverter converter;
         private TaskTransactions transactions = action -> false;
         private Optional<DataSource> dataSource = Optional.empty();
@@ -186,6 +239,7 @@ public final class DkronTasks implements AutoCloseable {
         private Builder(Optional<DkronWorker.Builder> settings, Optional<JobRegistry> jobs) {
             this.settings = settings;
             this.jobs = jobs;
+            this.declarations = jobs;
             this.converter =
                     jobs.map(JobRegistry::converter).orElseGet(() -> new LazyConverter(PayloadConverter::detect));
         }
@@ -196,6 +250,12 @@ public final class DkronTasks implements AutoCloseable {
             return this;
         }
 
+        /** For a process that only schedules: payloads are written by the types that the methods of these jobs declare. */
+        public Builder payloadTypes(JobRegistry methods) {
+            declarations = Optional.of(methods);
+            return this;
+        }
+
         /** Lets changes wait for the commit of their thread's transaction. */
         public Builder transactions(TaskTransactions manager) {
             transactions = Objects.requireNonNull(manager, "manager");
@@ -203,7 +263,8 @@ public final class DkronTasks implements AutoCloseable {
         }
 
         /**
-         * Stores changes in the table {@code dkron_outbox}, from which a thread sends them. Local mode and tests ignore it.
+         * Stores changes in the table {@code dkron_outbox}, from which a thread sends them. The worker of this builder's jobs
+         * then begins no task that a stored change cancels or replaces. Local mode and tests ignore it.
          *
          * @param database inside one of the {@link #transactions}, its connections must take part in it
          */
@@ -215,7 +276,10 @@ public final class DkronTasks implements AutoCloseable {
         /** Connects nowhere, but starts the outbox's thread. */
         public DkronTasks build() {
             DkronTasks tasks = new DkronTasks(this);
-            tasks.outbox.ifPresent(Outbox::start);
+            tasks.outbox.ifPresent(outbox -> {
+                outbox.start();
+                jobs.ifPresent(registry -> registry.guardTasks(outbox.gate()));
+            });
             return tasks;
         }
     }

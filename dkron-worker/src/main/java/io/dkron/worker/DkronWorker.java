@@ -106,7 +106,7 @@ public final class DkronWorker implements AutoCloseable {
         timeouts.setRemoveOnCancelPolicy(true);
         Executor executor = settings.executor.orElse(ownExecutor);
         RetryLoop polls = new RetryLoop("contact with Dkron", poller, poller::broken);
-        RunClaimer claimer = new RunClaimer(settings.app, api, table, handlers, executor, timeouts);
+        RunClaimer claimer = new RunClaimer(settings.app, api, table, handlers, jobs::gate, executor, timeouts);
         RetryLoop claims = new RetryLoop("a claim", claimer, poller::broken);
         // Its thread ends when idle, so it needs no shutdown.
         Executor refills = settings.executor.isEmpty()

@@ -1,10 +1,12 @@
 package io.dkron.worker;
 
+import io.dkron.client.ApiRequest;
 import io.dkron.client.DkronClient;
 import io.dkron.client.DkronException;
 import io.dkron.client.Task;
 import io.dkron.worker.internal.TaskApi;
 import io.dkron.worker.internal.TaskChange;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,23 +23,61 @@ record HttpTaskApi(DkronClient client, String app) implements TaskApi {
     }
 
     @Override
-    public void apply(TaskChange change) {
-        String job = app + "-" + change.name();
+    public boolean apply(TaskChange change) {
+        String job = job(change.name());
         if (change.request().isPresent()) {
-            client.addTask(job, change.request().get(), change.id());
-            return;
+            return client.addTask(job, change.request().get(), change.id()).wasCreated();
         }
         try {
-            client.cancelTask(job, change.key(), change.id());
+            return client.cancelTask(job, change.key(), change.id()).wasCreated();
         } catch (DkronException e) {
-            if (!e.type().equals(CONFLICT)) { // otherwise it has succeeded, and nothing is left to cancel
-                throw e;
+            if (e.type().equals(CONFLICT)) { // it has succeeded, and nothing is left to cancel
+                return false;
             }
+            throw e;
+        }
+    }
+
+    /** @param changes one change of any kind, or several {@linkplain TaskChange#onlyAdds additions} to one job */
+    void applyAll(List<TaskChange> changes) {
+        if (changes.size() == 1) {
+            apply(changes.get(0));
+        } else if (changes.size() > 1) {
+            client.addTasks(
+                    job(changes.get(0).name()),
+                    changes.stream()
+                            .map(change -> change.request().orElseThrow())
+                            .toList());
+        }
+    }
+
+    @Override
+    public boolean runNow(String name, String key, String id) {
+        try {
+            client.runTask(job(name), key, id);
+            return true;
+        } catch (DkronException e) {
+            // A server without this route also responds with 404.
+            if (e.type().equals(CONFLICT)
+                    || (e.status() == 404 && find(name, key).isEmpty())) {
+                return false;
+            }
+            throw e;
         }
     }
 
     @Override
     public Optional<Task> find(String name, String key) {
-        return client.task(app + "-" + name, key);
+        return client.task(job(name), key);
+    }
+
+    /** The task with every change that any server has confirmed. Throws if it is unknown. */
+    Task readConsistently(String name, String key) {
+        ApiRequest request = ApiRequest.of("GET", "/v1/jobs/{job}/tasks/{key}", job(name), key);
+        return Task.of(client.send(request.withQuery("consistent", "true")).object());
+    }
+
+    private String job(String name) {
+        return app + "-" + name;
     }
 }

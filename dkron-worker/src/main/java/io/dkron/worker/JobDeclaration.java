@@ -1,6 +1,7 @@
 package io.dkron.worker;
 
 import io.dkron.client.JsonMap;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Collections;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -25,12 +27,15 @@ public final class JobDeclaration {
     private final List<String> parents;
     private final Map<String, Integer> pools;
     private final JsonMap fields;
+    private final Optional<Type> payloadType;
 
-    private JobDeclaration(String name, List<String> parents, Map<String, Integer> pools, JsonMap fields) {
+    private JobDeclaration(
+            String name, List<String> parents, Map<String, Integer> pools, JsonMap fields, Optional<Type> payloadType) {
         this.name = name;
         this.parents = parents;
         this.pools = pools;
         this.fields = fields;
+        this.payloadType = payloadType;
     }
 
     /** @param name the job's name after the application's: up to 128 of {@code a-z 0-9 _ -} */
@@ -39,7 +44,7 @@ public final class JobDeclaration {
             throw new IllegalArgumentException(
                     "the name of a job must be 1 to 128 of a-z, 0-9, _ and -, not \"" + name + "\"");
         }
-        return new JobDeclaration(name, List.of(), Map.of(), JsonMap.of(Map.of()));
+        return new JobDeclaration(name, List.of(), Map.of(), JsonMap.of(Map.of()), Optional.empty());
     }
 
     public JobDeclaration withSchedule(String schedule) {
@@ -52,7 +57,7 @@ public final class JobDeclaration {
 
     /** @param names of this application's jobs; this one runs after all have succeeded */
     public JobDeclaration withParents(String... names) {
-        return new JobDeclaration(name, List.of(names), pools, fields);
+        return new JobDeclaration(name, List.of(names), pools, fields, payloadType);
     }
 
     /** Each run takes slots of the pool {@code APP-name}, so that the same code can run under several application names. */
@@ -64,7 +69,7 @@ public final class JobDeclaration {
         }
         Map<String, Integer> changed = new TreeMap<>(pools);
         changed.put(pool, slots);
-        return new JobDeclaration(name, parents, Collections.unmodifiableMap(changed), fields);
+        return new JobDeclaration(name, parents, Collections.unmodifiableMap(changed), fields, payloadType);
     }
 
     public JobDeclaration withOverlap(Overlap overlap) {
@@ -113,7 +118,7 @@ public final class JobDeclaration {
         changed.values().removeIf(Objects::isNull);
         JsonMap next = JsonMap.of(changed);
         check(field, next.asMap().get(field));
-        return new JobDeclaration(name, parents, pools, next);
+        return new JobDeclaration(name, parents, pools, next, payloadType);
     }
 
     private void check(String field, Object value) {
@@ -160,6 +165,14 @@ public final class JobDeclaration {
     /** The declared fields, without name, {@link #parents} and {@link #pools}. */
     public JsonMap fields() {
         return fields;
+    }
+
+    JobDeclaration withPayloadType(Type type) {
+        return new JobDeclaration(name, parents, pools, fields, Optional.of(type));
+    }
+
+    Optional<Type> payloadType() {
+        return payloadType;
     }
 
     /** The form in which a worker of this application registers it. */

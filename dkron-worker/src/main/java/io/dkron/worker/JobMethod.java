@@ -148,10 +148,24 @@ public final class JobMethod {
     }
 
     private JobDeclaration declaration(DkronTask task, UnaryOperator<String> resolver) {
-        Map<String, String> texts = Map.of("timeout", task.timeout(), "description", task.description());
+        Map<String, String> texts = Map.of(
+                "timeout",
+                task.timeout(),
+                "description",
+                task.description(),
+                "retry_delay",
+                task.retryDelay(),
+                "retry_max_delay",
+                task.retryMaxDelay());
         JobDeclaration declaration = declaration(
                 new Elements(task.name(), task.fields(), texts, task.retries(), task.onLost(), List.of(task.pools())),
                 resolver);
+        if (task.retryBackoff() != 0) {
+            declaration = declaration.with("retry_backoff", task.retryBackoff());
+        }
+        if (payload.isPresent()) {
+            declaration = declaration.withPayloadType(payload.get().type());
+        }
         JsonMap policy = declaration.fields().object("tasks");
         if (task.parallel() != 0) {
             policy = policy.with("parallel", task.parallel());

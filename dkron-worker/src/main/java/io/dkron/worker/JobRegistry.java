@@ -2,11 +2,13 @@ package io.dkron.worker;
 
 import io.dkron.worker.internal.LazyConverter;
 import io.dkron.worker.internal.WorkerLink;
+import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -27,6 +29,7 @@ public final class JobRegistry {
     private final Map<String, Limit> limits = new HashMap<>();
     private final WorkerLink link = new WorkerLink();
     private final PayloadConverter converter;
+    private volatile Optional<OutboxGate> gate = Optional.empty();
 
     /** Payloads of tasks are converted by the {@linkplain PayloadConverter#detect JSON library on the class path}. */
     public JobRegistry() {
@@ -40,6 +43,15 @@ public final class JobRegistry {
 
     PayloadConverter converter() {
         return converter;
+    }
+
+    void guardTasks(OutboxGate outbox) {
+        gate = Optional.of(outbox);
+    }
+
+    /** Empty without an outbox. */
+    Optional<OutboxGate> gate() {
+        return gate;
     }
 
     /** For the test kit; not for applications. */
@@ -97,7 +109,13 @@ public final class JobRegistry {
     public <T> JobRegistry addTask(JobDeclaration job, Class<T> payloadType, TaskHandler<T> handler) {
         Objects.requireNonNull(handler, "handler");
         PayloadReader reader = new PayloadReader(payloadType, LazyConverter.resolve(converter));
-        return add(job.takesTasks() ? job : job.with("tasks", Map.of()), run -> handler.run((T) reader.read(run), run));
+        JobDeclaration task = job.takesTasks() ? job : job.with("tasks", Map.of());
+        return add(task.withPayloadType(payloadType), run -> handler.run((T) reader.read(run), run));
+    }
+
+    synchronized Optional<Type> payloadType(String name) {
+        return Optional.ofNullable(jobs.get(name))
+                .flatMap(entry -> entry.declaration().payloadType());
     }
 
     /** Adds the methods of this object that have {@link DkronJob} or {@link DkronTask}; there must be one. */

@@ -21,6 +21,11 @@ public interface JobRun {
     /** From 1. */
     int attempt();
 
+    /** Whether no retry is left if this attempt fails. Always false with a server that is too old to tell. */
+    default boolean isLastAttempt() {
+        return false;
+    }
+
     /** The instant that this run works for, which may be long ago. Use it in place of the clock. */
     Instant scheduledAt();
 

@@ -1,6 +1,7 @@
 package io.dkron.worker;
 
-import io.dkron.worker.internal.TaskApi;
+import io.dkron.worker.internal.OutboxInsert;
+import io.dkron.worker.internal.OutboxTransactions;
 import io.dkron.worker.internal.TaskChange;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -22,13 +23,16 @@ final class Outbox implements AutoCloseable {
 
     private final OutboxTable table;
     private final DataSource dataSource;
-    private final TaskApi api;
+    private final HttpTaskApi api;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread relay = new Thread(this::relay, "dkron-tasks-outbox");
     private volatile boolean closed;
+    private volatile Optional<Oldest> oldest = Optional.empty();
     private long nextWarningNanos = System.nanoTime();
 
-    Outbox(OutboxTable table, DataSource dataSource, TaskApi api) {
+    private record Oldest(long id, Instant since) {}
+
+    Outbox(OutboxTable table, DataSource dataSource, HttpTaskApi api) {
         this.table = table;
         this.dataSource = dataSource;
         this.api = api;
@@ -39,15 +43,28 @@ final class Outbox implements AutoCloseable {
         relay.start();
     }
 
+    OutboxGate gate() {
+        return new OutboxGate(table, dataSource, api, wakeUps::release);
+    }
+
+    Duration age() {
+        Instant now = Instant.now();
+        return oldest.map(Oldest::since)
+                .filter(now::isAfter)
+                .map(since -> Duration.between(since, now))
+                .orElse(Duration.ZERO);
+    }
+
     /** Stores the change in the thread's transaction, or else in one of its own. */
     void add(TaskChange change, TaskTransactions transactions) {
-        try (Connection connection = dataSource.getConnection()) {
-            add(change, connection);
-            if (!transactions.afterCommit(new WakeUp(wakeUps))) {
-                if (!connection.getAutoCommit()) {
-                    connection.commit();
-                }
-                wakeUps.release();
+        Instant now = Instant.now();
+        OutboxInsert insert =
+                new OutboxInsert(dataSource, connection -> table.insert(connection, change, now), new WakeUp(wakeUps));
+        try {
+            if (transactions instanceof OutboxTransactions framework) {
+                framework.store(insert);
+            } else {
+                insert.storeIn(transactions);
             }
         } catch (SQLException e) {
             throw notStored(change, e);
@@ -57,7 +74,7 @@ final class Outbox implements AutoCloseable {
     /** The caller commits, and the next poll finds the row. */
     void add(TaskChange change, Connection connection) {
         try {
-            table.insert(connection, change.timedFrom(Instant.now()));
+            table.insert(connection, change, Instant.now());
         } catch (SQLException e) {
             throw notStored(change, e);
         }
@@ -100,7 +117,7 @@ final class Outbox implements AutoCloseable {
     /** Returns false if rows remain. */
     private boolean sendAll() {
         try {
-            Optional<String> problem = pass();
+            Optional<String> problem = OutboxTable.withConnection(dataSource, this::pass);
             problem.ifPresent(this::warn);
             return problem.isEmpty();
         } catch (SQLException | RuntimeException | OutOfMemoryError e) { // the thread must outlast all of these
@@ -109,17 +126,21 @@ final class Outbox implements AutoCloseable {
         }
     }
 
-    private Optional<String> pass() throws SQLException {
-        try (Connection connection = dataSource.getConnection()) {
-            boolean autoCommit = connection.getAutoCommit();
-            connection.setAutoCommit(false);
-            try {
-                return new OutboxPass(table, connection, api).run();
-            } finally {
-                connection.rollback(); // restoring auto-commit would commit the deletion of an unsent row
-                connection.setAutoCommit(autoCommit);
-            }
+    private Optional<String> pass(Connection connection) throws SQLException {
+        noteOldest(connection);
+        if (oldest.isEmpty()) {
+            return Optional.empty();
         }
+        Optional<String> problem = new OutboxPass(table, connection, api).run();
+        noteOldest(connection);
+        return problem;
+    }
+
+    /** A row of an older library has no time, so it counts from when it was first seen here. */
+    private void noteOldest(Connection connection) throws SQLException {
+        oldest = table.first(connection)
+                .map(row -> oldest.filter(known -> known.id() == row.id())
+                        .orElseGet(() -> new Oldest(row.id(), row.written().orElseGet(Instant::now))));
     }
 
     private void warn(String problem) {

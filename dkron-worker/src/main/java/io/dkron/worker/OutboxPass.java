@@ -1,22 +1,26 @@
 package io.dkron.worker;
 
 import io.dkron.client.DkronException;
-import io.dkron.worker.OutboxTable.Row;
-import io.dkron.worker.internal.TaskApi;
 import io.dkron.worker.internal.TaskChange;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Sends the rows of the outbox once, in the order of their ids. For one use.
+ * Sends the rows of the outbox once, each key and partition in the order of their ids. For one use.
  *
  * <p>A row is deleted, then sent, and the deletion is committed only after that. Its lock makes other instances wait, so none
- * overtakes it. After a crash in between, the row is sent again with the same idempotency key.
+ * overtakes it. After a crash in between, the row is sent again, which changes nothing.
  *
  * <p>A row that has to wait holds back the later rows of its key and its partition.
  */
@@ -28,15 +32,15 @@ final class OutboxPass {
 
     private final OutboxTable table;
     private final Connection connection;
-    private final TaskApi api;
+    private final HttpTaskApi api;
+    private final OutboxPlanner planner = new OutboxPlanner(Instant.now());
     private final Set<String> waitingJobs = new HashSet<>();
     private final Set<String> fullJobs = new HashSet<>();
-    private final Set<List<String>> waitingKeys = new HashSet<>();
-    private final Set<List<String>> waitingPartitions = new HashSet<>();
+    private final Set<String> waitingQueues = new HashSet<>();
     private Optional<String> problem = Optional.empty();
 
     /** @param connection without auto-commit */
-    OutboxPass(OutboxTable table, Connection connection, TaskApi api) {
+    OutboxPass(OutboxTable table, Connection connection, HttpTaskApi api) {
         this.table = table;
         this.connection = connection;
         this.api = api;
@@ -53,71 +57,102 @@ final class OutboxPass {
         long lastId = table.lastId(connection);
         long afterId = 0;
         while (afterId < lastId && !Thread.currentThread().isInterrupted()) {
-            List<Row> rows = table.page(connection, afterId, lastId);
+            List<OutboxRow> rows = table.page(connection, afterId, lastId);
             connection.commit();
-            for (Row row : rows) {
-                process(row);
+            Map<String, List<OutboxRow>> byJob = rows.stream()
+                    .collect(Collectors.groupingBy(OutboxRow::name, LinkedHashMap::new, Collectors.toList()));
+            for (Map.Entry<String, List<OutboxRow>> job : byJob.entrySet()) {
+                sendJob(job.getKey(), job.getValue());
             }
             afterId = rows.isEmpty() ? lastId : rows.get(rows.size() - 1).id();
         }
         return problem;
     }
 
-    private void process(Row row) throws SQLException {
-        try {
-            TaskChange change = row.change();
-            if (mustWait(change) || !send(row, change)) {
-                waitingKeys.add(List.of(change.name(), change.key()));
-                if (!change.partition().isEmpty()) {
-                    waitingPartitions.add(List.of(change.name(), change.partition()));
-                }
-            }
-        } catch (IllegalArgumentException damaged) {
-            refuse(row, "the row cannot be read: " + damaged.getMessage());
+    private void sendJob(String name, List<OutboxRow> rows) throws SQLException {
+        if (waitingJobs.contains(name)) {
+            return;
+        }
+        planner.noteOverrides(table.lastOverrides(connection, name, planner.keysToLookUp(rows)));
+        connection.commit();
+        for (List<OutboxRow> request : planner.requests(rows)) {
+            process(request);
         }
     }
 
-    /** A job that is full still takes cancellations and replacements. */
-    private boolean mustWait(TaskChange change) {
-        boolean adds = change.request().filter(task -> !task.isReplace()).isPresent();
-        return waitingJobs.contains(change.name())
-                || (adds && fullJobs.contains(change.name()))
-                || waitingKeys.contains(List.of(change.name(), change.key()))
-                || waitingPartitions.contains(List.of(change.name(), change.partition()));
+    private void process(List<OutboxRow> request) throws SQLException {
+        List<OutboxRow> ready = new ArrayList<>();
+        for (OutboxRow row : request) {
+            if (row.change().isEmpty()) {
+                refuse(row, "the row cannot be read: " + row.damage());
+            } else if (mustWait(row)) {
+                waitingQueues.addAll(row.queues());
+            } else {
+                ready.add(row);
+            }
+        }
+        if (!ready.isEmpty()) {
+            send(ready);
+        }
     }
 
-    /** Returns false if the row has to wait. */
-    private boolean send(Row row, TaskChange change) throws SQLException {
+    /** A job that is full still takes cancellations and replacements. A superseded row needs no server. */
+    private boolean mustWait(OutboxRow row) {
+        return !planner.isSuperseded(row)
+                && (waitingJobs.contains(row.name())
+                        || (row.onlyAdds() && fullJobs.contains(row.name()))
+                        || !Collections.disjoint(waitingQueues, row.queues()));
+    }
+
+    private void send(List<OutboxRow> rows) throws SQLException {
         try {
-            if (table.delete(connection, row)) {
-                api.apply(change);
+            List<TaskChange> changes = new ArrayList<>();
+            for (OutboxRow row : rows) {
+                if (table.delete(connection, row) && !planner.isSuperseded(row)) {
+                    changes.add(planner.changeOf(row));
+                }
             }
+            api.applyAll(changes);
             connection.commit();
-            return true;
-        } catch (SQLException e) { // such as a timeout, because a frozen instance holds the row's lock
-            postpone(row, e);
+        } catch (SQLException e) { // such as a timeout, because a frozen instance holds a row's lock
+            postpone(rows, e);
         } catch (DkronException e) {
             if (e.isTransient() || e.status() == 0) {
                 throw e;
-            } else if (REFUSED_FOR_GOOD.contains(e.status())) {
-                refuse(row, e.getMessage());
-                return true;
-            } else if (REFUSED_FOR_THE_JOB.contains(e.status())) {
-                waitingJobs.add(row.name());
-            } else if (e.status() == LIMIT_REACHED) {
-                fullJobs.add(row.name());
             }
-            postpone(row, e);
+            refused(rows, e);
+        } catch (IllegalArgumentException e) { // only a row that was written by hand has an unusable name or id
+            for (OutboxRow row : rows) {
+                refuse(row, "the row cannot be sent: " + e.getMessage());
+            }
         }
-        return false;
     }
 
-    private void postpone(Row row, Exception cause) throws SQLException {
-        problem = problem.or(() -> Optional.of(row + ": " + cause.getMessage()));
+    private void refused(List<OutboxRow> rows, DkronException e) throws SQLException {
+        if (rows.size() > 1) { // one by one, to find the row that is to blame
+            connection.rollback();
+            for (OutboxRow row : rows) {
+                process(List.of(row));
+            }
+        } else if (REFUSED_FOR_GOOD.contains(e.status())) {
+            refuse(rows.get(0), e.getMessage());
+        } else {
+            if (REFUSED_FOR_THE_JOB.contains(e.status())) {
+                waitingJobs.add(rows.get(0).name());
+            } else if (e.status() == LIMIT_REACHED) {
+                fullJobs.add(rows.get(0).name());
+            }
+            postpone(rows, e);
+        }
+    }
+
+    private void postpone(List<OutboxRow> rows, Exception cause) throws SQLException {
+        problem = problem.or(() -> Optional.of(rows.get(0) + ": " + cause.getMessage()));
+        rows.forEach(row -> waitingQueues.addAll(row.queues()));
         connection.rollback();
     }
 
-    private void refuse(Row row, String reason) throws SQLException {
+    private void refuse(OutboxRow row, String reason) throws SQLException {
         connection.rollback();
         table.markRefused(connection, row, reason);
         connection.commit();

@@ -8,6 +8,11 @@ import java.lang.reflect.Type;
 public interface PayloadConverter {
     String toJson(Object payload) throws Exception;
 
+    /** @param type that of the method's parameter, which has the type arguments that the payload has lost at run time */
+    default String toJson(Object payload, Type type) throws Exception {
+        return toJson(payload);
+    }
+
     /** @param type that of the method's parameter, such as {@code List<Item>} */
     Object fromJson(String json, Type type) throws Exception;
 
@@ -36,6 +41,11 @@ public interface PayloadConverter {
             @Override
             public String toJson(Object payload) throws IOException {
                 return library.toJson(payload);
+            }
+
+            @Override
+            public String toJson(Object payload, Type type) throws IOException {
+                return library.toJson(payload, type);
             }
 
             @Override

@@ -4,10 +4,12 @@ import io.dkron.client.JsonMap;
 import io.dkron.worker.internal.WorkerApi;
 import java.lang.System.Logger.Level;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Claims the accepted offers in batches, and starts what is granted. */
 final class RunClaimer implements RetryLoop.Step {
@@ -17,6 +19,7 @@ final class RunClaimer implements RetryLoop.Step {
     private final WorkerApi api;
     private final RunTable table;
     private final Map<String, JobHandler> handlers;
+    private final Supplier<Optional<OutboxGate>> gate;
     private final Executor executor;
     private final ScheduledExecutorService timeouts;
     private final Verdict outOfMemory = Verdict.OUT_OF_MEMORY; // initializes that class while there is memory
@@ -26,12 +29,14 @@ final class RunClaimer implements RetryLoop.Step {
             WorkerApi api,
             RunTable table,
             Map<String, JobHandler> handlers,
+            Supplier<Optional<OutboxGate>> gate,
             Executor executor,
             ScheduledExecutorService timeouts) {
         this.app = app;
         this.api = api;
         this.table = table;
         this.handlers = handlers;
+        this.gate = gate;
         this.executor = executor;
         this.timeouts = timeouts;
     }
@@ -66,14 +71,38 @@ final class RunClaimer implements RetryLoop.Step {
 
     private void start(ActiveRun run) {
         try {
-            if (run.timeoutMs() > 0) {
-                Future<?> timeout = timeouts.schedule(run::stopIfOverdue, run.timeoutMs(), TimeUnit.MILLISECONDS);
-                run.ended().thenRun(() -> timeout.cancel(false));
-            }
             JobHandler handler = handlers.get(run.method());
-            executor.execute(() -> run.execute(handler));
+            Optional<OutboxGate> outbox = gate.get().filter(any -> run.taskKey().isPresent());
+            if (outbox.isPresent()) {
+                run.hold();
+                executor.execute(() -> executeAfter(outbox.get(), run, handler));
+            } else {
+                scheduleTimeout(run);
+                executor.execute(() -> run.execute(handler));
+            }
         } catch (RuntimeException | Error e) {
             notStarted(run, e);
+        }
+    }
+
+    private void executeAfter(OutboxGate outbox, ActiveRun run, JobHandler handler) {
+        try {
+            outbox.await(run).ifPresent(run::stop);
+            if (run.hasEnded()) {
+                return;
+            }
+            run.release();
+            scheduleTimeout(run);
+        } catch (RuntimeException | Error e) {
+            notStarted(run, e);
+        }
+        run.execute(handler); // does nothing if the run has ended
+    }
+
+    private void scheduleTimeout(ActiveRun run) {
+        if (run.timeoutMs() > 0) {
+            Future<?> timeout = timeouts.schedule(run::stopIfOverdue, run.timeoutMs(), TimeUnit.MILLISECONDS);
+            run.ended().thenRun(() -> timeout.cancel(false));
         }
     }
 

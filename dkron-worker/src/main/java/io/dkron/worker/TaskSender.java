@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -82,14 +83,22 @@ final class TaskSender implements AutoCloseable {
         return api.get().flatMap(tasks -> withRetries(() -> tasks.find(name, key), Duration.ZERO));
     }
 
-    private void apply(TaskChange change, Duration retryUndeclared) {
-        TaskApi tasks = api.get().orElseThrow();
-        withRetries(
-                () -> {
-                    tasks.apply(change);
-                    return change;
-                },
-                retryUndeclared);
+    /** Never defers the change, since the caller needs the result: whether the key was new. */
+    boolean sendNow(TaskChange change) {
+        return apply(change, REPLICATION_LAG);
+    }
+
+    boolean runNow(String name, String key) {
+        String id = UUID.randomUUID().toString();
+        return withRetries(() -> started().runNow(name, key, id), Duration.ZERO);
+    }
+
+    private boolean apply(TaskChange change, Duration retryUndeclared) {
+        return withRetries(() -> started().apply(change), retryUndeclared);
+    }
+
+    private TaskApi started() {
+        return api.get().orElseThrow(() -> new IllegalStateException("the local worker has not started yet"));
     }
 
     /** After one call has given up, each gets one attempt until a server responds: a transaction may have many changes. */
@@ -134,7 +143,8 @@ final class TaskSender implements AutoCloseable {
             throw new IllegalStateException("job " + change.name() + " is not declared yet, and no more of its tasks"
                     + " can wait in memory; schedule them once the worker has started, or use the outbox");
         }
-        deferred.add(change.timedFrom(Instant.now()));
+        Instant now = Instant.now();
+        deferred.add(change.timedFrom(now).orderedAt(now));
         if (deferred.size() == 1) {
             LOG.log(Level.WARNING, "tasks wait in memory until the worker has declared its jobs " + change);
             worker.orElseThrow().whenDeclared(() -> {

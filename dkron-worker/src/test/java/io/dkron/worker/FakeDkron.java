@@ -39,6 +39,7 @@ final class FakeDkron implements AutoCloseable {
     private final List<TaskCall> taskCalls = new CopyOnWriteArrayList<>();
     private final List<String> taskChanges = new CopyOnWriteArrayList<>();
     private volatile Function<String, String> taskProblems = call -> "";
+    private volatile String taskResponse = "{}";
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
     private final Map<String, List<JsonMap>> requests = new HashMap<>();
@@ -127,6 +128,11 @@ final class FakeDkron implements AutoCloseable {
         taskProblems = problems;
     }
 
+    /** The task in each response about one task. */
+    void showTasksAs(String json) {
+        taskResponse = json;
+    }
+
     synchronized boolean isRegistered() {
         return registered;
     }
@@ -150,10 +156,12 @@ final class FakeDkron implements AutoCloseable {
                 new String(exchange.getRequestBody().readAllBytes(), UTF_8),
                 exchange.getRequestHeaders().getFirst("Idempotency-Key")));
         boolean accepted = problem.length == 1;
-        if (accepted) {
+        boolean read = call.startsWith("GET");
+        if (accepted && !read) {
             taskChanges.add(call);
         }
-        byte[] bytes = (accepted ? "{}" : "{\"type\":\"urn:dkron:problem:" + problem[1] + "\"}").getBytes(UTF_8);
+        String response = call.startsWith("POST") && !call.contains("/") ? "[]" : taskResponse;
+        byte[] bytes = (accepted ? response : "{\"type\":\"urn:dkron:problem:" + problem[1] + "\"}").getBytes(UTF_8);
         exchange.sendResponseHeaders(accepted ? 200 : Integer.parseInt(problem[0]), bytes.length);
         exchange.getResponseBody().write(bytes);
         exchange.close();

@@ -1,85 +1,133 @@
 package io.dkron.worker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.client.JsonMap;
 import io.dkron.client.TaskRequest;
 import io.dkron.worker.FakeDkron.TaskCall;
-import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
-import java.util.UUID;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
-import org.h2.jdbcx.JdbcDataSource;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class OutboxTest {
-    @AutoClose
-    private final FakeDkron dkron = new FakeDkron();
-
+class OutboxTest extends OutboxFixture {
     @AutoClose
     private final TaskLog log = new TaskLog();
 
-    private final JdbcDataSource database = new JdbcDataSource();
-    private Connection connection;
-    private DkronTasks instance;
-    private DkronTasks tasks;
-
-    private static ConditionFactory await() {
-        return Awaitility.await().atMost(Duration.ofMinutes(1)).pollInterval(Duration.ofMillis(10));
+    private List<JsonMap> batch(int call) {
+        return JsonMap.parse("{\"tasks\":" + dkron.taskCalls().get(call).body() + "}")
+                .objects("tasks");
     }
 
-    @BeforeEach
-    void createTheManualsTable() throws IOException, SQLException {
-        database.setURL("jdbc:h2:mem:" + UUID.randomUUID());
-        connection = database.getConnection();
-        execute(Files.readString(Path.of("../docs/java.md")).replaceFirst("(?s).*```sql(.*?)```.*", "$1"));
-        connection.setAutoCommit(false);
-        instance = DkronTasks.builder(DkronWorker.builder("billing", dkron.url()))
-                .outbox(database)
-                .build();
-        tasks = instance.using(connection);
+    /** As the first release of the outbox wrote it. */
+    private void insertOldRow(String key) throws SQLException {
+        execute("""
+                INSERT INTO dkron_outbox (app, name, task_key, request) VALUES ('billing', 'remind', '%s',
+                '{"fields":{"partition":"p"},"payload":"17","replace":false,"id":"old"}')""".formatted(key));
     }
 
-    @AfterEach
-    void close() throws SQLException {
-        instance.close();
-        connection.close();
-    }
-
-    private void execute(String sql) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql);
+    @Test
+    void whatALaterRowCancelsOrReplacesIsNeverSentEvenFromAnotherPage() throws SQLException {
+        tasks.schedule("remind", "cancelled", 1);
+        tasks.schedule("remind", "replaced", 1);
+        tasks.schedule("remind", TaskRequest.of("replaced").withReplace(), 2);
+        for (int i = 0; i < 250; i++) {
+            tasks.schedule("filler", "k" + i, null);
         }
+        tasks.cancel("remind", "cancelled");
+        tasks.schedule("remind", TaskRequest.of("replaced").withReplace(), 3);
+
+        commitAndAwaitAPass("1");
+
+        assertThat(dkron.taskChanges())
+                .filteredOn(call -> call.contains("remind"))
+                .containsExactly("DELETE billing-remind/cancelled", "PUT billing-remind/replaced");
+        assertThat(dkron.taskCalls())
+                .filteredOn(call -> call.call().startsWith("PUT"))
+                .singleElement()
+                .matches(call -> call.body().contains("\"payload\":3"));
+        assertThat(dkron.taskChanges())
+                .filteredOn("POST billing-filler"::equals)
+                .hasSize(3);
     }
 
-    private List<String> keysWhere(String condition) throws SQLException {
-        List<String> keys = new ArrayList<>();
-        try (Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT task_key FROM dkron_outbox WHERE " + condition)) {
-            while (rows.next()) {
-                keys.add(rows.getString(1));
-            }
+    @Test
+    void aBatchKeepsTheOrderOfKeysAndPartitions() throws SQLException {
+        tasks.schedule("remind", TaskRequest.of("a").withPartition("p"), null);
+        tasks.cancel("remind", "unrelated");
+        tasks.schedule("remind", TaskRequest.of("b").withPartition("p"), null);
+        tasks.schedule("remind", TaskRequest.of("c").withPartition("p").withReplace(), null);
+        tasks.schedule("remind", "d", 1);
+        tasks.schedule("remind", "d", 2);
+
+        commitAndAwaitAPass("1");
+
+        assertThat(dkron.taskChanges())
+                .containsExactly(
+                        "DELETE billing-remind/unrelated",
+                        "POST billing-remind",
+                        "PUT billing-remind/c",
+                        "PUT billing-remind/d",
+                        "PUT billing-remind/d");
+        assertThat(batch(1)).map(task -> task.string("key").orElseThrow()).containsExactly("a", "b");
+    }
+
+    @Test
+    void aTaskWithoutATimeKeepsItsPlaceInItsPartition() throws SQLException {
+        tasks.schedule("remind", TaskRequest.of("a").withPartition("p"), null);
+        tasks.schedule("remind", TaskRequest.of("b").withPartition("p").withDelay(Duration.ZERO), null);
+        tasks.schedule("remind", TaskRequest.of("c").withPartition("p"), null);
+
+        commitAndAwaitAPass("1");
+
+        assertThat(batch(0))
+                .map(task -> task.instant("at").orElseThrow())
+                .hasSize(3)
+                .isSorted();
+    }
+
+    @Test
+    void rowsOfTheOlderLibraryAreSentAndNotOvertaken() throws SQLException {
+        insertOldRow("a");
+        tasks.schedule("remind", TaskRequest.of("b").withPartition("p"), null);
+
+        commitAndAwaitAPass("1");
+
+        assertThat(batch(0).get(0).integer("payload")).hasValue(17);
+        assertThat(batch(0))
+                .map(task -> task.instant("at").orElseThrow())
+                .hasSize(2)
+                .isSorted();
+    }
+
+    @Test
+    void theLargestPayloadsFitAndShareNoRequestBeyondTheServersLimit() throws SQLException {
+        String text = "\uD83D\uDE00".repeat(16_383);
+        for (int i = 0; i < 20; i++) {
+            tasks.schedule("remind", TaskRequest.of("k" + i).withPayloadJson('"' + text + '"'), null);
         }
-        return keys;
+
+        commitAndAwaitAPass("1");
+
+        assertThat(batch(0).get(0).string("payload")).contains(text);
+        assertThat(dkron.taskCalls()).allMatch(call -> call.body().getBytes(UTF_8).length < 1 << 20);
     }
 
-    /** Outside the transaction, so it also wakes the relay. */
-    private void commitAndAwaitAPass(String marker) throws SQLException {
+    @Test
+    void theAgeIsThatOfTheOldestRowThatWaits() throws SQLException {
+        dkron.refuseTasks(call -> "503 no-leader");
+        tasks.cancel("remind", "a");
+        execute("UPDATE dkron_outbox SET request = '{\"cancel\":true,\"id\":\"1\",\"written\":\"%s\"}'"
+                .formatted(Instant.now().minus(Duration.ofHours(3))));
         connection.commit();
-        instance.cancel("marker", marker);
-        await().until(() -> dkron.taskChanges().remove("DELETE billing-marker/" + marker));
+
+        await().until(() -> instance.outboxAge().orElseThrow().toHours() == 3);
+        dkron.refuseTasks(call -> "");
+        await().until(() -> instance.outboxAge().orElseThrow().isZero());
     }
 
     @Test
@@ -108,9 +156,9 @@ class OutboxTest {
     @Test
     void aRowThatWaitsHoldsBackOnlyItsKeyAndItsPartition() throws SQLException {
         dkron.refuseTasks(call -> call.equals("PUT billing-remind/a") ? "500 internal" : "");
-        tasks.schedule("remind", TaskRequest.of("a").withPartition("p"), null);
-        tasks.cancel("remind", "a");
-        tasks.schedule("remind", TaskRequest.of("b").withPartition("p"), null);
+        tasks.schedule("remind", TaskRequest.of("a").withPartition("p").withReplace(), null);
+        tasks.schedule("remind", "a", null);
+        tasks.schedule("remind", TaskRequest.of("b").withPartition("p").withReplace(), null);
         tasks.schedule("remind", "c", null);
 
         commitAndAwaitAPass("1");
@@ -119,12 +167,12 @@ class OutboxTest {
         dkron.refuseTasks(call -> "");
         await().until(() -> dkron.taskChanges().size() == 4);
         assertThat(dkron.taskChanges())
-                .endsWith("PUT billing-remind/a", "DELETE billing-remind/a", "PUT billing-remind/b");
+                .endsWith("PUT billing-remind/a", "PUT billing-remind/b", "PUT billing-remind/a");
     }
 
     @Test
     void aFullOrUndeclaredJobHoldsBackNoOtherJobAndAFullOneNoCancellation() throws SQLException {
-        dkron.refuseTasks(call -> call.startsWith("PUT billing-full")
+        dkron.refuseTasks(call -> call.matches("(PUT|POST) billing-full.*")
                 ? "429 task-limit"
                 : call.contains("-new/") ? "404 job-not-found" : "");
         tasks.schedule("full", "a", null);
@@ -140,16 +188,16 @@ class OutboxTest {
 
     @Test
     void aRefusedOrDamagedRowIsKeptAndLoggedOnce() throws SQLException {
-        dkron.refuseTasks(call -> call.startsWith("PUT") ? "400 invalid-task" : "");
+        dkron.refuseTasks(call -> call.startsWith("POST") || call.endsWith("/a") ? "400 invalid-task" : "");
         execute("INSERT INTO dkron_outbox (app, name, task_key, request) VALUES"
                 + " ('billing', 'remind', 'damaged', '{'), ('shop', 'remind', 'foreign', '{')");
         tasks.schedule("remind", "a", null);
-        tasks.cancel("remind", "a");
+        tasks.schedule("remind", "b", null);
 
         commitAndAwaitAPass("1");
         commitAndAwaitAPass("2");
 
-        assertThat(dkron.taskChanges()).containsExactly("DELETE billing-remind/a");
+        assertThat(dkron.taskChanges()).containsExactly("PUT billing-remind/b");
         assertThat(keysWhere("refusal IS NOT NULL")).containsOnly("damaged", "a");
         assertThat(keysWhere("app = 'shop'")).containsOnly("foreign");
         assertThat(log.errors).hasSize(2).anyMatch(line -> line.contains("key=a") && line.contains("400"));

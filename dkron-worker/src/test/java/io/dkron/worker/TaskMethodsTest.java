@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dkron.client.JsonMap;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,6 +53,49 @@ class TaskMethodsTest {
                 JsonMap.of(Map.of("task", Map.of("key", key, "payload", payload)))
                         .toString());
         return dkron.awaitEnd(key);
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes(@JsonSubTypes.Type(value = Card.class, name = "card"))
+    interface Payment {}
+
+    record Card(int number) implements Payment {}
+
+    static class Payments {
+        @DkronTask(retryDelay = "30s", retryMaxDelay = "1h", retryBackoff = 1.5)
+        void charge(List<Payment> payments, JobRun run) {
+            throw run.isLastAttempt()
+                    ? new IllegalStateException(new NoRetryException("declined"))
+                    : new RetryAtException(Instant.parse("2030-01-01T00:00:00Z"), "busy");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void aPayloadIsWrittenByTheDeclaredType(Object mapper) {
+        JobRegistry jobs = new JobRegistry(PayloadConverter.of(mapper)).addAnnotated(new Payments());
+
+        DkronTasks.builder(DkronWorker.builder("billing", dkron.url()), jobs)
+                .build()
+                .schedule("charge", "a", List.of(new Card(4)));
+
+        assertThat(dkron.taskCalls().get(0).body()).contains("[{\"@type\":\"card\",\"number\":4}]");
+    }
+
+    @Test
+    void aMethodDecidesAboutItsRetry() {
+        JobRegistry jobs = new JobRegistry().addAnnotated(new Payments());
+
+        try (DkronWorker unused = start(jobs)) {
+            dkron.offer("last", "charge", "{\"last_attempt\":true,\"task\":{\"key\":\"a\"}}");
+
+            assertThat(run("first", "charge", "null").asMap())
+                    .containsEntry("retry_at", "2030-01-01T00:00:00Z")
+                    .doesNotContainKey("retry");
+            assertThat(dkron.awaitEnd("last").asMap()).containsEntry("retry", false);
+        }
+        assertThat(jobs.declarations().get(0).fields().asMap())
+                .containsAllEntriesOf(Map.of("retry_delay", "30s", "retry_max_delay", "1h", "retry_backoff", 1.5));
     }
 
     static Stream<Object> mappers() {

@@ -44,6 +44,11 @@ final class RecordingRun implements JobRun {
     }
 
     @Override
+    public boolean isLastAttempt() {
+        return !input.retriesAfter(attempt);
+    }
+
+    @Override
     public Instant scheduledAt() {
         return input.scheduledAt();
     }

@@ -5,6 +5,7 @@ import io.dkron.worker.JobDeclaration;
 import io.dkron.worker.JobRegistry;
 import io.dkron.worker.internal.LocalTasks;
 import io.dkron.worker.internal.PlannedRun;
+import io.dkron.worker.internal.RetryHint;
 import io.dkron.worker.internal.RunPlanner;
 import java.time.Duration;
 import java.time.Instant;
@@ -19,11 +20,11 @@ import java.util.stream.Stream;
  * Runs jobs on the test's thread, at the instants at which a server would. Not thread-safe.
  *
  * <p>It applies schedule, time zone, start and end, {@code disabled}, retries, default and inherited parameters, and {@linkplain
- * JobDeclaration#parents parents}. Methods and the pauses between attempts take no time on the clock. Other fields, such as
+ * JobDeclaration#parents parents}. Methods and the pauses between the attempts of a job take no time on the clock. Other fields, such as
  * calendars, timeouts and {@code needs}, have no effect.
  *
  * <p>It also runs the tasks of {@link #tasks}, and of the {@link DkronTasks} that Spring and CDI inject with {@code
- * dkron.enabled=false}. They run when the clock is advanced, if only by zero.
+ * dkron.enabled=false}. They run when the clock is advanced, if only by zero. Their retries wait as on a server, but without jitter.
  */
 public final class TestWorker {
 
@@ -41,7 +42,7 @@ public final class TestWorker {
         this.registry = registry;
         this.clock = clock;
         this.planner = new RunPlanner(app, registry.declarations(), clock, 1);
-        this.tasks = new LocalTasks(planner, clock, false);
+        this.tasks = new LocalTasks(planner, clock);
         registry.link().runLocally(tasks);
     }
 
@@ -85,8 +86,12 @@ public final class TestWorker {
 
     private Attempt attemptTask(LocalTasks.Start start) {
         Attempt attempt = attempt(start.run().declaration().name(), new RecordingRun(start.run(), start.attempt()));
-        tasks.ended(start.run(), attempt.failure().map(Throwable::toString), attempt.result());
+        tasks.ended(start.run(), attempt.failure().map(Throwable::toString), hint(attempt), attempt.result());
         return attempt;
+    }
+
+    private static RetryHint hint(Attempt attempt) {
+        return attempt.failure().map(RetryHint::of).orElse(RetryHint.NONE);
     }
 
     /** Like {@link #run(String, Map)}, with the defaults of the parameters. */
@@ -112,7 +117,7 @@ public final class TestWorker {
         do {
             attempt = attempt(run.declaration().name(), new RecordingRun(run, ++number));
             attempts.add(attempt);
-        } while (!attempt.isSuccess() && run.retriesAfter(number));
+        } while (!attempt.isSuccess() && hint(attempt).allowed() && run.retriesAfter(number));
         planner.follow(
                 run,
                 Optional.of(attempt).filter(Attempt::isSuccess).map(Attempt::result),

@@ -8,7 +8,9 @@ import io.dkron.worker.DkronTasks;
 import io.dkron.worker.JobDeclaration;
 import io.dkron.worker.JobRegistry;
 import io.dkron.worker.JobRun;
+import io.dkron.worker.NoRetryException;
 import io.dkron.worker.PayloadConverter;
+import io.dkron.worker.RetryAtException;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,6 +85,53 @@ class TestWorkerTasksTest {
     }
 
     @Test
+    void retriesWaitASecondAndDoubleThatUnlessTheMethodDecides() {
+        List<String> attempts = new ArrayList<>();
+        JobRegistry jobs = new JobRegistry(new Numbers())
+                .addTask(JobDeclaration.named("call").withRetries(4), Integer.class, (giveUpAt, run) -> {
+                    attempts.add(Duration.between(START, clock.instant()).toSeconds()
+                            + (run.isLastAttempt() ? " last" : ""));
+                    if (run.attempt() == giveUpAt) {
+                        throw new NoRetryException("refused");
+                    }
+                    throw run.attempt() == 4
+                            ? new RetryAtException(START.plusSeconds(500), "busy")
+                            : new IllegalStateException();
+                });
+        TestWorker calling = new TestWorker("billing", jobs, clock);
+
+        calling.tasks().schedule("call", "a", 0);
+        calling.advance(Duration.ofSeconds(1_000));
+        calling.tasks().schedule("call", "b", 1);
+        calling.advance(DAY);
+
+        assertThat(attempts).containsExactly("0", "1", "3", "7", "500 last", "1000");
+    }
+
+    @Test
+    void aCallerLearnsOfAKnownKeyAndCanRunItsTaskNow() {
+        assertThat(tasks.scheduleDirectly("remind", TaskRequest.of("a").withDelay(DAY), 1))
+                .isTrue();
+        assertThat(tasks.scheduleDirectly("remind", TaskRequest.of("a"), 2)).isFalse();
+        assertThat(tasks.runNow("remind", "a")).isTrue();
+
+        worker.advance(Duration.ZERO);
+
+        assertThat(calls).containsExactly("a=1 on day 0");
+        assertThat(tasks.runNow("remind", "a")).isFalse();
+    }
+
+    @Test
+    void aPartitionGoesByTheTimeAskedForEvenAPastOne() {
+        tasks.schedule("remind", TaskRequest.of("now").withPartition("p"), 1);
+        tasks.schedule("remind", TaskRequest.of("past").withPartition("p").withTime(START.minus(DAY)), 1);
+
+        worker.advance(Duration.ZERO);
+
+        assertThat(calls).containsExactly("past=1 on day 0", "now=1 on day 0");
+    }
+
+    @Test
     void aRunningTaskCanScheduleItsSuccessor() {
         tasks.schedule("remind", "again", 2);
 
@@ -96,7 +145,7 @@ class TestWorkerTasksTest {
         tasks.schedule("remind", TaskRequest.of("first").withPartition("p"), -1);
         tasks.schedule("remind", TaskRequest.of("second").withPartition("p"), 1);
 
-        worker.advance(Duration.ZERO);
+        worker.advance(Duration.ofSeconds(1));
 
         assertThat(calls).containsExactly("first=-1 on day 0", "first=-1 on day 0", "second=1 on day 0");
         assertThat(tasks.find("remind", "first").flatMap(Task::error).orElseThrow())

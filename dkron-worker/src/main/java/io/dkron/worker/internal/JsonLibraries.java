@@ -19,6 +19,8 @@ public final class JsonLibraries {
     public interface Converter {
         String toJson(Object payload) throws IOException;
 
+        String toJson(Object payload, Type type) throws IOException;
+
         Object fromJson(String json, Type type) throws IOException;
     }
 
@@ -60,6 +62,11 @@ public final class JsonLibraries {
         }
 
         @Override
+        public String toJson(Object payload, Type type) {
+            return mapper.writerFor(mapper.constructType(type)).writeValueAsString(payload);
+        }
+
+        @Override
         public Object fromJson(String json, Type type) {
             return mapper.readValue(json, mapper.constructType(type));
         }
@@ -80,6 +87,11 @@ public final class JsonLibraries {
         }
 
         @Override
+        public String toJson(Object payload, Type type) throws IOException {
+            return mapper.writerFor(mapper.constructType(type)).writeValueAsString(payload);
+        }
+
+        @Override
         public Object fromJson(String json, Type type) throws IOException {
             return mapper.readValue(json, mapper.constructType(type));
         }
@@ -93,6 +105,11 @@ public final class JsonLibraries {
         @Override
         public String toJson(Object payload) {
             return jsonb.toJson(payload);
+        }
+
+        @Override
+        public String toJson(Object payload, Type type) {
+            return jsonb.toJson(payload, type);
         }
 
         @Override

@@ -34,6 +34,11 @@ public final class LazyConverter implements PayloadConverter {
     }
 
     @Override
+    public String toJson(Object payload, Type type) throws Exception {
+        return resolve(this).toJson(payload, type);
+    }
+
+    @Override
     public Object fromJson(String json, Type type) throws Exception {
         return resolve(this).fromJson(json, type);
     }

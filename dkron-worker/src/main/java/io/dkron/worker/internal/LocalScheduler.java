@@ -38,6 +38,8 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
             "timeout",
             "retries",
             "retry_delay",
+            "retry_max_delay",
+            "retry_backoff",
             "params",
             "tasks",
             "displayname",
@@ -97,7 +99,7 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
         this.clock = clock;
         // Methods use the id as an idempotency key, so it must not repeat after a restart.
         this.planner = new RunPlanner(app, jobs, clock, TimeUnit.MILLISECONDS.toNanos(clock.millis()));
-        this.tasks = new LocalTasks(planner, clock, true);
+        this.tasks = new LocalTasks(planner, clock);
     }
 
     @Override
@@ -165,8 +167,8 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
     }
 
     @Override
-    public synchronized void apply(TaskChange change) {
-        tasks.apply(change);
+    public synchronized boolean apply(TaskChange change) {
+        boolean isNew = tasks.apply(change);
         for (PendingRun run : List.copyOf(pending)) {
             if (run.isTask() && tasks.isCancelled(run.plan)) {
                 run.cancelled = true;
@@ -176,6 +178,13 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
             }
         }
         notifyAll();
+        return isNew;
+    }
+
+    @Override
+    public synchronized boolean runNow(String name, String key, String id) {
+        notifyAll();
+        return tasks.runNow(name, key, id);
     }
 
     @Override
@@ -238,16 +247,17 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
         Map<String, Object> upstream = new HashMap<>();
         run.plan.parentResults().forEach((parent, result) -> upstream.put(app + "-" + parent, result));
         JsonMap grant = JsonMap.of(Map.of(
-                "id", run.id(),
-                "method", run.plan.declaration().name(),
-                "job", run.plan.job(),
-                "run_id", run.plan.id(),
-                "attempt", run.attempt,
-                "scheduled_at", run.plan.scheduledAt().toString(),
-                "scheduled_date", run.plan.scheduledDate().toString(),
-                "timeout_ms", run.duration("timeout").toMillis(),
-                "params", run.plan.params(),
-                "upstream", upstream));
+                        "id", run.id(),
+                        "method", run.plan.declaration().name(),
+                        "job", run.plan.job(),
+                        "run_id", run.plan.id(),
+                        "attempt", run.attempt,
+                        "scheduled_at", run.plan.scheduledAt().toString(),
+                        "scheduled_date", run.plan.scheduledDate().toString(),
+                        "timeout_ms", run.duration("timeout").toMillis(),
+                        "params", run.plan.params(),
+                        "upstream", upstream))
+                .with("last_attempt", !run.plan.retriesAfter(run.attempt));
         return run.plan
                 .task()
                 .map(task -> grant.with("task", Map.of("key", task.key(), "payload", task.payloadJson())))
@@ -285,14 +295,16 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
                                 .orElse(""));
         Map<String, String> result = new HashMap<>();
         report.object("result").asMap().forEach((key, value) -> result.put(key, value.toString()));
+        RetryHint hint = RetryHint.inReport(report);
         if (run.isTask()) {
             String error = report.string("error").orElse(state);
             pending.remove(run);
-            tasks.ended(run.plan, state.equals("success") ? Optional.empty() : Optional.of(error), result);
+            tasks.ended(run.plan, state.equals("success") ? Optional.empty() : Optional.of(error), hint, result);
             return;
         }
-        if (state.equals("failed") && !run.cancelled && run.plan.retriesAfter(run.attempt)) {
-            run.offerAt = clock.instant().plus(run.duration("retry_delay"));
+        Optional<Instant> retry = run.plan.retryTime(run.attempt, hint, clock.instant());
+        if (state.equals("failed") && !run.cancelled && retry.isPresent()) {
+            run.offerAt = retry.get();
             run.attempt++;
             run.token = "";
             return;

@@ -3,7 +3,6 @@ package io.dkron.worker.internal;
 import io.dkron.client.JsonMap;
 import io.dkron.client.Task;
 import io.dkron.client.TaskRequest;
-import io.dkron.core.time.GoDuration;
 import io.dkron.worker.JobDeclaration;
 import java.time.Clock;
 import java.time.Duration;
@@ -60,24 +59,28 @@ public final class LocalTasks implements TaskApi {
         String partition() {
             return run.task().orElseThrow().fields().string("partition").orElse("");
         }
+
+        /** Its place in its partition: the time that was asked for, even a past one, unless it was run earlier. */
+        Instant orderedAt() {
+            Instant asked = run.task().orElseThrow().fields().instant("at").orElse(run.scheduledAt());
+            return asked.isBefore(time) ? asked : time;
+        }
     }
 
     private final RunPlanner planner;
     private final Clock clock;
-    private final boolean pausesBeforeRetries;
 
     /** By job and key, in the order of arrival. */
     private final Map<List<String>, Entry> tasks = new LinkedHashMap<>();
 
-    public LocalTasks(RunPlanner planner, Clock clock, boolean pausesBeforeRetries) {
+    public LocalTasks(RunPlanner planner, Clock clock) {
         this.planner = planner;
         this.clock = clock;
-        this.pausesBeforeRetries = pausesBeforeRetries;
     }
 
     /** @throws IllegalArgumentException if the job is not declared or takes no tasks, or a parameter is not declared */
     @Override
-    public synchronized void apply(TaskChange change) {
+    public synchronized boolean apply(TaskChange change) {
         JobDeclaration job = planner.declared(change.name());
         if (!job.takesTasks()) {
             throw new IllegalArgumentException("job " + job.name() + " takes no tasks; declare it with @DkronTask");
@@ -85,9 +88,23 @@ public final class LocalTasks implements TaskApi {
         Instant now = clock.instant();
         List<String> id = List.of(change.name(), change.key());
         forgetExpired();
+        boolean isNew = !tasks.containsKey(id);
         change.timedFrom(now)
                 .request()
                 .ifPresentOrElse(request -> schedule(id, job, request, now), () -> cancel(id, now));
+        return isNew;
+    }
+
+    @Override
+    public synchronized boolean runNow(String name, String key, String id) {
+        Entry entry = tasks.get(List.of(name, key));
+        if (entry == null || entry.state != State.SCHEDULED) {
+            return false;
+        }
+        if (entry.time.isAfter(clock.instant())) {
+            entry.time = clock.instant();
+        }
+        return true;
     }
 
     private void schedule(List<String> id, JobDeclaration job, TaskRequest request, Instant now) {
@@ -159,7 +176,7 @@ public final class LocalTasks implements TaskApi {
         List<Entry> open = tasks.values().stream()
                 .filter(Entry::isOpen)
                 .sorted(Comparator.comparing((Entry entry) -> entry.attempts == 0)
-                        .thenComparing(entry -> entry.run.scheduledAt()))
+                        .thenComparing(Entry::orderedAt))
                 .toList();
         Map<String, Long> running = open.stream()
                 .filter(entry -> entry.state == State.RUNNING)
@@ -184,32 +201,24 @@ public final class LocalTasks implements TaskApi {
     }
 
     /** @param error empty if the attempt succeeded */
-    public synchronized void ended(PlannedRun run, Optional<String> error, Map<String, String> result) {
+    public synchronized void ended(PlannedRun run, Optional<String> error, RetryHint hint, Map<String, String> result) {
         Entry entry = tasks.get(idOf(run));
         entry.lastAttempt =
                 error.map(text -> Map.<String, Object>of("error", text)).orElse(Map.of("result", result));
         entry.time = clock.instant();
+        Optional<Instant> retry = run.retryTime(entry.attempts, hint, entry.time);
         if (entry.successor.isPresent()) {
             enqueue(idOf(run), entry.successor.get());
         } else if (error.isEmpty()) {
             entry.state = State.SUCCESS;
         } else if (entry.cancelRequested) {
             entry.state = State.CANCELLED;
-        } else if (run.retriesAfter(entry.attempts)) {
+        } else if (retry.isPresent()) {
             entry.state = State.SCHEDULED;
-            entry.time = entry.time.plus(retryDelay(run));
+            entry.time = retry.get();
         } else {
             entry.state = State.FAILED;
         }
-    }
-
-    private Duration retryDelay(PlannedRun run) {
-        return run.declaration()
-                .fields()
-                .string("retry_delay")
-                .filter(any -> pausesBeforeRetries)
-                .flatMap(GoDuration::parse)
-                .orElse(Duration.ZERO);
     }
 
     private static List<String> idOf(PlannedRun run) {

@@ -1,7 +1,9 @@
 package io.dkron.worker.internal;
 
 import io.dkron.client.TaskRequest;
+import io.dkron.core.time.GoDuration;
 import io.dkron.worker.JobDeclaration;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Map;
@@ -25,9 +27,39 @@ public record PlannedRun(
         Map<String, Map<String, String>> parentResults,
         Optional<PlannedRun> root,
         Optional<TaskRequest> task) {
+    private static final Duration TASK_RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
+    private static final double RETRY_BACKOFF = 2;
+
     /** Whether the failure of this attempt is followed by another. */
     public boolean retriesAfter(int attempt) {
         return attempt <= declaration.fields().integer("retries").orElse(0);
+    }
+
+    /** When the attempt after this failed one is due, by the server's rules without jitter; empty if none follows. */
+    Optional<Instant> retryTime(int attempt, RetryHint hint, Instant now) {
+        if (!hint.allowed() || !retriesAfter(attempt)) {
+            return Optional.empty();
+        }
+        Instant time = hint.time().orElseGet(() -> now.plus(retryDelay(attempt)));
+        return Optional.of(time.isAfter(now) ? time : now);
+    }
+
+    private Duration retryDelay(int attempt) {
+        Duration first = duration("retry_delay").orElse(task.isPresent() ? TASK_RETRY_DELAY : Duration.ZERO);
+        Duration longest = duration("retry_max_delay").orElse(MAX_RETRY_DELAY);
+        double backoff = declaration.fields().asMap().get("retry_backoff") instanceof Number given
+                ? given.doubleValue()
+                : RETRY_BACKOFF;
+        return Duration.ofNanos((long) Math.min(first.toNanos() * Math.pow(backoff, attempt - 1), longest.toNanos()));
+    }
+
+    private Optional<Duration> duration(String field) {
+        return declaration
+                .fields()
+                .string(field)
+                .filter(text -> !text.isEmpty())
+                .flatMap(GoDuration::parse);
     }
 
     @Override

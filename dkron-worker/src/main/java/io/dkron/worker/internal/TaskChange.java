@@ -38,6 +38,21 @@ public record TaskChange(String name, String key, Optional<TaskRequest> request,
         return new TaskChange(name, key, timed, id);
     }
 
+    /** Whether it changes nothing if its key is known, unlike a cancellation or a replacement. */
+    public boolean onlyAdds() {
+        return request.filter(task -> !task.isReplace()).isPresent();
+    }
+
+    /** Whether its place in a partition depends on when it reaches the server. */
+    public boolean isOrderedByArrival() {
+        return !partition().isEmpty() && !request.orElseThrow().fields().asMap().containsKey("at");
+    }
+
+    /** With that time in place of its arrival, so that no task with a later time overtakes it while it waits to be sent. */
+    public TaskChange orderedAt(Instant time) {
+        return isOrderedByArrival() ? new TaskChange(name, key, request.map(task -> task.with("at", time)), id) : this;
+    }
+
     /** For logs, so without the payload. */
     @Override
     public String toString() {

@@ -1,0 +1,88 @@
+package io.dkron.worker;
+
+import io.dkron.client.JsonMap;
+import io.dkron.client.TaskRequest;
+import io.dkron.worker.internal.TaskChange;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A row of the outbox. Instances of several versions share the table, so new data goes into the JSON of the column {@code
+ * request}. That holds the payload as text, so that its numbers keep their precision.
+ *
+ * @param written by the clock of the instance that wrote it; empty if an older library did
+ * @param change empty if the row is damaged
+ * @param damage why it cannot be read, or empty text
+ */
+record OutboxRow(
+        long id, String name, String key, Optional<Instant> written, Optional<TaskChange> change, String damage) {
+    static String request(TaskChange change, Instant now) {
+        JsonMap request = JsonMap.of(change.timedFrom(now)
+                .request()
+                .map(task -> Map.<String, Object>of(
+                        "fields", task.fields(), "payload", task.payloadJson(), "replace", task.isReplace()))
+                .orElse(Map.of("cancel", true)));
+        return request.with("id", change.id()).with("written", now).toString();
+    }
+
+    static OutboxRow parse(long id, String name, String key, String request) {
+        try {
+            JsonMap json = JsonMap.parse(request);
+            return new OutboxRow(id, name, key, json.instant("written"), Optional.of(change(name, key, json)), "");
+        } catch (IllegalArgumentException | DateTimeException e) {
+            return new OutboxRow(id, name, key, Optional.empty(), Optional.empty(), e.toString());
+        }
+    }
+
+    private static TaskChange change(String name, String key, JsonMap json) {
+        String requestId = json.string("id").orElseThrow(() -> new IllegalArgumentException("it has no id"));
+        TaskRequest task = TaskRequest.of(key);
+        if (json.isTrue("cancel")) {
+            return new TaskChange(name, key, Optional.empty(), requestId);
+        }
+        task = task.withPayloadJson(json.string("payload").orElse("null"));
+        for (Map.Entry<String, Object> field : json.object("fields").asMap().entrySet()) {
+            task = task.with(field.getKey(), field.getValue());
+        }
+        return new TaskChange(name, key, Optional.of(json.isTrue("replace") ? task.withReplace() : task), requestId);
+    }
+
+    /** Identifies its task. */
+    List<String> task() {
+        return List.of(name, key);
+    }
+
+    /** The task and, if it has one, the partition in which it must not overtake earlier rows. */
+    List<String> queues() {
+        String partition = change.map(TaskChange::partition).orElse("");
+        String task = name + "/key/" + key;
+        return partition.isEmpty() ? List.of(task) : List.of(task, name + "/partition/" + partition);
+    }
+
+    boolean onlyAdds() {
+        return change.filter(TaskChange::onlyAdds).isPresent();
+    }
+
+    /** Whether it cancels or replaces its task. */
+    boolean overrides() {
+        return change.isPresent() && !onlyAdds();
+    }
+
+    boolean schedules() {
+        return change.flatMap(TaskChange::request).isPresent();
+    }
+
+    int payloadLength() {
+        return change.flatMap(TaskChange::request)
+                .map(task -> task.payloadJson().length())
+                .orElse(0);
+    }
+
+    @Override
+    public String toString() {
+        return "id=" + id + " name=" + name + " key=" + key;
+    }
+}
