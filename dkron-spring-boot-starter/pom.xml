@@ -57,6 +57,13 @@
             <scope>provided</scope>
         </dependency>
         <dependency>
+            <!-- The outbox's metric, if the application has Micrometer. -->
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-core</artifactId>
+            <version>${version.micrometer}</version>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
             <groupId>com.h2database</groupId>
             <artifactId>h2</artifactId>
             <version>${version.h2}</version>

@@ -5,7 +5,11 @@ import io.dkron.worker.DkronTasks;
 import io.dkron.worker.DkronWorker;
 import io.dkron.worker.JobRegistry;
 import io.dkron.worker.ObservationInterceptor;
+import io.micrometer.core.instrument.TimeGauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -82,6 +86,21 @@ public class DkronAutoConfiguration {
         @ConditionalOnMissingBean
         ObservationInterceptor dkronObservationInterceptor(ObjectProvider<ObservationRegistry> registry) {
             return new ObservationInterceptor(registry.getIfUnique(() -> ObservationRegistry.NOOP));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")
+    @ConditionalOnProperty(name = "dkron.outbox")
+    static class OutboxMetrics {
+        @Bean
+        MeterBinder dkronOutboxMetrics(WorkerLifecycle worker) {
+            return registry -> TimeGauge.builder(
+                            "dkron.outbox.age",
+                            () -> worker.outboxAge().orElse(Duration.ZERO).toMillis(),
+                            TimeUnit.MILLISECONDS)
+                    .description("How long the oldest row of dkron_outbox has waited")
+                    .register(registry);
         }
     }
 

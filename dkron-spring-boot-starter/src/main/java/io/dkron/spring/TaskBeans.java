@@ -8,6 +8,7 @@ import io.dkron.worker.internal.LazyConverter;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** Makes the converter and the {@link DkronTasks} from the beans and libraries that the application has. */
@@ -35,10 +36,12 @@ final class TaskBeans {
         return Optional.ofNullable(beans.getBeanProvider(type).getIfAvailable());
     }
 
-    static DkronTasks tasks(BeanFactory beans, SpringSettings settings, JobRegistry jobs) {
-        DkronTasks.Builder tasks = builder(beans, settings, jobs).converter(converter(beans));
+    static DkronTasks tasks(ListableBeanFactory beans, SpringSettings settings, JobRegistry jobs) {
+        DkronTasks.Builder tasks =
+                builder(beans, settings, jobs).converter(converter(beans)).payloadTypes(jobs);
         if (hasClass("org.springframework.transaction.support.TransactionSynchronizationManager")) {
             tasks.transactions(new SpringTransactions());
+            SpringTransactions.warnIfReactive(beans);
         }
         if (settings.isEnabled() && settings.hasOutbox()) {
             if (!hasClass("org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy")) {

@@ -32,6 +32,7 @@ final class WorkerLifecycle implements SmartLifecycle, SmartApplicationListener 
     private boolean ready;
     private volatile Optional<DkronWorker.Builder> builder = Optional.empty();
     private volatile Optional<DkronWorker> worker = Optional.empty();
+    private volatile Optional<DkronTasks> tasks = Optional.empty();
 
     WorkerLifecycle(ConfigurableApplicationContext context, JobRegistry jobs) {
         this.jobs = jobs;
@@ -51,8 +52,8 @@ final class WorkerLifecycle implements SmartLifecycle, SmartApplicationListener 
                     custom == null ? DkronWorker.fromSettings(settings::get) : custom.localIfSet(settings::get));
         }
         if (settings.isEnabled() && settings.hasOutbox()) {
-            context.getBean(
-                    DkronTasks.class); // it sends what an earlier process left, even if nothing has needed it yet
+            // It sends what an earlier process left and guards the worker's tasks, even if nothing has needed it yet.
+            tasks = Optional.of(context.getBean(DkronTasks.class));
         }
         if (ready) { // a stopped context is started again
             startWorker();
@@ -158,6 +159,12 @@ final class WorkerLifecycle implements SmartLifecycle, SmartApplicationListener 
             details.put("connection", running.status());
             running.problem().ifPresent(problem -> details.put("problem", problem));
         });
+        outboxAge().ifPresent(age -> details.put("outboxAgeSeconds", age.toSeconds()));
         return details;
+    }
+
+    /** Empty without an outbox, and before the start. */
+    Optional<Duration> outboxAge() {
+        return tasks.flatMap(DkronTasks::outboxAge);
     }
 }

@@ -79,10 +79,13 @@ final class FakeServer implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         String text = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-        JsonMap body = JsonMap.parse(text.isEmpty() ? "{}" : text);
+        JsonMap body = JsonMap.parse(text.isEmpty() ? "{}" : text.startsWith("[") ? "{\"batch\":" + text + "}" : text);
         String route = exchange.getRequestURI().getPath().replaceFirst(".*/", "");
         if (exchange.getRequestURI().getPath().contains("/tasks/")) {
             taskChanges.add(exchange.getRequestMethod() + " " + route);
+        } else if (route.equals("tasks")) {
+            body.objects("batch")
+                    .forEach(task -> taskChanges.add("PUT " + task.string("key").orElseThrow()));
         } else if (exchange.getRequestMethod().equals("PUT")) {
             registered = true;
         }
@@ -100,7 +103,8 @@ final class FakeServer implements AutoCloseable {
                 Map.of("done", body.objects("reports").stream().map(this::store).toList());
             default -> Map.of("name", route);
         };
-        byte[] bytes = JsonMap.of(response).toString().getBytes(StandardCharsets.UTF_8);
+        byte[] bytes =
+                (route.equals("tasks") ? "[]" : JsonMap.of(response).toString()).getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status.getAsInt(), bytes.length);
         exchange.getResponseBody().write(bytes);
         exchange.close();

@@ -16,9 +16,10 @@ import io.dkron.worker.JobRun;
 import io.dkron.worker.test.Attempt;
 import io.dkron.worker.test.TestClock;
 import io.dkron.worker.test.TestWorker;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.sql.Connection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,12 +28,16 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.ReactiveTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -41,7 +46,7 @@ class TasksTest {
     @AutoClose
     private final TestApplication app = new TestApplication();
 
-    private final DataSource database = database();
+    private DataSource database = database();
     private DataSourceTransactionManager transactions = new DataSourceTransactionManager(database);
 
     record Reminder(int orderNumber) {}
@@ -64,9 +69,8 @@ class TasksTest {
         return new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
     }
 
-    private DkronTasks start(boolean outbox) throws IOException {
-        new JdbcTemplate(database)
-                .execute(Files.readString(Path.of("../docs/java.md")).replaceFirst("(?s).*```sql(.*?)```.*", "$1"));
+    private DkronTasks start(boolean outbox) {
+        new JdbcTemplate(database).execute("RUNSCRIPT FROM 'classpath:io/dkron/worker/outbox/h2.sql'");
         app.settings.put("dkron.outbox", outbox);
         app.singletons.put("dataSource", database);
         app.start();
@@ -94,7 +98,7 @@ class TasksTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void onlyWhatIsCommittedIsSentAndInItsOrder(boolean outbox) throws IOException {
+    void onlyWhatIsCommittedIsSentAndInItsOrder(boolean outbox) {
         DkronTasks tasks = start(outbox);
 
         rollBack(PROPAGATION_REQUIRED, () -> {
@@ -106,7 +110,7 @@ class TasksTest {
             tasks.schedule("remind", "a", null);
             rollBack(PROPAGATION_NESTED, () -> tasks.schedule("remind", "second-nested", null));
             rollBack(PROPAGATION_REQUIRES_NEW, () -> tasks.schedule("remind", "new", null));
-            commit(PROPAGATION_NESTED, () -> tasks.cancel("remind", "a"));
+            commit(PROPAGATION_NESTED, () -> tasks.schedule("remind", "b", null));
             assertThat(app.server.taskChanges).isSubsetOf("PUT inner");
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
@@ -118,12 +122,113 @@ class TasksTest {
         tasks.schedule("remind", "last", null);
 
         await().until(() -> app.server.taskChanges.contains("PUT last"));
+        assertThat(app.server.taskChanges).containsExactly("PUT inner", "PUT a", "PUT b", "PUT listener", "PUT last");
+    }
+
+    /** @param restoresEarly auto-commit is back before the callbacks run, as with JPA */
+    @ParameterizedTest
+    @CsvSource({"false,false", "true,false", "true,true"})
+    void theOutboxStoresWhatEachPhaseOfATransactionSchedules(boolean autoCommit, boolean restoresEarly) {
+        database = new DriverManagerDataSource(
+                "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;AUTOCOMMIT=" + autoCommit);
+        transactions =
+                restoresEarly ? new RestoringTransactionManager(database) : new DataSourceTransactionManager(database);
+        DkronTasks tasks = start(true);
+
+        rollBack(PROPAGATION_REQUIRED, () -> scheduleInCallbacks(tasks, "rollback"));
+        commit(PROPAGATION_REQUIRED, () -> scheduleInCallbacks(tasks, "commit"));
+        commit(
+                PROPAGATION_REQUIRED,
+                () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        tasks.schedule("remind", "only", null);
+                    }
+                }));
+
+        await().until(() -> app.server.taskChanges.contains("PUT only"));
         assertThat(app.server.taskChanges)
-                .containsExactly("PUT inner", "PUT a", "DELETE a", "PUT listener", "PUT last");
+                .containsExactly(
+                        "PUT rollback-afterCompletion",
+                        "PUT commit-beforeCommit",
+                        "PUT commit-beforeCompletion",
+                        "PUT commit-afterCommit",
+                        "PUT commit-afterCompletion",
+                        "PUT only");
+    }
+
+    private static void scheduleInCallbacks(DkronTasks tasks, String outcome) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean readOnly) {
+                tasks.schedule("remind", outcome + "-beforeCommit", null);
+            }
+
+            @Override
+            public void beforeCompletion() {
+                tasks.schedule("remind", outcome + "-beforeCompletion", null);
+            }
+
+            @Override
+            public void afterCommit() {
+                tasks.schedule("remind", outcome + "-afterCommit", null);
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                tasks.schedule("remind", outcome + "-afterCompletion", null);
+            }
+        });
+    }
+
+    private static final class RestoringTransactionManager extends DataSourceTransactionManager {
+        private static final long serialVersionUID = 1L;
+
+        RestoringTransactionManager(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        protected void doCommit(DefaultTransactionStatus status) {
+            super.doCommit(status);
+            new JdbcTemplate(obtainDataSource()).execute((Connection connection) -> {
+                connection.setAutoCommit(true);
+                return null;
+            });
+        }
     }
 
     @Test
-    void theOutboxRefusesTheTransactionOfAnotherDatabase() throws IOException {
+    void theAgeOfTheOutboxIsAMetricAndADetailOfHealth() {
+        DkronTasks tasks = start(true);
+        MeterRegistry meters = new SimpleMeterRegistry();
+        app.context.getBean(MeterBinder.class).bindTo(meters);
+        app.server.status = () -> 503;
+
+        tasks.schedule("remind", "a", null);
+
+        await().until(() -> meters.get("dkron.outbox.age").gauge().value() > 0);
+        assertThat(app.context.getBean(WorkerLifecycle.class).details()).containsKey("outboxAgeSeconds");
+    }
+
+    /** Lazy, since only its type counts. */
+    static class Reactive {
+        @Bean
+        @Lazy
+        ReactiveTransactionManager reactiveTransactions() {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    @Test
+    void anApplicationWithReactiveTransactionsIsWarnedAtItsStart() {
+        app.start(Reminders.class, SchedulesAtStart.class, Reactive.class);
+
+        app.assertWarning("reactive transactions");
+    }
+
+    @Test
+    void theOutboxRefusesTheTransactionOfAnotherDatabase() {
         DkronTasks tasks = start(true);
         transactions = new DataSourceTransactionManager(database());
 
