@@ -22,6 +22,7 @@ import jakarta.enterprise.inject.spi.BeanContainer;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import jakarta.interceptor.Interceptor;
+import java.lang.System.Logger.Level;
 import java.lang.annotation.Annotation;
 import java.util.Optional;
 import javax.naming.InitialContext;
@@ -31,6 +32,8 @@ import javax.sql.DataSource;
 /** Makes the converter and the {@link DkronTasks} from the beans and libraries that the application has. */
 @ApplicationScoped
 class TaskBeans {
+    private static final System.Logger LOG = System.getLogger(TaskBeans.class.getName());
+    private static final String REACTIVE_SQL = "io.vertx.sqlclient.Pool"; // Hibernate Reactive has it too
     private static final String DEFAULT_DATA_SOURCE = "java:comp/DefaultDataSource";
 
     private PayloadConverter converter;
@@ -61,7 +64,7 @@ class TaskBeans {
     @Produces
     @Singleton
     DkronTasks tasks(JobRegistry jobs, Instance<DkronWorker.Builder> custom) {
-        DkronTasks.Builder builder = builder(jobs, custom).converter(converter);
+        DkronTasks.Builder builder = builder(jobs, custom).converter(converter).payloadTypes(jobs);
         if (!transactions.isUnsatisfied()) {
             builder.transactions(transactions.get());
         }
@@ -99,8 +102,14 @@ class TaskBeans {
         }
     }
 
-    /** The outbox sends what an earlier process left, even if nothing has needed it yet. */
-    void start(@Observes @Priority(Integer.MAX_VALUE) Startup event, Instance<DkronTasks> tasks) {
+    /** The outbox sends what an earlier process left, even if nothing has needed it yet. It guards tasks, so it precedes the worker. */
+    void start(@Observes @Priority(Integer.MAX_VALUE - 1) Startup event, Instance<DkronTasks> tasks) {
+        if (Environment.isEnabled() && Environment.hasClass(REACTIVE_SQL)) {
+            LOG.log(
+                    Level.WARNING,
+                    "tasks do not join reactive transactions: a call of DkronTasks blocks, and its change stands even"
+                            + " after a rollback; make it after the commit, on a thread that may block");
+        }
         if (Environment.hasOutbox()) {
             tasks.get();
         }

@@ -347,7 +347,9 @@ class JavaApplicationsIT {
             await("the commit")
                     .until(() -> Files.readString(folder.resolve("placed")).contains("stored"));
             killed.kill();
-            assertThat(database.rows()).isEqualTo(1);
+            assertThat(database.rows())
+                    .as("from within the transaction, and from after its commit")
+                    .isEqualTo(2);
 
             settings.putAll(Map.of("DKRON_SERVERS", proxy.url(), "ORDER", ""));
             Instant restart = Instant.now();

@@ -35,10 +35,15 @@ final class TaskReleases {
             static class Orders {
                 %s DkronTasks tasks;
 
+                public record Placed(String key) {}
+
+                %s
+
                 %s
                 public void place(String key, boolean fail) {
                     Item item = new Item(new java.math.BigDecimal("19.90"));
                     tasks.schedule("deliver", key, java.util.List.of(item));
+                    announce(new Placed(key));
                     if (fail) {
                         throw new ArithmeticException();
                     }
@@ -49,6 +54,18 @@ final class TaskReleases {
     private static final String SPRING = SHARED.formatted(
                     "@org.springframework.stereotype.Component",
                     "@org.springframework.beans.factory.annotation.Autowired",
+                    """
+                    @org.springframework.beans.factory.annotation.Autowired
+                    org.springframework.context.ApplicationEventPublisher events;
+
+                    void announce(Placed placed) {
+                        events.publishEvent(placed);
+                    }
+
+                    @org.springframework.transaction.event.TransactionalEventListener
+                    public void committed(Placed placed) {
+                        tasks.cancel("deliver", placed.key() + "-cart");
+                    }""",
                     "@org.springframework.transaction.annotation.Transactional")
             + """
             @org.springframework.context.annotation.Bean
@@ -57,7 +74,16 @@ final class TaskReleases {
             }""";
 
     private static final String CDI =
-            SHARED.formatted("@ApplicationScoped", "@Inject", "@jakarta.transaction.Transactional") + """
+            SHARED.formatted("@ApplicationScoped", "@Inject", """
+                    @Inject jakarta.enterprise.event.Event<Placed> events;
+
+                    void announce(Placed placed) {
+                        events.fire(placed);
+                    }
+
+                    public void committed(@Observes(during = TransactionPhase.AFTER_SUCCESS) Placed placed) {
+                        tasks.cancel("deliver", placed.key() + "-cart");
+                    }""", "@jakarta.transaction.Transactional") + """
             void start(@Observes Startup event, Orders orders) throws java.io.IOException {
                 placeOrders(orders);
             }""";
