@@ -93,6 +93,7 @@
         <version.lib-recur>0.17.1</version.lib-recur>
         <version.log4j>2.25.5</version.log4j>
         <version.logback>1.6.6</version.logback>
+        <version.mariadb-client>3.5.6</version.mariadb-client>
         <version.micrometer>1.15.12</version.micrometer>
         <version.microprofile>6.1</version.microprofile>
         <version.microprofile-config>3.1</version.microprofile-config>

@@ -1,23 +1,40 @@
 package io.dkron.tests.libraries;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dkron.connectors.postgres.PostgresServers;
 import io.dkron.core.store.ServerProcess;
-import io.dkron.tests.support.Manual;
+import io.dkron.worker.DkronTasks;
+import java.io.IOException;
+import java.io.InputStream;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+import org.mariadb.jdbc.MariaDbDataSource;
+import org.postgresql.ds.PGSimpleDataSource;
 
-/** A new PostgreSQL with the manual's outbox table. */
+/** A new database with the outbox's table as it is shipped. */
 final class OutboxDatabase implements AutoCloseable {
-    private final ServerProcess server = PostgresServers.with("fsync=off");
+    private final ServerProcess server;
+    private final String url;
 
-    OutboxDatabase() throws SQLException {
+    /** PostgreSQL. */
+    OutboxDatabase() throws IOException, SQLException {
+        this("postgresql");
+    }
+
+    /** @param product {@code postgresql} or {@code mariadb} */
+    OutboxDatabase(String product) throws IOException, SQLException {
+        server = product.equals("mariadb") ? new MariaDbServer() : PostgresServers.with("fsync=off");
         server.start();
-        try (Connection connection = DriverManager.getConnection(url());
-                Statement statement = connection.createStatement()) {
-            statement.execute(Manual.blockWith("java.md", "sql", "dkron_outbox"));
+        url = "jdbc:" + product + "://" + server.machine() + "/dkron?user=dkron";
+        try (InputStream definition = DkronTasks.class.getResourceAsStream("outbox/" + product + ".sql")) {
+            execute(new String(definition.readAllBytes(), UTF_8));
         } catch (SQLException e) {
             server.close();
             throw e;
@@ -25,16 +42,48 @@ final class OutboxDatabase implements AutoCloseable {
     }
 
     String url() {
-        return "jdbc:postgresql://" + server.machine() + "/dkron?user=dkron";
+        return url;
+    }
+
+    /** At this level, MariaDB locks what it reads. */
+    DataSource serializable() throws SQLException {
+        if (server instanceof MariaDbServer) {
+            return new MariaDbDataSource(url + "&transactionIsolation=SERIALIZABLE");
+        }
+        PGSimpleDataSource source = new PGSimpleDataSource();
+        source.setURL(url);
+        source.setOptions("-c default_transaction_isolation=serializable");
+        return source;
+    }
+
+    void execute(String script) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement()) {
+            for (String sql : script.strip().split(";\n", -1)) {
+                statement.execute(sql);
+            }
+        }
+    }
+
+    /** The first column of each row. */
+    List<Integer> numbers(String query) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
+            List<Integer> numbers = new ArrayList<>();
+            while (rows.next()) {
+                numbers.add(rows.getInt(1));
+            }
+            return numbers;
+        }
+    }
+
+    int count(String from) throws SQLException {
+        return numbers("SELECT count(*) FROM " + from).get(0);
     }
 
     int rows() throws SQLException {
-        try (Connection connection = DriverManager.getConnection(url());
-                Statement statement = connection.createStatement();
-                ResultSet count = statement.executeQuery("SELECT count(*) FROM dkron_outbox")) {
-            count.next();
-            return count.getInt(1);
-        }
+        return count("dkron_outbox");
     }
 
     @Override

@@ -61,7 +61,9 @@ class OutboxIT {
     @SuppressWarnings("try") // the second instance and the worker act by themselves
     void afterAKillBetweenCommitAndSendTwoInstancesSendEveryChangeInItsOrder() throws Exception {
         killWhileItSends();
-        assertThat(database.rows()).isEqualTo(5 * ORDERS);
+        assertThat(database.rows())
+                .as("all but the first row, which is superseded")
+                .isEqualTo(5 * ORDERS - 1);
         List<Reminder> reminded = new CopyOnWriteArrayList<>();
         JobRegistry jobs = new JobRegistry().addTask("remind", Reminder.class, (payload, run) -> reminded.add(payload));
         DkronWorker.Builder settings =
@@ -90,7 +92,7 @@ class OutboxIT {
                         .toList());
     }
 
-    /** Its only server never responds, so the first row is locked and on its way when the process dies. */
+    /** Its only server never responds, so a row is locked and on its way when the process dies. */
     @SuppressWarnings("try")
     private void killWhileItSends() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
