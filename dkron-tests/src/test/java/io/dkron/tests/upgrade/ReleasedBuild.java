@@ -10,16 +10,16 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /** Builds an earlier commit, once. A test is skipped if this clone lacks the commit. */
-final class ReleasedBuild {
+public final class ReleasedBuild {
     private ReleasedBuild() {}
 
-    static Path distribution(String commit, Path logs) throws IOException, InterruptedException {
+    public static Path distribution(String commit, Path logs) throws IOException, InterruptedException {
         String given = System.getProperty("dkron.tests.released");
         return given != null ? Path.of(given) : build(commit, "", logs);
     }
 
     /** The folder with the jars of a Java worker. */
-    static Path libraries(String commit, Path logs) throws IOException, InterruptedException {
+    public static Path libraries(String commit, Path logs) throws IOException, InterruptedException {
         return build(commit, "libraries", logs);
     }
 
