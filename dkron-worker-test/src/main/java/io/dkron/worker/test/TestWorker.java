@@ -20,11 +20,11 @@ import java.util.stream.Stream;
  * Runs jobs on the test's thread, at the instants at which a server would. Not thread-safe.
  *
  * <p>It applies schedule, time zone, start and end, {@code disabled}, retries, default and inherited parameters, and {@linkplain
- * JobDeclaration#parents parents}. Methods and the pauses between the attempts of a job take no time on the clock. Other fields, such as
+ * JobDeclaration#parents parents}. Methods and the pauses between attempts take no time on the clock. Other fields, such as
  * calendars, timeouts and {@code needs}, have no effect.
  *
  * <p>It also runs the tasks of {@link #tasks}, and of the {@link DkronTasks} that Spring and CDI inject with {@code
- * dkron.enabled=false}. They run when the clock is advanced, if only by zero. Their retries wait as on a server, but without jitter.
+ * dkron.enabled=false}. They run when the clock is advanced, if only by zero. A retry waits only for a time that its method asks for.
  */
 public final class TestWorker {
 
@@ -42,7 +42,7 @@ public final class TestWorker {
         this.registry = registry;
         this.clock = clock;
         this.planner = new RunPlanner(app, registry.declarations(), clock, 1);
-        this.tasks = new LocalTasks(planner, clock);
+        this.tasks = new LocalTasks(planner, clock, false);
         registry.link().runLocally(tasks);
     }
 

@@ -85,7 +85,7 @@ class TestWorkerTasksTest {
     }
 
     @Test
-    void retriesWaitASecondAndDoubleThatUnlessTheMethodDecides() {
+    void retriesTakeNoTimeUnlessTheMethodDecides() {
         List<String> attempts = new ArrayList<>();
         JobRegistry jobs = new JobRegistry(new Numbers())
                 .addTask(JobDeclaration.named("call").withRetries(4), Integer.class, (giveUpAt, run) -> {
@@ -105,7 +105,7 @@ class TestWorkerTasksTest {
         calling.tasks().schedule("call", "b", 1);
         calling.advance(DAY);
 
-        assertThat(attempts).containsExactly("0", "1", "3", "7", "500 last", "1000");
+        assertThat(attempts).containsExactly("0", "0", "0", "0", "500 last", "1000");
     }
 
     @Test
@@ -145,7 +145,7 @@ class TestWorkerTasksTest {
         tasks.schedule("remind", TaskRequest.of("first").withPartition("p"), -1);
         tasks.schedule("remind", TaskRequest.of("second").withPartition("p"), 1);
 
-        worker.advance(Duration.ofSeconds(1));
+        worker.advance(Duration.ZERO);
 
         assertThat(calls).containsExactly("first=-1 on day 0", "first=-1 on day 0", "second=1 on day 0");
         assertThat(tasks.find("remind", "first").flatMap(Task::error).orElseThrow())

@@ -99,7 +99,7 @@ public final class LocalScheduler implements WorkerApi, TaskApi {
         this.clock = clock;
         // Methods use the id as an idempotency key, so it must not repeat after a restart.
         this.planner = new RunPlanner(app, jobs, clock, TimeUnit.MILLISECONDS.toNanos(clock.millis()));
-        this.tasks = new LocalTasks(planner, clock);
+        this.tasks = new LocalTasks(planner, clock, true);
     }
 
     @Override

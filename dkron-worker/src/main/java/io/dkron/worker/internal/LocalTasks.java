@@ -69,13 +69,16 @@ public final class LocalTasks implements TaskApi {
 
     private final RunPlanner planner;
     private final Clock clock;
+    private final boolean pausesBeforeRetries;
 
     /** By job and key, in the order of arrival. */
     private final Map<List<String>, Entry> tasks = new LinkedHashMap<>();
 
-    public LocalTasks(RunPlanner planner, Clock clock) {
+    /** @param pausesBeforeRetries if not, a retry waits only for a time that its method has asked for */
+    public LocalTasks(RunPlanner planner, Clock clock, boolean pausesBeforeRetries) {
         this.planner = planner;
         this.clock = clock;
+        this.pausesBeforeRetries = pausesBeforeRetries;
     }
 
     /** @throws IllegalArgumentException if the job is not declared or takes no tasks, or a parameter is not declared */
@@ -215,7 +218,7 @@ public final class LocalTasks implements TaskApi {
             entry.state = State.CANCELLED;
         } else if (retry.isPresent()) {
             entry.state = State.SCHEDULED;
-            entry.time = retry.get();
+            entry.time = pausesBeforeRetries || hint.time().isPresent() ? retry.get() : entry.time;
         } else {
             entry.state = State.FAILED;
         }
