@@ -1,8 +1,8 @@
 package io.dkron.cli.job;
 
-import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Answer;
 import io.dkron.cli.client.ApiClient;
+import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
 import io.dkron.core.feature.Feature;
 import picocli.CommandLine.Command;

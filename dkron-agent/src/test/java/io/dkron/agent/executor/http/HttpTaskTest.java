@@ -110,7 +110,8 @@ class HttpTaskTest {
 
         assertThat(node.run(TestNode.task(order("/moved"), "")).error())
                 .contains(status + " would turn the task's POST into a GET");
-        assertThat(node.run(TestNode.task(order("/moved", "method", "DELETE"), "")).error())
+        assertThat(node.run(TestNode.task(order("/moved", "method", "DELETE"), ""))
+                        .error())
                 .contains(status + " would turn the task's DELETE into a GET");
         assertThat(node.run(TestNode.task(order("/moved", "expectCode", "3xx"), ""))
                         .state())
