@@ -42,11 +42,14 @@ final class RepeatChecker implements Checker {
         this.intended = intended;
     }
 
-    /** Whether the job wants this attempt to run again once it is lost. */
+    /**
+     * Whether the job wants this attempt to run again once it is lost. What the takeover after a rollback starts was overdue, so
+     * it may have run in the part of the history that the store has lost.
+     */
     boolean isOwed(Execution attempt, JobDefinition job) {
         return ObservedCommit.hasRepeatLeft(attempt, intended.apply(job))
                 && !rolledBack.contains(attempt.key())
-                && !lastOpen.getOrDefault(attempt.key(), attempt).startedAt().isBefore(rollback)
+                && lastOpen.getOrDefault(attempt.key(), attempt).startedAt().isAfter(rollback)
                 && !wasMovedBeforeRollback(attempt);
     }
 
@@ -112,11 +115,6 @@ final class RepeatChecker implements Checker {
                     .filter(run -> run.state() != ExecutionState.WAITING)
                     .forEach(run -> rolledBack.add(run.key()));
         }
-        // What the takeover starts was overdue, so it may have run in the part of the history that the store has lost.
-        commit.put().stream()
-                .filter(run ->
-                        run.state() == ExecutionState.RUNNING && run.startedAt().equals(rollback))
-                .forEach(run -> rolledBack.add(run.key()));
         commit.put().stream().filter(run -> !run.state().settled()).forEach(run -> lastOpen.put(run.key(), run));
     }
 
