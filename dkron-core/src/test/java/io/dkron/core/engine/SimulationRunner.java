@@ -201,6 +201,7 @@ final class SimulationRunner {
         simulation.runUntil(
                 MAX_WAIT,
                 () -> history.queue.waiting().isEmpty()
+                        && history.queue.orphans().findAny().isEmpty()
                         && backfills.active().isEmpty()
                         && history.jobs().values().stream()
                                 .allMatch(job -> job.state().live().isEmpty()));
