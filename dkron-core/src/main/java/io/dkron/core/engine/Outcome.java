@@ -118,12 +118,18 @@ public sealed interface Outcome {
         }
     }
 
-    /** The request's idempotency key has made another kind of change to this task; nothing was done. */
+    /**
+     * The request's idempotency key has made another kind of change; nothing was done.
+     *
+     * @param key of the task; empty for a change of many
+     */
     record TaskKeyReused(String key) implements Outcome, DescribedRefusal {
         @Override
         public Description describe() {
             return new Description(
-                    "key-reuse", "This Idempotency-Key was used for another change of task " + key + ".");
+                    "key-reuse",
+                    "This Idempotency-Key was used for another change of "
+                            + (key.isEmpty() ? "many tasks" : "task " + key) + ".");
         }
     }
 

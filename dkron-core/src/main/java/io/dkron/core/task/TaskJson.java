@@ -62,8 +62,12 @@ public final class TaskJson {
                         in.flag("run_cancelled"),
                         in.object("last").map(TaskJson::result)),
                 in.object("successor").map(TaskJson::work),
-                new TaskRequestLog(
-                        in.list("requests").stream().map(String.class::cast).toList(), in.text("kinds")));
+                requests(in));
+    }
+
+    private static TaskRequestLog requests(TaskJsonReader in) {
+        return new TaskRequestLog(
+                in.list("requests").stream().map(String.class::cast).toList(), in.text("kinds"));
     }
 
     private static Map<String, Object> json(Task.Work work) {
@@ -151,6 +155,8 @@ public final class TaskJson {
                 .put("next_start", totals.nextStart())
                 .put("bulk", totals.bulk().map(bulk -> bulk.change().text()))
                 .put("bulk_at", totals.bulk().map(TaskTotals.Bulk::at))
+                .put("requests", totals.bulkRequests().digests())
+                .put("kinds", totals.bulkRequests().kinds())
                 .put("unreported", totals.digest().failures())
                 .put("unreported_since", totals.digest().since())
                 .put("unreported_key", totals.digest().lastKey())
@@ -178,7 +184,8 @@ public final class TaskJson {
                         in.number("unreported"),
                         in.time("unreported_since").orElseThrow(),
                         in.text("unreported_key"),
-                        in.time("reported_at").orElseThrow()));
+                        in.time("reported_at").orElseThrow()),
+                requests(in));
     }
 
     /** A task in the API, without its parameters and payload. */

@@ -45,11 +45,14 @@ public sealed interface TaskReply extends ResponseBody {
         }
     }
 
-    /** @param count the tasks that a bulk change applies to */
-    record Counted(long count) implements TaskReply {
+    /**
+     * @param count the tasks that a bulk change applies to; for a repeated request, those that are left
+     * @param replayed see {@link Shown#replayed}
+     */
+    record Counted(long count, boolean replayed) implements TaskReply {
         @Override
         public Map<String, Object> toJson() {
-            return Map.of("count", count);
+            return replayed ? Map.of("count", count, "replayed", true) : Map.of("count", count);
         }
     }
 }

@@ -57,7 +57,14 @@ public sealed interface TaskRequest {
     record Bulk(BulkChange change) implements TaskRequest {
         @Override
         public char kind() {
-            return 'b';
+            return switch (change) {
+                case RETRY_FAILED -> 'R';
+                case CANCEL_FAILED -> 'F';
+                case RETRY_HELD -> 'H';
+                case CANCEL_HELD -> 'C';
+                case CANCEL_SCHEDULED -> 'S';
+                case DELETE_ENDED -> 'D';
+            };
         }
 
         @Override

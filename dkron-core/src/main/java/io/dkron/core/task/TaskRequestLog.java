@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The last requests that changed a task, the newest last, so that a repeated one changes nothing (protocol P16).
+ * The last requests that changed a task, or many of a job's tasks, the newest last, so that a repeated one changes nothing (protocol P16).
  *
  * @param digests of their ids
  * @param kinds the {@link TaskRequest#kind} of the newest ones. An older server drops these when it writes the task

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param payloadBytes of all its stored payloads
  * @param nextStart the earliest start that the job's rate allows
  * @param bulk the change of many tasks that is under way
+ * @param bulkRequests the last requests for such changes. A repeated one would also hit the tasks that came since
  */
 public record TaskTotals(
         JobName job,
@@ -29,7 +30,8 @@ public record TaskTotals(
         long payloadBytes,
         Instant nextStart,
         Optional<Bulk> bulk,
-        Digest digest) {
+        Digest digest,
+        TaskRequestLog bulkRequests) {
 
     /** @param at failures from this time on are not meant */
     public record Bulk(BulkChange change, Instant at) {}
@@ -59,7 +61,8 @@ public record TaskTotals(
                 0,
                 Instant.EPOCH,
                 Optional.empty(),
-                Digest.NONE);
+                Digest.NONE,
+                TaskRequestLog.EMPTY);
     }
 
     public long count(TaskState state) {
@@ -106,7 +109,8 @@ public record TaskTotals(
                 Math.max(0, payloadBytes + change * bytes),
                 nextStart,
                 bulk,
-                digest);
+                digest,
+                bulkRequests);
     }
 
     /** With all scheduled tasks held. A bulk change was decided without knowing of that. */
@@ -122,26 +126,66 @@ public record TaskTotals(
                 payloadBytes,
                 nextStart,
                 Optional.empty(),
-                digest);
+                digest,
+                TaskRequestLog.EMPTY);
     }
 
     public TaskTotals withSequenceUsed() {
         return new TaskTotals(
-                job, jobUid, nextSequence + 1, epoch, restored, counts, held, payloadBytes, nextStart, bulk, digest);
+                job,
+                jobUid,
+                nextSequence + 1,
+                epoch,
+                restored,
+                counts,
+                held,
+                payloadBytes,
+                nextStart,
+                bulk,
+                digest,
+                bulkRequests);
     }
 
     public TaskTotals withNextStart(Instant at) {
-        return new TaskTotals(job, jobUid, nextSequence, epoch, restored, counts, held, payloadBytes, at, bulk, digest);
+        return new TaskTotals(
+                job, jobUid, nextSequence, epoch, restored, counts, held, payloadBytes, at, bulk, digest, bulkRequests);
     }
 
     public TaskTotals withBulk(Optional<Bulk> value) {
         return new TaskTotals(
-                job, jobUid, nextSequence, epoch, restored, counts, held, payloadBytes, nextStart, value, digest);
+                job,
+                jobUid,
+                nextSequence,
+                epoch,
+                restored,
+                counts,
+                held,
+                payloadBytes,
+                nextStart,
+                value,
+                digest,
+                bulkRequests);
     }
 
     public TaskTotals withDigest(Digest value) {
         return new TaskTotals(
-                job, jobUid, nextSequence, epoch, restored, counts, held, payloadBytes, nextStart, bulk, value);
+                job,
+                jobUid,
+                nextSequence,
+                epoch,
+                restored,
+                counts,
+                held,
+                payloadBytes,
+                nextStart,
+                bulk,
+                value,
+                bulkRequests);
+    }
+
+    public TaskTotals withBulkRequests(TaskRequestLog value) {
+        return new TaskTotals(
+                job, jobUid, nextSequence, epoch, restored, counts, held, payloadBytes, nextStart, bulk, digest, value);
     }
 
     public boolean isUnderWay(BulkChange change) {

@@ -16,6 +16,8 @@ import io.dkron.core.task.TaskVolume;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Running a task now, idempotency keys, and the store's limit. */
 class TaskControlsTest extends TaskFixture {
@@ -68,6 +70,25 @@ class TaskControlsTest extends TaskFixture {
                         .get(0))
                 .containsEntry("replayed", true)
                 .containsEntry("created", true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRepeatedChangeOfManyTasksSparesThoseThatCameSince(boolean hadTasks) {
+        Request key = Request.system("key-1", true);
+        TaskRequest cancelAll = new TaskRequest.Bulk(BulkChange.CANCEL_SCHEDULED);
+        if (hadTasks) {
+            add("'key':'old','in':'1h'");
+        }
+        ask(key, cancelAll);
+        add("'key':'new','in':'1h'");
+        bench.restart(Reason.DOWN);
+
+        assertThat(WorkerBench.body(ask(key, cancelAll))).containsEntry("replayed", true);
+        assertThat(ask(key, DELETE_ENDED)).isInstanceOf(Outcome.TaskKeyReused.class);
+
+        assertThat(state("new")).isEqualTo(TaskState.SCHEDULED);
+        assertThat(totals().count(TaskState.CANCELLED)).isEqualTo(hadTasks ? 1 : 0);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.dkron.core.engine.task;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Outcome.TasksRefused.Why;
+import io.dkron.core.engine.Request;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.run.ExecutionCanceller;
@@ -17,6 +18,7 @@ import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskPayload;
 import io.dkron.core.task.TaskReply;
 import io.dkron.core.task.TaskRequest;
+import io.dkron.core.task.TaskRequestLog;
 import io.dkron.core.task.TaskSpec;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskTotals;
@@ -331,19 +333,30 @@ final class TaskRequestHandler {
 
     private Outcome startBulk(Call call, BulkChange change, Instant now) {
         JobTasks tasks = call.tasks();
+        Request request = call.event().request();
+        TaskRequestLog earlier = tasks.totals.bulkRequests();
+        long count = change.onlyHeld()
+                ? tasks.totals.held()
+                : change.states().stream().mapToLong(tasks.totals::count).sum();
         Optional<TaskTotals.Bulk> other = tasks.totals.bulk().filter(bulk -> bulk.change() != change);
-        if (other.isPresent()) {
+        if (earlier.conflictsWith(request.id(), call.event().wanted())) {
+            return new Outcome.TaskKeyReused("");
+        } else if (earlier.contains(request.id())) {
+            return new Outcome.Reply(
+                    new TaskReply.Counted(tasks.totals.isUnderWay(change) ? count : 0, request.clientKey()));
+        } else if (other.isPresent()) {
             return busy(other.get().change());
         } else if (call.isLate()) {
             return new Outcome.TooLate();
         }
-        long count = change.onlyHeld()
-                ? tasks.totals.held()
-                : change.states().stream().mapToLong(tasks.totals::count).sum();
+        ledger.put(
+                tasks,
+                tasks.totals.withBulkRequests(
+                        earlier.with(request.id(), call.event().wanted())));
         if (count > 0) {
             ledger.put(tasks, tasks.totals.withBulk(Optional.of(new TaskTotals.Bulk(change, now))));
             sweeper.by(tasks, now);
         }
-        return new Outcome.Reply(new TaskReply.Counted(count));
+        return new Outcome.Reply(new TaskReply.Counted(count, false));
     }
 }

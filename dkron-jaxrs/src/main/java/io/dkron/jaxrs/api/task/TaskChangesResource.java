@@ -71,6 +71,9 @@ public class TaskChangesResource {
 
     private Response begun(Call call, JobName job, BulkChange change, Outcome.Reply reply) {
         Response.ResponseBuilder response = call.answer(202, Json.write(reply.body()));
+        if (reply.body().containsKey("replayed")) {
+            response.header("Idempotent-Replayed", "true");
+        }
         if (change.retries()) {
             Headers.warn(response, taskExpiry.ofRetryAll(job));
         }

@@ -133,6 +133,7 @@ paths:
       x-role: run
       parameters:
         - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         content:
           application/json:
@@ -153,6 +154,7 @@ paths:
                 type: object
                 properties:
                   count: {type: integer, description: how many tasks it concerns}
+                  replayed: {type: boolean, description: a request with this Idempotency-Key began it; count is what is left}
         default: {$ref: '#/components/responses/Problem'}
 components:
   schemas:
