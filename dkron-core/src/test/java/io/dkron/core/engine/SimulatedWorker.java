@@ -113,12 +113,27 @@ final class SimulatedWorker {
                 register();
             } else if (outcome instanceof Outcome.Reply) {
                 texts(body(outcome), "cancel").stream().filter(held::contains).forEach(cancelling::add);
-                claim(objects(body(outcome), "offers"));
-                poll();
+                List<Map<String, Object>> offers = objects(body(outcome), "offers");
+                Runnable goOn = () -> {
+                    claim(offers);
+                    poll();
+                };
+                if (stallsAt(offers)) {
+                    process.later(simulation.millis(200, 8_000), goOn);
+                } else {
+                    goOn.run();
+                }
             } else {
                 process.later(simulation.millis(100, 2_000), this::poll);
             }
         });
+    }
+
+    /** Tasks are otherwise claimed too soon for anything to happen while they are on offer. */
+    private boolean stallsAt(List<Map<String, Object>> offers) {
+        return cluster.network.faulty
+                && offers.stream().anyMatch(offer -> Json.text(offer, "id").startsWith(TaskWorkload.OWN_JOB.value()))
+                && simulation.oneIn(3);
     }
 
     private void claim(List<Map<String, Object>> offers) {
