@@ -1,6 +1,7 @@
 package io.dkron.core.engine;
 
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Termination;
@@ -74,6 +75,7 @@ final class TaskChecker implements Checker {
     private final Set<Work> withSuccessor = new HashSet<>(); // before the present batch
     private final Set<Key> replaced = new HashSet<>();
     private final Set<Work> cancelled = new HashSet<>(); // and acknowledged
+    private final Map<JobName, Long> runsCancelledIn = new HashMap<>();
     private final Map<JobName, Long> deletedIn = new HashMap<>();
 
     /** @param intended gives a stored job as its user meant it */
@@ -110,6 +112,9 @@ final class TaskChecker implements Checker {
 
     @Override
     public void handling(Event event) {
+        if (event instanceof Event.CancelExecutions cancel) {
+            runsCancelledIn.put(cancel.job(), cluster.store.commits());
+        }
         if (!(event instanceof Event.ChangeTasks change)) {
             return;
         }
@@ -277,7 +282,7 @@ final class TaskChecker implements Checker {
             case CANCELLED ->
                 !succeeded
                         && (askedSince(cancelledIn, job, task.key(), 0)
-                                || last.filter(group -> group.executions().anyMatch(Execution::cancelAsked))
+                                || last.filter(group -> group.executions().anyMatch(this::wasCancelledByUser))
                                         .isPresent());
             case RUNNING -> !succeeded;
             case SCHEDULED ->
@@ -295,6 +300,14 @@ final class TaskChecker implements Checker {
             history.violation("P41 a wrong outcome: " + what + " after "
                     + last.map(group -> group.executions().toList()));
         }
+    }
+
+    /** An attempt that waits for its node ends at once, without a note of the request. */
+    private boolean wasCancelledByUser(Execution attempt) {
+        return attempt.cancelAsked()
+                || (attempt.state() == ExecutionState.CANCELLED
+                        && !WorkerClaim.isForWorker(attempt)
+                        && runsCancelledIn.getOrDefault(attempt.job(), -1L) >= recordedIn.get(attempt.key()));
     }
 
     private void checkStart(Execution first, ObservedTasks records, Map<String, Task> before, TaskTotals totalsBefore) {
