@@ -67,7 +67,9 @@ final class RunQueue {
     /** The run as {@link #add} would store it. */
     QueuedRun draft(JobEntry entry, PendingRun run, Lane lane, Instant now) {
         Optional<QueuedRun> earlier = superseded(entry, lane);
-        long position = earlier.map(QueuedRun::position) // or a job that is due often would never get to the front
+        // It inherits the position, or a job that is due often would never get to the front. Both stay if the job's
+        // overlap changes in the same step, so no two positions may be equal.
+        long position = earlier.map(first -> first.position() + size(entry.name(), lane))
                 .orElseGet(() -> nextPosition(now));
         return new QueuedRun(
                 run.id(),
