@@ -5,6 +5,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.admission.TaskAdmission;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.dispatch.TaskGate;
 import io.dkron.core.engine.notice.NotificationPolicy;
 import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.RunListener;
@@ -15,7 +16,6 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.engine.state.LeaderTask;
 import io.dkron.core.engine.state.SizeLimits;
-import io.dkron.core.engine.worker.TaskGate;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -71,7 +71,7 @@ public final class TaskCoordinator implements LeaderTask {
         dispatcher = new TaskDispatcher(jobs, ledger, window, admission, reporter, uids, controls);
         this.admission = admission;
         ExecutionCanceller canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
-        gate = new UnclaimedTaskHandler(ledger, dispatcher, canceller);
+        gate = new TaskClaimHandler(ledger, dispatcher, canceller);
         sweeper = new TaskSweeper(jobs, ledger, window, dispatcher.agenda);
         results = new TaskResultHandler(ledger, dispatcher, sweeper, reporter, keptPayloads);
         requests = new TaskRequestHandler(

@@ -1,6 +1,7 @@
 package io.dkron.core.engine.worker;
 
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.dispatch.TaskGate;
 import io.dkron.core.engine.run.OnLostRule;
 import io.dkron.core.engine.run.Results;
 import io.dkron.core.engine.state.JobEntry;

@@ -9,6 +9,7 @@ import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.dispatch.TaskGate;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.run.Runs;
 import io.dkron.core.engine.state.FeatureSwitch;

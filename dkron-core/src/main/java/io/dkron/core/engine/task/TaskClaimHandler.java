@@ -1,8 +1,8 @@
 package io.dkron.core.engine.task;
 
+import io.dkron.core.engine.dispatch.TaskGate;
 import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.state.JobEntry;
-import io.dkron.core.engine.worker.TaskGate;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.TaskPolicy;
@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Keeps an attempt that is on offer to workers under the rules for scheduled tasks (protocol P47). */
-record UnclaimedTaskHandler(TaskLedger ledger, TaskDispatcher dispatcher, ExecutionCanceller canceller)
+record TaskClaimHandler(TaskLedger ledger, TaskDispatcher dispatcher, ExecutionCanceller canceller)
         implements TaskGate {
     /** Claims come in batches, and each takes a round trip. */
     private static final Duration CLAIM_TOLERANCE = Duration.ofSeconds(1);

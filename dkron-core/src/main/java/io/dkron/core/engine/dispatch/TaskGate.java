@@ -1,4 +1,4 @@
-package io.dkron.core.engine.worker;
+package io.dkron.core.engine.dispatch;
 
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.execution.Execution;
