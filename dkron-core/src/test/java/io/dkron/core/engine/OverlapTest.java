@@ -75,7 +75,7 @@ class OverlapTest {
 
         assertThat(queue.stored())
                 .extracting(QueuedRun::position)
-                .containsExactly(Nanos.of(Bench.START.plusSeconds(20)));
+                .containsExactly(Nanos.of(Bench.START.plusSeconds(20)) + 2); // a nanosecond for each replaced run
         queue.finish("a");
 
         assertThat(startedSeconds()).containsExactly(10L, 40L);
