@@ -7,8 +7,10 @@ import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.queue.JobView;
 import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.queue.WaitView;
@@ -72,9 +74,20 @@ public final class StoredWaitView implements WaitView {
         if (chain.isEmpty()) {
             return facts.jobs().apply(run.job());
         }
-        return run.input().runClass().isFresh()
-                ? Optional.empty() // it is not part of a resume
+        if (run.input().runClass().isFresh()) {
+            return Optional.empty(); // it is not part of a resume
+        }
+        return locks().isEmpty()
+                ? scopedAncestor(run.job())
                 : locks().map(read -> read.awaitedRoots().get(chain)).flatMap(facts.jobs());
+    }
+
+    /** The likeliest root while the chain runs cannot be read. */
+    private Optional<Job> scopedAncestor(JobName job) {
+        return Lineage.reachable(List.of(job), facts::parents).stream()
+                .flatMap(name -> facts.jobs().apply(name).stream())
+                .filter(root -> root.definition().isSet(JobFields.OVERLAP_SCOPE))
+                .findFirst();
     }
 
     /** While the store is away, the lock is the likeliest reason, and the overview must still answer. */
