@@ -160,8 +160,10 @@ class TasksTabIT {
         assertThat(visitor.at(".task-counts [data-state=cancelled] strong")).hasText("53");
     }
 
+    /** With no task open: the page would ask for it after its deletion, and the browser reports each 404. */
     private void deleteTheEndedTasks() {
         visitor.page.setViewportSize(1280, 800);
+        visitor.open("/ui/jobs/tab-tasks?tab=tasks");
         visitor.at(".task-counts [data-state=success]").click();
         assertThat(visitor.at("#h-task-list")).containsText("Successful");
         visitor.photograph("tasks-ended");

@@ -55,7 +55,7 @@ final class Visitor implements AutoCloseable {
         page.onConsoleMessage(message -> {
             // Another test run may give this machine an address meanwhile; pages ask again.
             if (message.type().equals("error") && !message.text().contains("ERR_NETWORK_CHANGED")) {
-                complaints.add(message.text());
+                complaints.add(message.text() + " at " + message.location());
             }
         });
         page.onPageError(error -> complaints.add("uncaught: " + error));
