@@ -87,7 +87,7 @@ final class RunQueue {
         return () -> draft(entry, run, lane, now).rank(entry.definition());
     }
 
-    /** A task is behind the runs of backfills that are queued already, unless its priority is higher. */
+    /** A task ranks like a run that a backfill queues now, so it yields to all other runs. */
     QueuedRun.Rank rankOfTask(JobEntry entry, Instant now) {
         return QueuedRun.Rank.of(entry.definition(), true, nextPosition(now), "");
     }

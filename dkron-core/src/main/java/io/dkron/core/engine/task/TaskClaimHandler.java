@@ -19,21 +19,30 @@ record TaskClaimHandler(TaskLedger ledger, TaskDispatcher dispatcher, ExecutionC
 
     @Override
     public boolean admit(JobEntry entry, Execution unclaimed, Instant now) {
-        return ledger.find(entry)
-                .flatMap(tasks -> obstacle(tasks, entry, unclaimed, now)
-                        .or(() -> Optional.of("the job's rate allows no start yet")
-                                .filter(any -> !keepsSlots(unclaimed) && !takeTurnAtRate(tasks, entry, now))))
-                .map(reason -> withdraw(entry, unclaimed, reason, now))
-                .orElse(true);
+        Optional<JobTasks> tasks = ledger.find(entry);
+        if (tasks.isEmpty()) {
+            return true;
+        }
+        Optional<String> obstacle = obstacle(tasks.get(), entry, unclaimed, now);
+        if (obstacle.isPresent()) {
+            return withdraw(entry, unclaimed, obstacle.get(), now);
+        }
+        if (!keepsSlots(unclaimed) && !takeTurnAtRate(tasks.get(), entry, now)) {
+            return withdraw(entry, unclaimed, "the job's rate allows no start yet", now);
+        }
+        return true;
     }
 
     @Override
     public boolean review(JobEntry entry, Execution unclaimed, boolean hasWorker, Instant now) {
-        return ledger.find(entry)
-                .flatMap(tasks -> obstacle(tasks, entry, unclaimed, now))
-                .or(() -> Optional.of("no worker has a free slot").filter(any -> !hasWorker && !keepsSlots(unclaimed)))
-                .map(reason -> withdraw(entry, unclaimed, reason, now))
-                .orElse(true);
+        Optional<String> obstacle = ledger.find(entry).flatMap(tasks -> obstacle(tasks, entry, unclaimed, now));
+        if (obstacle.isPresent()) {
+            return withdraw(entry, unclaimed, obstacle.get(), now);
+        }
+        if (!hasWorker && !keepsSlots(unclaimed)) {
+            return withdraw(entry, unclaimed, "no worker has a free slot", now);
+        }
+        return true;
     }
 
     /** It goes on in the place of a lost attempt (protocol P45). */
@@ -50,7 +59,9 @@ record TaskClaimHandler(TaskLedger ledger, TaskDispatcher dispatcher, ExecutionC
                 .isPresent()) {
             return Optional.of("the task was replaced");
         }
-        return Optional.of("the job's tasks may not start now").filter(any -> dispatcher.isStopped(tasks, entry, now));
+        return dispatcher.isStopped(tasks, entry, now)
+                ? Optional.of("the job's tasks may not start now")
+                : Optional.empty();
     }
 
     /** The starts were spread by the rate, but workers that come back could claim many of them at once. */
