@@ -3,7 +3,10 @@ package io.dkron.spring;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Gives the outbox the connection of the thread's transaction. Loaded only if the outbox is enabled. */
 final class OutboxDataSource {
@@ -14,5 +17,32 @@ final class OutboxDataSource {
         DataSource bean = name.map(given -> beans.getBean(given, DataSource.class))
                 .orElseGet(() -> beans.getBean(DataSource.class));
         return bean instanceof TransactionAwareDataSourceProxy ? bean : new TransactionAwareDataSourceProxy(bean);
+    }
+
+    /**
+     * Whether a transaction manager has bound a connection of that data source to the thread. Spring also binds the
+     * connections of other data sources when they are first used in a transaction, but never commits them.
+     *
+     * @param outbox a result of {@link #of}
+     */
+    static boolean isInLocalTransaction(DataSource outbox) {
+        DataSource target = ((TransactionAwareDataSourceProxy) outbox).getTargetDataSource();
+        // The managers for JPA and Hibernate neither synchronize their holder nor mark it as active.
+        return target != null
+                && TransactionSynchronizationManager.getResource(target) instanceof ConnectionHolder holder
+                && (!holder.isSynchronizedWithTransaction() || new TransactionProbe(target).isActive());
+    }
+
+    /** Only a transaction manager may ask a holder whether its transaction is active. */
+    private static final class TransactionProbe extends DataSourceTransactionManager {
+        private static final long serialVersionUID = 1L;
+
+        TransactionProbe(DataSource database) {
+            super(database);
+        }
+
+        boolean isActive() {
+            return isExistingTransaction(doGetTransaction());
+        }
     }
 }

@@ -13,14 +13,22 @@ import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.ReactiveTransactionManager;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /** Runs actions after the commit of a Spring transaction. Loaded only if the application has {@code spring-tx}. */
 final class SpringTransactions implements OutboxTransactions {
     private static final System.Logger LOG = System.getLogger(SpringTransactions.class.getName());
 
-    static void warnIfReactive(ListableBeanFactory beans) {
+    private final ListableBeanFactory beans;
+
+    SpringTransactions(ListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    void warnIfReactive() {
         if (beans.getBeanNamesForType(ReactiveTransactionManager.class, true, false).length > 0) {
             LOG.log(
                     Level.WARNING,
@@ -51,7 +59,9 @@ final class SpringTransactions implements OutboxTransactions {
         }
         PendingActions pending = pending();
         try (Connection connection = insert.database().getConnection()) {
-            if (connection.getAutoCommit()) { // either JPA has committed, or the transaction is another database's
+            // Either JPA has committed, or the transaction is another database's.
+            if (connection.getAutoCommit()
+                    || !(OutboxDataSource.isInLocalTransaction(insert.database()) || usesJta())) {
                 pending.outsideTransaction = true;
                 pending.actions.add(() -> logFailure(insert::storeAlone));
             } else {
@@ -60,6 +70,12 @@ final class SpringTransactions implements OutboxTransactions {
                 pending.actions.add(insert.wakeRelay());
             }
         }
+    }
+
+    /** JTA enlists connections without Spring's knowledge. */
+    private boolean usesJta() {
+        return ClassUtils.isPresent("jakarta.transaction.UserTransaction", SpringTransactions.class.getClassLoader())
+                && beans.getBeanNamesForType(JtaTransactionManager.class, true, false).length > 0;
     }
 
     /** Spring suspends synchronizations with their transaction, so one with {@code REQUIRES_NEW} gets its own. */

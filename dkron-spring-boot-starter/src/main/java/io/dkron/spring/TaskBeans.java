@@ -40,8 +40,9 @@ final class TaskBeans {
         DkronTasks.Builder tasks =
                 builder(beans, settings, jobs).converter(converter(beans)).payloadTypes(jobs);
         if (hasClass("org.springframework.transaction.support.TransactionSynchronizationManager")) {
-            tasks.transactions(new SpringTransactions());
-            SpringTransactions.warnIfReactive(beans);
+            SpringTransactions transactions = new SpringTransactions(beans);
+            transactions.warnIfReactive();
+            tasks.transactions(transactions);
         }
         if (settings.isEnabled() && settings.hasOutbox()) {
             if (!hasClass("org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy")) {

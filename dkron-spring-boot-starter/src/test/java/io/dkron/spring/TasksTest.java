@@ -227,14 +227,27 @@ class TasksTest {
         app.assertWarning("reactive transactions");
     }
 
-    @Test
-    void theOutboxRefusesTheTransactionOfAnotherDatabase() {
+    /** @param usedBefore Spring has then bound a connection of the outbox's database to the thread */
+    @ParameterizedTest
+    @CsvSource({"true,false", "false,false", "false,true"})
+    void theOutboxRefusesTheTransactionOfAnotherDatabase(boolean autoCommit, boolean usedBefore) {
+        database = new DriverManagerDataSource(
+                "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;AUTOCOMMIT=" + autoCommit);
         DkronTasks tasks = start(true);
         transactions = new DataSourceTransactionManager(database());
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> commit(PROPAGATION_REQUIRED, () -> tasks.schedule("remind", "a", null)))
+                .isThrownBy(() -> commit(PROPAGATION_REQUIRED, () -> {
+                    if (usedBefore) {
+                        new JdbcTemplate(database).execute("SELECT 1");
+                    }
+                    tasks.schedule("remind", "refused", null);
+                }))
                 .withMessageContaining("not part of the transaction");
+
+        tasks.schedule("remind", "last", null);
+        await().until(() -> app.server.taskChanges.contains("PUT last"));
+        assertThat(app.server.taskChanges).containsExactly("PUT last");
     }
 
     @Test
