@@ -119,7 +119,7 @@ public sealed interface Outcome {
     }
 
     /**
-     * The request's idempotency key has made another kind of change; nothing was done.
+     * The request's idempotency key has made another change; nothing was done.
      *
      * @param key of the task; empty for a change of many
      */

@@ -154,8 +154,8 @@ public record Task(
         return new Task(key, work, state, epoch, time, attempts, Optional.of(next), requests);
     }
 
-    public Task changedBy(String requestId, TaskRequest request) {
-        return new Task(key, work, state, epoch, time, attempts, successor, requests.with(requestId, request));
+    public Task changedBy(String requestId, String signature) {
+        return new Task(key, work, state, epoch, time, attempts, successor, requests.with(requestId, signature));
     }
 
     /** The sequences of the payload records that it still needs. */

@@ -43,7 +43,7 @@ public final class TaskJson {
                 .put("last", task.attempts().last().map(TaskJson::json))
                 .put("successor", task.successor().map(TaskJson::json))
                 .put("requests", task.requests().digests())
-                .put("kinds", task.requests().kinds())
+                .put("signatures", task.requests().signatures())
                 .fields;
     }
 
@@ -67,7 +67,8 @@ public final class TaskJson {
 
     private static TaskRequestLog requests(TaskJsonReader in) {
         return new TaskRequestLog(
-                in.list("requests").stream().map(String.class::cast).toList(), in.text("kinds"));
+                in.list("requests").stream().map(String.class::cast).toList(),
+                in.list("signatures").stream().map(String.class::cast).toList());
     }
 
     private static Map<String, Object> json(Task.Work work) {
@@ -156,7 +157,7 @@ public final class TaskJson {
                 .put("bulk", totals.bulk().map(bulk -> bulk.change().text()))
                 .put("bulk_at", totals.bulk().map(TaskTotals.Bulk::at))
                 .put("requests", totals.bulkRequests().digests())
-                .put("kinds", totals.bulkRequests().kinds())
+                .put("signatures", totals.bulkRequests().signatures())
                 .put("unreported", totals.digest().failures())
                 .put("unreported_since", totals.digest().since())
                 .put("unreported_key", totals.digest().lastKey())

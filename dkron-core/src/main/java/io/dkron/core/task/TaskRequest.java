@@ -1,13 +1,15 @@
 package io.dkron.core.task;
 
+import io.dkron.core.json.Json;
+import io.dkron.core.text.Digests;
 import java.util.List;
 
 /** What a client wants done with the tasks of a job. */
 public sealed interface TaskRequest {
     int MAX_TASKS = 1_000;
 
-    /** A letter that tells it from other kinds of change. It is stored. */
-    char kind();
+    /** Tells a repetition of this change from another change under the same request id. It is stored. */
+    String signature();
 
     /** Whether a server needs the feature {@code task-controls} to understand it. */
     default boolean needsControls() {
@@ -20,32 +22,51 @@ public sealed interface TaskRequest {
             tasks = List.copyOf(tasks);
         }
 
+        public boolean hasTaskWithoutKey() {
+            return tasks.stream().anyMatch(task -> task.key().isEmpty());
+        }
+
+        /** Covers which tasks are meant, but not their times: a client may compute those anew for each attempt. */
         @Override
-        public char kind() {
-            return replace ? 'p' : 'a';
+        public String signature() {
+            String kind = replace ? "p" : "a";
+            if (tasks.size() == 1 && !hasTaskWithoutKey()) {
+                return kind; // it is stored with that task
+            }
+            return kind
+                    + Digests.hex(Json.write(tasks.stream().map(Add::identity).toList()), 4);
+        }
+
+        private static Object identity(TaskSpec task) {
+            return task.key().isEmpty()
+                    ? List.of(
+                            task.partition(),
+                            task.payload().params(),
+                            task.payload().json())
+                    : task.key();
         }
     }
 
     record Cancel(String key) implements TaskRequest {
         @Override
-        public char kind() {
-            return 'c';
+        public String signature() {
+            return "c";
         }
     }
 
     /** Schedules a failed task again, or releases a held one. */
     record Retry(String key) implements TaskRequest {
         @Override
-        public char kind() {
-            return 'r';
+        public String signature() {
+            return "r";
         }
     }
 
     /** Makes a scheduled task due. */
     record RunNow(String key) implements TaskRequest {
         @Override
-        public char kind() {
-            return 'n';
+        public String signature() {
+            return "n";
         }
 
         @Override
@@ -56,14 +77,14 @@ public sealed interface TaskRequest {
 
     record Bulk(BulkChange change) implements TaskRequest {
         @Override
-        public char kind() {
+        public String signature() {
             return switch (change) {
-                case RETRY_FAILED -> 'R';
-                case CANCEL_FAILED -> 'F';
-                case RETRY_HELD -> 'H';
-                case CANCEL_HELD -> 'C';
-                case CANCEL_SCHEDULED -> 'S';
-                case DELETE_ENDED -> 'D';
+                case RETRY_FAILED -> "R";
+                case CANCEL_FAILED -> "F";
+                case RETRY_HELD -> "H";
+                case CANCEL_HELD -> "C";
+                case CANCEL_SCHEDULED -> "S";
+                case DELETE_ENDED -> "D";
             };
         }
 

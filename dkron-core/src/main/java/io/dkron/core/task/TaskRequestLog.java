@@ -9,22 +9,24 @@ import java.util.stream.Stream;
  * The last requests that changed a task, or many of a job's tasks, the newest last, so that a repeated one changes nothing (protocol P16).
  *
  * @param digests of their ids
- * @param kinds the {@link TaskRequest#kind} of the newest ones. An older server drops these when it writes the task
+ * @param signatures the {@link TaskRequest#signature} of the newest ones. An older server drops these when it writes the task
  */
-public record TaskRequestLog(List<String> digests, String kinds) {
-    public static final TaskRequestLog EMPTY = new TaskRequestLog(List.of(), "");
+public record TaskRequestLog(List<String> digests, List<String> signatures) {
+    public static final TaskRequestLog EMPTY = new TaskRequestLog(List.of(), List.of());
 
     private static final int MAX_REQUESTS = 16;
 
     public TaskRequestLog {
         digests = List.copyOf(digests);
-        kinds = kinds.substring(Math.max(0, kinds.length() - digests.size()));
+        signatures =
+                List.copyOf(signatures.subList(Math.max(0, signatures.size() - digests.size()), signatures.size()));
     }
 
-    public TaskRequestLog with(String requestId, TaskRequest request) {
+    public TaskRequestLog with(String requestId, String signature) {
         Stream<String> kept = digests.stream().skip(Math.max(0, digests.size() + 1 - MAX_REQUESTS));
         return new TaskRequestLog(
-                Stream.concat(kept, Stream.of(digest(requestId))).toList(), kinds + request.kind());
+                Stream.concat(kept, Stream.of(digest(requestId))).toList(),
+                Stream.concat(signatures.stream(), Stream.of(signature)).toList());
     }
 
     public boolean contains(String requestId) {
@@ -36,10 +38,10 @@ public record TaskRequestLog(List<String> digests, String kinds) {
         return digests.size() < MAX_REQUESTS && digests.indexOf(digest(requestId)) == 0;
     }
 
-    /** Whether a request of another kind had this id. */
-    public boolean conflictsWith(String requestId, TaskRequest request) {
-        int index = digests.indexOf(digest(requestId)) - (digests.size() - kinds.length());
-        return index >= 0 && kinds.charAt(index) != request.kind();
+    /** Whether a request for another change had this id. */
+    public boolean conflictsWith(String requestId, String signature) {
+        int index = digests.indexOf(digest(requestId)) - (digests.size() - signatures.size());
+        return index >= 0 && !signatures.get(index).equals(signature);
     }
 
     private static String digest(String requestId) {

@@ -15,8 +15,10 @@ import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskVolume;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Running a task now, idempotency keys, and the store's limit. */
@@ -92,15 +94,68 @@ class TaskControlsTest extends TaskFixture {
     }
 
     @Test
-    void requestsWhoseKindAnOlderServerDroppedCountAsRepeated() {
-        TaskRequest cancel = new TaskRequest.Cancel("a");
-        TaskRequest retry = new TaskRequest.Retry("a");
+    void requestsWhoseSignatureAnOlderServerDroppedCountAsRepeated() {
         TaskRequestLog log =
-                new TaskRequestLog(TaskRequestLog.EMPTY.with("old", cancel).digests(), "").with("new", cancel);
+                new TaskRequestLog(TaskRequestLog.EMPTY.with("old", "c").digests(), List.of()).with("new", "c");
 
-        assertThat(log.conflictsWith("old", retry)).isFalse();
-        assertThat(log.conflictsWith("new", retry)).isTrue();
-        assertThat(log.conflictsWith("unknown", retry)).isFalse();
+        assertThat(log.conflictsWith("old", "r")).isFalse();
+        assertThat(log.conflictsWith("new", "r")).isTrue();
+        assertThat(log.conflictsWith("unknown", "r")).isFalse();
+    }
+
+    /** @param first the tasks of a request, separated by semicolons */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "false | 'payload':'A'             | 'payload':'B'",
+                "false | 'payload':'A'             | 'payload':'B';'payload':'C'",
+                "false | 'payload':'A'             | 'payload':'A';'payload':'C'",
+                "false | 'payload':'A';'key':'b'   | 'payload':'A'",
+                "false | 'partition':'p'           | 'partition':'q'",
+                "false | 'key':'a'                 | 'key':'b';'key':'a'",
+                "true  | 'key':'a','payload':'A'   | 'key':'a','payload':'B';'key':'b'"
+            })
+    void anIdempotencyKeyRefusesOtherTasksAndStoresNoneOfThem(boolean replace, String first, String second) {
+        Request key = Request.system("key-1", true);
+        ask(key, adding(replace, first.split(";")));
+        long stored = totals().all();
+        bench.restart(Reason.DOWN);
+
+        assertThat(ask(key, adding(replace, second.split(";")))).isInstanceOf(Outcome.TaskKeyReused.class);
+
+        assertThat(totals().all()).isEqualTo(stored);
+    }
+
+    @Test
+    void aReusedKeyIsNoticedAtTheEndOfALargeBatch() {
+        Request key = Request.system("key-1", true);
+        ask(key, batchEndingWithoutKey("first"));
+
+        assertThat(ask(key, batchEndingWithoutKey("second"))).isInstanceOf(Outcome.TaskKeyReused.class);
+
+        assertThat(totals().all()).isEqualTo(151);
+    }
+
+    private static TaskRequest batchEndingWithoutKey(String name) {
+        Stream<String> keyed = IntStream.range(0, 150).mapToObj(i -> "'in':'1h','key':'" + name + i + "'");
+        return adding(
+                false,
+                Stream.concat(keyed, Stream.of("'payload':'" + name + "'")).toArray(String[]::new));
+    }
+
+    @Test
+    void aRepeatedBatchMayHaveOtherTimes() {
+        Request key = Request.system("key-1", true);
+        ask(key, adding(false, "'payload':'A','in':'60m'", "'key':'b','in':'60m'"));
+
+        Outcome again = ask(key, adding(false, "'payload':'A','in':'59m'", "'key':'b','in':'59m'"));
+
+        assertThat(WorkerBench.objects(WorkerBench.body(again), "tasks"))
+                .hasSize(2)
+                .allSatisfy(task -> assertThat(task).containsEntry("replayed", true));
+        assertThat(totals().all()).isEqualTo(2);
     }
 
     private Outcome addTo(String job, Request request, int count) {

@@ -4,6 +4,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskReply;
+import io.dkron.core.task.TaskRequest;
 import io.dkron.core.task.TaskSpec;
 import io.dkron.core.task.TaskState;
 import io.dkron.core.task.TaskVolume;
@@ -23,7 +24,7 @@ final class TaskAdder {
     private final TaskLedger ledger;
     private final TaskRequestHandler.Call call;
     private final List<TaskSpec> specs;
-    private final boolean replace;
+    private final TaskRequest.Add request;
     private final List<TaskReply.Stored> answers = new ArrayList<>();
     private TaskVolume reserved = TaskVolume.NONE;
 
@@ -33,20 +34,23 @@ final class TaskAdder {
             TaskLedger ledger,
             TaskRequestHandler.Call call,
             List<TaskSpec> specs,
-            boolean replace) {
+            TaskRequest.Add request) {
         this.handler = handler;
         this.ledger = ledger;
         this.call = call;
         this.specs = specs;
-        this.replace = replace;
+        this.request = request;
     }
 
-    /** Near a limit, if it is late, and if it replaces under a client's key, all keys are read first: it may have to be refused as a whole. */
+    /**
+     * All keys are read first if the request may have to be refused as a whole: near a limit, if it is late, and if a reused
+     * idempotency key could make one of its tasks pass for stored.
+     */
     void start(JobEntry entry, Instant now) {
         TaskVolume whole = volume(specs);
         boolean inParts = handler.refuseMore(call, entry, specs.size(), whole).isEmpty()
                 && !call.isLate()
-                && !(replace && call.event().request().clientKey());
+                && !(call.event().request().clientKey() && (request.replace() || request.hasTaskWithoutKey()));
         reserve(inParts ? whole : TaskVolume.NONE);
         next(inParts, now);
     }
@@ -117,7 +121,7 @@ final class TaskAdder {
     }
 
     private boolean replaces(Task known) {
-        return replace && !call.hasChanged(known);
+        return request.replace() && !call.hasChanged(known);
     }
 
     private void add(TaskSpec spec) {

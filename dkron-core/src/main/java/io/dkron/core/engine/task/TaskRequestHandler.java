@@ -49,8 +49,12 @@ final class TaskRequestHandler {
     private final int maxPayload;
     private final TaskLimitPolicy limits;
 
-    /** A request in progress. */
-    record Call(Event.ChangeTasks event, JobTasks tasks, boolean isLate, Consumer<Outcome> answer) {
+    /**
+     * A request in progress.
+     *
+     * @param signature of the change; computed once, since it may cover a thousand tasks
+     */
+    record Call(Event.ChangeTasks event, String signature, JobTasks tasks, boolean isLate, Consumer<Outcome> answer) {
         String requestId() {
             return event.request().id();
         }
@@ -65,11 +69,11 @@ final class TaskRequestHandler {
 
         /** The task with this request among those that changed it. */
         Task stamp(Task task) {
-            return task.changedBy(requestId(), event.wanted());
+            return task.changedBy(requestId(), signature);
         }
 
         Optional<Outcome> refuseReuse(Task known) {
-            return known.requests().conflictsWith(requestId(), event.wanted())
+            return known.requests().conflictsWith(requestId(), signature)
                     ? Optional.of(new Outcome.TaskKeyReused(known.key()))
                     : Optional.empty();
         }
@@ -84,7 +88,7 @@ final class TaskRequestHandler {
         }
 
         Call answering(Consumer<Outcome> other) {
-            return new Call(event, tasks, isLate, other);
+            return new Call(event, signature, tasks, isLate, other);
         }
     }
 
@@ -110,13 +114,14 @@ final class TaskRequestHandler {
             answer.accept(takesNone(job));
             return;
         }
-        Call call = new Call(event, ledger.of(job), event.request().isLate(now), answer);
         TaskRequest wanted = event.wanted();
+        Call call = new Call(
+                event, wanted.signature(), ledger.of(job), event.request().isLate(now), answer);
         if (wanted instanceof TaskRequest.Add add) {
             Problems problems = new Problems();
             List<TaskSpec> specs = checked(call, job, add.tasks(), problems);
             if (problems.isEmpty()) {
-                new TaskAdder(this, ledger, call, specs, add.replace()).start(job, now);
+                new TaskAdder(this, ledger, call, specs, add).start(job, now);
             } else {
                 answer.accept(new Outcome.Invalid(problems.list()));
             }
@@ -339,7 +344,7 @@ final class TaskRequestHandler {
                 ? tasks.totals.held()
                 : change.states().stream().mapToLong(tasks.totals::count).sum();
         Optional<TaskTotals.Bulk> other = tasks.totals.bulk().filter(bulk -> bulk.change() != change);
-        if (earlier.conflictsWith(request.id(), call.event().wanted())) {
+        if (earlier.conflictsWith(request.id(), call.signature())) {
             return new Outcome.TaskKeyReused("");
         } else if (earlier.contains(request.id())) {
             return new Outcome.Reply(
@@ -349,10 +354,7 @@ final class TaskRequestHandler {
         } else if (call.isLate()) {
             return new Outcome.TooLate();
         }
-        ledger.put(
-                tasks,
-                tasks.totals.withBulkRequests(
-                        earlier.with(request.id(), call.event().wanted())));
+        ledger.put(tasks, tasks.totals.withBulkRequests(earlier.with(request.id(), call.signature())));
         if (count > 0) {
             ledger.put(tasks, tasks.totals.withBulk(Optional.of(new TaskTotals.Bulk(change, now))));
             sweeper.by(tasks, now);
