@@ -73,8 +73,18 @@ record HttpTaskApi(DkronClient client, String app) implements TaskApi {
 
     /** The task with every change that any server has confirmed. Throws if it is unknown. */
     Task readConsistently(String name, String key) {
-        ApiRequest request = ApiRequest.of("GET", "/v1/jobs/{job}/tasks/{key}", job(name), key);
-        return Task.of(client.send(request.withQuery("consistent", "true")).object());
+        return Task.of(client.send(consistentRead(name, key)).object());
+    }
+
+    /** Whether a server confirms that the change has not reached its task. An older one does not. */
+    boolean isUnapplied(TaskChange change) {
+        ApiRequest request = consistentRead(change.name(), change.key()).withQuery("changed_by", change.id());
+        return Boolean.FALSE.equals(client.send(request).object().asMap().get("changed"));
+    }
+
+    private ApiRequest consistentRead(String name, String key) {
+        return ApiRequest.of("GET", "/v1/jobs/{job}/tasks/{key}", job(name), key)
+                .withQuery("consistent", "true");
     }
 
     private String job(String name) {

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
@@ -28,6 +29,7 @@ final class Outbox implements AutoCloseable {
     private final Thread relay = new Thread(this::relay, "dkron-tasks-outbox");
     private volatile boolean closed;
     private volatile Optional<Oldest> oldest = Optional.empty();
+    private volatile Set<String> fullJobs = Set.of();
     private long nextWarningNanos = System.nanoTime();
 
     private record Oldest(long id, Instant since) {}
@@ -44,7 +46,7 @@ final class Outbox implements AutoCloseable {
     }
 
     OutboxGate gate() {
-        return new OutboxGate(table, dataSource, api, wakeUps::release);
+        return new OutboxGate(table, dataSource, api, wakeUps::release, name -> fullJobs.contains(name));
     }
 
     Duration age() {
@@ -129,9 +131,12 @@ final class Outbox implements AutoCloseable {
     private Optional<String> pass(Connection connection) throws SQLException {
         noteOldest(connection);
         if (oldest.isEmpty()) {
+            fullJobs = Set.of();
             return Optional.empty();
         }
-        Optional<String> problem = new OutboxPass(table, connection, api).run();
+        OutboxPass pass = new OutboxPass(table, connection, api);
+        Optional<String> problem = pass.run();
+        fullJobs = pass.fullJobs();
         noteOldest(connection);
         return problem;
     }

@@ -2,11 +2,14 @@ package io.dkron.worker;
 
 import io.dkron.client.DkronException;
 import io.dkron.client.Task;
+import io.dkron.worker.internal.TaskChange;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 
 /**
@@ -16,9 +19,14 @@ import javax.sql.DataSource;
  * no such row, and then asks the server. A row disappears only after a server has stored it, so in this order no change is
  * missed, whichever instance sends it.
  *
+ * <p>If the job is full, the row may be waiting for the room that this very task takes. The gate then cancels the task, once the
+ * server has confirmed that the row did not create it. The row schedules it again in its turn.
+ *
  * @param wakeRelay has the rows sent soon
+ * @param isFull whether the job of that name has just refused a row for a limit
  */
-record OutboxGate(OutboxTable table, DataSource database, HttpTaskApi api, Runnable wakeRelay) {
+record OutboxGate(
+        OutboxTable table, DataSource database, HttpTaskApi api, Runnable wakeRelay, Predicate<String> isFull) {
     private static final System.Logger LOG = System.getLogger(DkronTasks.class.getName());
     private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
     private static final Duration MAX_PAUSE = Duration.ofMillis(500);
@@ -38,8 +46,12 @@ record OutboxGate(OutboxTable table, DataSource database, HttpTaskApi api, Runna
                 pauseMs = Math.min(2 * pauseMs, MAX_PAUSE.toMillis())) {
             String obstacle = "a change of the task waits in dkron_outbox";
             try {
-                if (!isOverridden(run.method(), key)) {
+                Optional<TaskChange> override = waitingOverride(run.method(), key);
+                if (override.isEmpty()) {
                     return verdictFor(api.readConsistently(run.method(), key));
+                }
+                if (isFull.test(run.method()) && api.isUnapplied(override.get())) {
+                    return Optional.of(Verdict.CANCELLED);
                 }
                 wakeRelay.run();
             } catch (SQLException | DkronException e) {
@@ -56,9 +68,10 @@ record OutboxGate(OutboxTable table, DataSource database, HttpTaskApi api, Runna
         return Optional.empty();
     }
 
-    private boolean isOverridden(String name, String key) throws SQLException {
-        return OutboxTable.withConnection(database, connection -> table.lastOverrides(connection, name, List.of(key)))
-                .containsKey(List.of(name, key));
+    private Optional<TaskChange> waitingOverride(String name, String key) throws SQLException {
+        Map<List<String>, OutboxRow> rows =
+                OutboxTable.withConnection(database, connection -> table.lastOverrides(connection, name, List.of(key)));
+        return Optional.ofNullable(rows.get(List.of(name, key))).flatMap(OutboxRow::change);
     }
 
     /** A successor takes the task's place whatever the outcome of this attempt. */

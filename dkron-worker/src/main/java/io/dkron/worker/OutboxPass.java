@@ -69,6 +69,11 @@ final class OutboxPass {
         return problem;
     }
 
+    /** The names of the jobs whose rows were refused for a limit. */
+    Set<String> fullJobs() {
+        return Set.copyOf(fullJobs);
+    }
+
     private void sendJob(String name, List<OutboxRow> rows) throws SQLException {
         if (waitingJobs.contains(name)) {
             return;

@@ -46,7 +46,7 @@ public final class Headers {
         if (retention.filter(text -> !text.equals("short")).isPresent()) {
             throw ApiProblem.header("Dkron-Key-Retention", "must be short, or left out");
         }
-        return stamped(call, prefix(call) + call.id(), key.isPresent()).withShortKey(retention.isPresent());
+        return stamped(call, requestId(call, call.id()), key.isPresent()).withShortKey(retention.isPresent());
     }
 
     /** The caller's request for a change that can be repeated without harm, so that it needs no key. */
@@ -65,6 +65,11 @@ public final class Headers {
         Deadlines.Stamp stamp = call.stamp();
         return new Request(id, clientKey, stamp.until(), call.caller(), Optional.of(call.origin()))
                 .with(stamp.receipt());
+    }
+
+    /** The id of the caller's request with that key. */
+    public static String requestId(Call call, String key) {
+        return prefix(call) + key;
     }
 
     /** The key that the client may send, of a request's id. */

@@ -9,6 +9,7 @@ import io.dkron.client.TaskRequest;
 import io.dkron.tests.support.SharedServer;
 import io.dkron.worker.DkronTasks;
 import io.dkron.worker.DkronWorker;
+import io.dkron.worker.JobDeclaration;
 import io.dkron.worker.JobRegistry;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -90,6 +91,42 @@ class OutboxIT {
                 .containsExactlyInAnyOrderElementsOf(IntStream.range(0, ORDERS)
                         .mapToObj(order -> reminder(order, "19.90"))
                         .toList());
+    }
+
+    @Test
+    @SuppressWarnings("try") // the worker acts by itself
+    void aReplacementBehindAnAdditionToAFullJobFreesItsTaskAndKeepsItsTurn() throws SQLException {
+        List<String> ran = new CopyOnWriteArrayList<>();
+        JobRegistry jobs = new JobRegistry()
+                .addTask(
+                        JobDeclaration.named("remind").with("tasks", Map.of("limit", 1)),
+                        String.class,
+                        (payload, run) -> ran.add(payload));
+        DkronWorker.Builder settings =
+                DkronWorker.builder(APP, SharedServer.get().url());
+        DkronClient client = DkronClient.builder(SharedServer.get().url()).build();
+        TaskRequest held = TaskRequest.of("a").withPartition("p");
+
+        try (DkronTasks tasks = DkronTasks.builder(settings, jobs)
+                        .outbox(dataSource(database.url()))
+                        .build();
+                DkronWorker worker = settings.start(jobs)) {
+            Awaitility.await("the job")
+                    .atMost(LIMIT)
+                    .until(() -> client.job(APP + "-remind").isPresent());
+            client.addTask(APP + "-remind", held.withDelay(Duration.ofDays(3)).withPayloadJson("\"old\""));
+            tasks.schedule("remind", TaskRequest.of("b").withPartition("p"), "added");
+            tasks.schedule("remind", held.withReplace(), "replaced");
+
+            tasks.runNow("remind", "a");
+
+            Awaitility.await("both tasks")
+                    .atMost(LIMIT)
+                    .until(() -> tasks.find("remind", "a").orElseThrow().state().equals("success"));
+        }
+
+        assertThat(ran).containsExactly("added", "replaced");
+        assertThat(database.rows()).isZero();
     }
 
     /** Its only server never responds, so a row is locked and on its way when the process dies. */

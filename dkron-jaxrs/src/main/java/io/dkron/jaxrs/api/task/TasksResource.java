@@ -107,6 +107,7 @@ public class TasksResource {
     @Needs(Role.READ)
     @OpenToOwnWorkers
     public Response get(@Context HttpServletRequest http, @PathParam("job") String name, @PathParam("key") String key) {
+        Call call = Call.of(http);
         Job job = job(name);
         Task task = tasks.find(job, key)
                 .orElseThrow(() -> ApiProblem.of(ProblemType.NOT_FOUND, "Job " + name + " has no such task."));
@@ -117,7 +118,10 @@ public class TasksResource {
                 json.put("payload", Json.read(payload.json()));
             }
         });
-        return Call.of(http).ok(Json.write(json)).build();
+        call.query()
+                .value("changed_by")
+                .ifPresent(id -> json.put("changed", task.requests().contains(Headers.requestId(call, id))));
+        return call.ok(Json.write(json)).build();
     }
 
     @PUT
@@ -189,9 +193,7 @@ public class TasksResource {
     public CompletionStage<Response> cancel(
             @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("key") String key) {
         Call call = Call.of(http);
-        Problems problems = new Problems();
-        checkKey(http, key, problems);
-        requireNone(problems);
+        requireKey(http, key);
         return change(
                 call,
                 job,
@@ -206,9 +208,7 @@ public class TasksResource {
     public CompletionStage<Response> retry(
             @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("key") String key) {
         Call call = Call.of(http);
-        Problems problems = new Problems();
-        checkKey(http, key, problems);
-        requireNone(problems);
+        requireKey(http, key);
         return change(
                 call, job, new TaskRequest.Retry(key), task -> warned(call.ok(Json.write(task)), job, List.of(task)));
     }
@@ -220,9 +220,7 @@ public class TasksResource {
     public CompletionStage<Response> run(
             @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("key") String key) {
         Call call = Call.of(http);
-        Problems problems = new Problems();
-        checkKey(http, key, problems);
-        requireNone(problems);
+        requireKey(http, key);
         return change(
                 call, job, new TaskRequest.RunNow(key), task -> warned(call.ok(Json.write(task)), job, List.of(task)));
     }
@@ -256,6 +254,12 @@ public class TasksResource {
     /** JAX-RS cuts a segment at a semicolon, which would name another task. */
     private static void checkKey(HttpServletRequest http, String key, Problems problems) {
         TaskSpec.checkKey("key", http.getRequestURI().contains(";") ? key + ";" : key, problems);
+    }
+
+    private static void requireKey(HttpServletRequest http, String key) {
+        Problems problems = new Problems();
+        checkKey(http, key, problems);
+        requireNone(problems);
     }
 
     private static void requireNone(Problems problems) {

@@ -58,6 +58,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/JobInPath'
         - $ref: '#/components/parameters/KeyInPath'
+        - {name: changed_by, in: query, schema: {type: string}, description: an Idempotency-Key of the caller; see the field changed}
       responses:
         '200':
           description: the task
@@ -195,5 +196,6 @@ components:
           type: boolean
           description: 'when adding, and when cancelling an unknown key: whether the key was new'
         replayed: {type: boolean, description: a request with this Idempotency-Key had changed it already}
+        changed: {type: boolean, description: 'with changed_by: whether that request is among the last 16 that changed it'}
         params: {type: object, additionalProperties: {type: string}, description: only when it is read by its key}
         payload: {description: only when it is read by its key}
