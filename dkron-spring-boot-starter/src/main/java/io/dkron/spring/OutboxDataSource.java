@@ -1,5 +1,6 @@
 package io.dkron.spring;
 
+import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
@@ -19,18 +20,28 @@ final class OutboxDataSource {
         return bean instanceof TransactionAwareDataSourceProxy ? bean : new TransactionAwareDataSourceProxy(bean);
     }
 
+    /** Gives connections that belong to no transaction of the thread. @param outbox a result of {@link #of} */
+    static DataSource unbound(DataSource outbox) {
+        return Objects.requireNonNull(((TransactionAwareDataSourceProxy) outbox).getTargetDataSource());
+    }
+
     /**
      * Whether a transaction manager has bound a connection of that data source to the thread. Spring also binds the
      * connections of other data sources when they are first used in a transaction, but never commits them.
-     *
-     * @param outbox a result of {@link #of}
      */
     static boolean isInLocalTransaction(DataSource outbox) {
-        DataSource target = ((TransactionAwareDataSourceProxy) outbox).getTargetDataSource();
+        DataSource target = unbound(outbox);
         // The managers for JPA and Hibernate neither synchronize their holder nor mark it as active.
-        return target != null
-                && TransactionSynchronizationManager.getResource(target) instanceof ConnectionHolder holder
+        return TransactionSynchronizationManager.getResource(target) instanceof ConnectionHolder holder
                 && (!holder.isSynchronizedWithTransaction() || new TransactionProbe(target).isActive());
+    }
+
+    /** Whether the thread has no resource that could be another transaction's. That of an ORM comes with its connection. */
+    static boolean isOnlyResource(DataSource outbox) {
+        Object own = TransactionSynchronizationManager.getResource(unbound(outbox));
+        return TransactionSynchronizationManager.getResourceMap().values().stream()
+                .allMatch(holder ->
+                        holder.equals(own) || holder.getClass().getName().startsWith("org.springframework.orm."));
     }
 
     /** Only a transaction manager may ask a holder whether its transaction is active. */

@@ -16,6 +16,7 @@ import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.ClassUtils;
 
 /** Runs actions after the commit of a Spring transaction. Loaded only if the application has {@code spring-tx}. */
@@ -47,28 +48,69 @@ final class SpringTransactions implements OutboxTransactions {
         return isActive() && pending().actions.add(action);
     }
 
-    /**
-     * During the callbacks {@code afterCommit}, Spring still shows the transaction as active, and nothing will commit its
-     * connection again. Only the callbacks that follow this call tell in which phase it was made.
-     */
     @Override
     public void store(OutboxInsert insert) throws SQLException {
+        boolean bound = OutboxDataSource.isInLocalTransaction(insert.database());
+        OutboxInsert unbound = insert.through(OutboxDataSource.unbound(insert.database()));
+        if (isActive() && !bound && usesJta() && isUsable(insert, connection -> !connection.getAutoCommit())) {
+            join(insert);
+        } else if (isInCallbackAfterEnd()) {
+            boolean reusable = bound
+                    && OutboxDataSource.isOnlyResource(insert.database())
+                    && !usesJta()
+                    && isUsable(insert, connection -> !connection.isReadOnly());
+            storeAfterEnd(reusable ? insert : unbound, reusable);
+        } else if (!isActive()) {
+            unbound.storeAlone();
+        } else if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            pending().actions.add(new DeferredInsert(unbound));
+        } else if (bound) {
+            join(insert);
+        } else {
+            throw new SQLException("its data source is not part of the transaction; set dkron.outbox-data-source");
+        }
+    }
+
+    private static void join(OutboxInsert insert) throws SQLException {
+        try (Connection connection = insert.database().getConnection()) {
+            insert.writer().write(connection);
+        }
+        pending().actions.add(insert.wakeRelay());
+    }
+
+    /**
+     * The thread's connection may be that of the transaction which has ended, so nobody would commit the row. It may also be
+     * that of a new transaction in the callback.
+     *
+     * @param onBound no other transaction can own that connection, so it may be committed. Taking a second one from the pool
+     *     while each thread holds its first could exhaust the pool
+     */
+    private static void storeAfterEnd(OutboxInsert insert, boolean onBound) throws SQLException {
         if (!isActive()) {
             insert.storeAlone();
-            return;
+        } else if (onBound && isUsable(insert, connection -> !connection.getAutoCommit())) {
+            pending().unfinished = Optional.of(insert.database());
+            join(insert);
+        } else {
+            pending().actions.add(new DeferredInsert(insert));
         }
-        PendingActions pending = pending();
+    }
+
+    /** In these callbacks, Spring still shows the transaction as active and keeps its connection bound. Only the stack tells. */
+    private static boolean isInCallbackAfterEnd() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(
+                        frame -> frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
+                                && frame.getMethodName().startsWith("invokeAfter")));
+    }
+
+    private interface ConnectionTest {
+        boolean test(Connection connection) throws SQLException;
+    }
+
+    private static boolean isUsable(OutboxInsert insert, ConnectionTest test) throws SQLException {
         try (Connection connection = insert.database().getConnection()) {
-            // Either JPA has committed, or the transaction is another database's.
-            if (connection.getAutoCommit()
-                    || !(OutboxDataSource.isInLocalTransaction(insert.database()) || usesJta())) {
-                pending.outsideTransaction = true;
-                pending.actions.add(() -> logFailure(insert::storeAlone));
-            } else {
-                insert.writer().write(connection);
-                pending.uncommitted = Optional.of(insert.database());
-                pending.actions.add(insert.wakeRelay());
-            }
+            return test.test(connection);
         }
     }
 
@@ -90,34 +132,33 @@ final class SpringTransactions implements OutboxTransactions {
         return pending;
     }
 
-    private static void commit(DataSource database) throws SQLException {
-        try (Connection connection = database.getConnection()) {
-            if (!connection.getAutoCommit()) {
-                connection.commit();
+    /** Stores the row in a transaction of its own. The caller has gone on by then, so only the log can tell of a failure. */
+    private record DeferredInsert(OutboxInsert insert) implements Runnable {
+        @Override
+        public void run() {
+            try {
+                insert.storeAlone();
+            } catch (SQLException e) {
+                LOG.log(
+                        Level.ERROR,
+                        "task change lost, since dkron_outbox could not be written after the commit " + this,
+                        e);
             }
         }
-    }
 
-    private interface SqlAction {
-        void run() throws SQLException;
-    }
-
-    /** The caller has gone on, so only the log can tell. */
-    private static void logFailure(SqlAction action) {
-        try {
-            action.run();
-        } catch (SQLException e) {
-            LOG.log(Level.ERROR, "task change lost, since dkron_outbox could not be written after the commit", e);
+        @Override
+        public String toString() {
+            return insert.change().toString();
         }
     }
 
     private static final class PendingActions implements TransactionSynchronization {
         private final List<Runnable> actions = new ArrayList<>();
         private final IdentityHashMap<Object, Integer> countAtSavepoint = new IdentityHashMap<>();
-        private boolean outsideTransaction;
+        private boolean reachedAfterCommit;
 
-        /** The outbox's database, if it has a row that the transaction's own commit may not cover. */
-        private Optional<DataSource> uncommitted = Optional.empty();
+        /** The outbox's database, if it has a row that the transaction's own end may not cover. */
+        private Optional<DataSource> unfinished = Optional.empty();
 
         /** Before transactional event listeners, whose own changes are sent at once and must not overtake these. */
         @Override
@@ -138,26 +179,40 @@ final class SpringTransactions implements OutboxTransactions {
         }
 
         @Override
-        public void beforeCommit(boolean readOnly) {
-            if (outsideTransaction) {
-                throw new IllegalStateException(
-                        "the table dkron_outbox could not be written: its data source is not part of the transaction; set dkron.outbox-data-source");
-            }
+        public void afterCommit() {
+            reachedAfterCommit = true;
         }
 
-        @Override
-        public void beforeCompletion() {
-            uncommitted = Optional.empty();
-        }
-
-        /** Not {@code afterCommit}, which Spring skips if another synchronization throws. */
+        /**
+         * Not {@code afterCommit}, which Spring skips if another synchronization throws. A transactional method that a listener
+         * calls joins the transaction that has ended, and Spring reports its outcome as unknown.
+         */
         @Override
         public void afterCompletion(int status) {
-            if (status == STATUS_COMMITTED) {
-                uncommitted.ifPresent(database -> logFailure(() -> commit(database)));
+            boolean committed = status == STATUS_COMMITTED || (status == STATUS_UNKNOWN && reachedAfterCommit);
+            unfinished.ifPresent(database -> finish(database, committed));
+            if (committed) {
                 actions.forEach(Runnable::run);
             } else if (status == STATUS_UNKNOWN) {
                 LOG.log(Level.ERROR, "task changes not sent, since their transaction's outcome is unknown: " + actions);
+            }
+        }
+
+        private static void finish(DataSource database, boolean commit) {
+            try (Connection connection = database.getConnection()) {
+                if (connection.getAutoCommit()) {
+                    return; // JPA has ended the transaction, with the row
+                }
+                if (commit) {
+                    connection.commit();
+                } else {
+                    connection.rollback();
+                }
+            } catch (SQLException e) {
+                LOG.log(
+                        Level.ERROR,
+                        "task changes may be lost, since dkron_outbox could not be written after the commit",
+                        e);
             }
         }
     }

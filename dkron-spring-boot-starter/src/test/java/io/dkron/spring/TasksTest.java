@@ -157,6 +157,82 @@ class TasksTest {
                         "PUT only");
     }
 
+    private DkronTasks startWith(boolean autoCommit, boolean outbox) {
+        database = new DriverManagerDataSource(
+                "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;AUTOCOMMIT=" + autoCommit);
+        transactions = new DataSourceTransactionManager(database);
+        return start(outbox);
+    }
+
+    /** @param asListener as a transactional event listener is called, which is after the callbacks {@code afterCommit} */
+    private static void afterCommit(boolean asListener, Runnable work) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                if (!asListener) {
+                    work.run();
+                }
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                if (asListener) {
+                    work.run();
+                }
+            }
+        });
+    }
+
+    private static void inAnotherDatabase(Runnable work) {
+        new TransactionTemplate(new DataSourceTransactionManager(database()))
+                .executeWithoutResult(status -> work.run());
+    }
+
+    private void assertSent(DkronTasks tasks, String... changes) {
+        tasks.schedule("remind", "last", null);
+        await().until(() -> app.server.taskChanges.remove("PUT last"));
+        assertThat(app.server.taskChanges).containsExactly(changes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void theOutboxCommitsNoOpenTransactionAndLosesNothingBesideAnotherDatabase(boolean autoCommit, boolean asListener) {
+        DkronTasks tasks = startWith(autoCommit, true);
+        JdbcTemplate sql = new JdbcTemplate(database);
+        sql.execute("CREATE TABLE orders (id INT)");
+
+        rollBack(PROPAGATION_REQUIRED, () -> {
+            sql.execute("INSERT INTO orders VALUES (1)");
+            inAnotherDatabase(() -> afterCommit(asListener, () -> tasks.schedule("remind", "inside", null)));
+        });
+        commit(
+                PROPAGATION_REQUIRED,
+                () -> afterCommit(asListener, () -> inAnotherDatabase(() -> tasks.schedule("remind", "after", null))));
+
+        assertThat(sql.queryForList("SELECT id FROM orders")).isEmpty();
+        assertSent(tasks, "PUT inside", "PUT after");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true", "false,true", "true,false"})
+    void aListenerMayCallTransactionalMethods(boolean autoCommit, boolean outbox) {
+        DkronTasks tasks = startWith(autoCommit, outbox);
+
+        for (int propagation : List.of(PROPAGATION_REQUIRED, PROPAGATION_REQUIRES_NEW)) {
+            commit(
+                    PROPAGATION_REQUIRED,
+                    () -> afterCommit(
+                            true,
+                            () -> commit(propagation, () -> tasks.schedule("remind", "kept-" + propagation, null))));
+            commit(
+                    PROPAGATION_REQUIRED,
+                    () -> afterCommit(
+                            true, () -> rollBack(propagation, () -> tasks.schedule("remind", "dropped", null))));
+        }
+
+        assertSent(tasks, "PUT kept-" + PROPAGATION_REQUIRED, "PUT kept-" + PROPAGATION_REQUIRES_NEW);
+    }
+
     private static void scheduleInCallbacks(DkronTasks tasks, String outcome) {
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override

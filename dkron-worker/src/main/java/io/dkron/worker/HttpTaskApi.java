@@ -8,6 +8,7 @@ import io.dkron.worker.internal.TaskApi;
 import io.dkron.worker.internal.TaskChange;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The task routes for the jobs of one application. Each request throws the client's exception.
@@ -76,10 +77,29 @@ record HttpTaskApi(DkronClient client, String app) implements TaskApi {
         return Task.of(client.send(consistentRead(name, key)).object());
     }
 
-    /** Whether a server confirms that the change has not reached its task. An older one does not. */
-    boolean isUnapplied(TaskChange change) {
-        ApiRequest request = consistentRead(change.name(), change.key()).withQuery("changed_by", change.id());
-        return Boolean.FALSE.equals(client.send(request).object().asMap().get("changed"));
+    /**
+     * Cancels the scheduled or failed task that this change is going to replace. Not if the change has created that task, since
+     * it would not be applied again, and not on an older server, which does not tell.
+     *
+     * @return false if the task is running, so that the question may come up again
+     */
+    boolean cancelReplaced(TaskChange change) {
+        Task task;
+        try {
+            task = Task.of(
+                    client.send(consistentRead(change.name(), change.key()).withQuery("changed_by", change.id()))
+                            .object());
+        } catch (DkronException e) {
+            if (e.status() == 404) {
+                return true;
+            }
+            throw e;
+        }
+        if (Boolean.FALSE.equals(task.fields().asMap().get("changed"))
+                && Set.of("scheduled", "failed").contains(task.state())) {
+            apply(new TaskChange(change.name(), change.key(), Optional.empty(), change.id() + "-room"));
+        }
+        return !task.state().equals("running");
     }
 
     private ApiRequest consistentRead(String name, String key) {

@@ -8,6 +8,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -27,9 +28,9 @@ final class Outbox implements AutoCloseable {
     private final HttpTaskApi api;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread relay = new Thread(this::relay, "dkron-tasks-outbox");
+    private final Set<Long> roomChecked = new HashSet<>(); // for the relay's thread
     private volatile boolean closed;
     private volatile Optional<Oldest> oldest = Optional.empty();
-    private volatile Set<String> fullJobs = Set.of();
     private long nextWarningNanos = System.nanoTime();
 
     private record Oldest(long id, Instant since) {}
@@ -46,7 +47,7 @@ final class Outbox implements AutoCloseable {
     }
 
     OutboxGate gate() {
-        return new OutboxGate(table, dataSource, api, wakeUps::release, name -> fullJobs.contains(name));
+        return new OutboxGate(table, dataSource, api, wakeUps::release);
     }
 
     Duration age() {
@@ -60,8 +61,8 @@ final class Outbox implements AutoCloseable {
     /** Stores the change in the thread's transaction, or else in one of its own. */
     void add(TaskChange change, TaskTransactions transactions) {
         Instant now = Instant.now();
-        OutboxInsert insert =
-                new OutboxInsert(dataSource, connection -> table.insert(connection, change, now), new WakeUp(wakeUps));
+        OutboxInsert insert = new OutboxInsert(
+                change, dataSource, connection -> table.insert(connection, change, now), new WakeUp(wakeUps));
         try {
             if (transactions instanceof OutboxTransactions framework) {
                 framework.store(insert);
@@ -131,12 +132,9 @@ final class Outbox implements AutoCloseable {
     private Optional<String> pass(Connection connection) throws SQLException {
         noteOldest(connection);
         if (oldest.isEmpty()) {
-            fullJobs = Set.of();
             return Optional.empty();
         }
-        OutboxPass pass = new OutboxPass(table, connection, api);
-        Optional<String> problem = pass.run();
-        fullJobs = pass.fullJobs();
+        Optional<String> problem = new OutboxPass(table, connection, api, roomChecked).run();
         noteOldest(connection);
         return problem;
     }

@@ -2,14 +2,11 @@ package io.dkron.worker;
 
 import io.dkron.client.DkronException;
 import io.dkron.client.Task;
-import io.dkron.worker.internal.TaskChange;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import javax.sql.DataSource;
 
 /**
@@ -19,14 +16,9 @@ import javax.sql.DataSource;
  * no such row, and then asks the server. A row disappears only after a server has stored it, so in this order no change is
  * missed, whichever instance sends it.
  *
- * <p>If the job is full, the row may be waiting for the room that this very task takes. The gate then cancels the task, once the
- * server has confirmed that the row did not create it. The row schedules it again in its turn.
- *
  * @param wakeRelay has the rows sent soon
- * @param isFull whether the job of that name has just refused a row for a limit
  */
-record OutboxGate(
-        OutboxTable table, DataSource database, HttpTaskApi api, Runnable wakeRelay, Predicate<String> isFull) {
+record OutboxGate(OutboxTable table, DataSource database, HttpTaskApi api, Runnable wakeRelay) {
     private static final System.Logger LOG = System.getLogger(DkronTasks.class.getName());
     private static final Duration FIRST_PAUSE = Duration.ofMillis(10);
     private static final Duration MAX_PAUSE = Duration.ofMillis(500);
@@ -46,12 +38,8 @@ record OutboxGate(
                 pauseMs = Math.min(2 * pauseMs, MAX_PAUSE.toMillis())) {
             String obstacle = "a change of the task waits in dkron_outbox";
             try {
-                Optional<TaskChange> override = waitingOverride(run.method(), key);
-                if (override.isEmpty()) {
+                if (!isOverridden(run.method(), key)) {
                     return verdictFor(api.readConsistently(run.method(), key));
-                }
-                if (isFull.test(run.method()) && api.isUnapplied(override.get())) {
-                    return Optional.of(Verdict.CANCELLED);
                 }
                 wakeRelay.run();
             } catch (SQLException | DkronException e) {
@@ -68,10 +56,9 @@ record OutboxGate(
         return Optional.empty();
     }
 
-    private Optional<TaskChange> waitingOverride(String name, String key) throws SQLException {
-        Map<List<String>, OutboxRow> rows =
-                OutboxTable.withConnection(database, connection -> table.lastOverrides(connection, name, List.of(key)));
-        return Optional.ofNullable(rows.get(List.of(name, key))).flatMap(OutboxRow::change);
+    private boolean isOverridden(String name, String key) throws SQLException {
+        return OutboxTable.withConnection(database, connection -> table.lastOverrides(connection, name, List.of(key)))
+                .containsKey(List.of(name, key));
     }
 
     /** A successor takes the task's place whatever the outcome of this attempt. */

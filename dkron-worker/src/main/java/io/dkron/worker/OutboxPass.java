@@ -7,7 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * <p>A row is deleted, then sent, and the deletion is committed only after that. Its lock makes other instances wait, so none
  * overtakes it. After a crash in between, the row is sent again, which changes nothing.
  *
- * <p>A row that has to wait holds back the later rows of its key and its partition.
+ * <p>A row that has to wait holds back the later rows of its key, and those of its partition that are not due before it.
  */
 final class OutboxPass {
     private static final System.Logger LOG = System.getLogger(DkronTasks.class.getName());
@@ -36,11 +36,16 @@ final class OutboxPass {
     private final OutboxPlanner planner = new OutboxPlanner(Instant.now());
     private final Set<String> waitingJobs = new HashSet<>();
     private final Set<String> fullJobs = new HashSet<>();
-    private final Set<String> waitingQueues = new HashSet<>();
+    private final Map<String, Instant> waitingFrom = new HashMap<>(); // by queue
+    private final Set<Long> roomChecked;
     private Optional<String> problem = Optional.empty();
 
-    /** @param connection without auto-commit */
-    OutboxPass(OutboxTable table, Connection connection, HttpTaskApi api) {
+    /**
+     * @param connection without auto-commit
+     * @param roomChecked the ids of waiting replacements whose tasks take no room; kept from pass to pass
+     */
+    OutboxPass(OutboxTable table, Connection connection, HttpTaskApi api, Set<Long> roomChecked) {
+        this.roomChecked = roomChecked;
         this.table = table;
         this.connection = connection;
         this.api = api;
@@ -66,12 +71,10 @@ final class OutboxPass {
             }
             afterId = rows.isEmpty() ? lastId : rows.get(rows.size() - 1).id();
         }
+        if (fullJobs.isEmpty()) {
+            roomChecked.clear();
+        }
         return problem;
-    }
-
-    /** The names of the jobs whose rows were refused for a limit. */
-    Set<String> fullJobs() {
-        return Set.copyOf(fullJobs);
     }
 
     private void sendJob(String name, List<OutboxRow> rows) throws SQLException {
@@ -91,7 +94,8 @@ final class OutboxPass {
             if (row.change().isEmpty()) {
                 refuse(row, "the row cannot be read: " + row.damage());
             } else if (mustWait(row)) {
-                waitingQueues.addAll(row.queues());
+                holdBack(row);
+                freeRoom(row);
             } else {
                 ready.add(row);
             }
@@ -106,7 +110,37 @@ final class OutboxPass {
         return !planner.isSuperseded(row)
                 && (waitingJobs.contains(row.name())
                         || (row.onlyAdds() && fullJobs.contains(row.name()))
-                        || !Collections.disjoint(waitingQueues, row.queues()));
+                        || row.queues().stream().anyMatch(queue -> isHeldBack(row, queue)));
+    }
+
+    private boolean isHeldBack(OutboxRow row, String queue) {
+        return waitingFrom.containsKey(queue)
+                && !row.time().orElseGet(Instant::now).isBefore(waitingFrom.get(queue));
+    }
+
+    private void holdBack(OutboxRow row) {
+        for (String queue : row.queues()) {
+            Instant from =
+                    queue.equals(row.keyQueue()) ? Instant.MIN : row.time().orElse(Instant.MIN);
+            waitingFrom.merge(queue, from, (one, other) -> one.isBefore(other) ? one : other);
+        }
+    }
+
+    /**
+     * In a full job, a replacement may be waiting behind an addition for the room that its own task takes. So that task is
+     * cancelled, and the row schedules it again in its turn. The row's lock keeps other instances from sending it meanwhile.
+     */
+    private void freeRoom(OutboxRow row) throws SQLException {
+        if (fullJobs.contains(row.name()) && row.overrides() && row.schedules() && !roomChecked.contains(row.id())) {
+            try {
+                if (table.delete(connection, row)
+                        && api.cancelReplaced(row.change().orElseThrow())) {
+                    roomChecked.add(row.id());
+                }
+            } finally {
+                connection.rollback();
+            }
+        }
     }
 
     private void send(List<OutboxRow> rows) throws SQLException {
@@ -148,12 +182,13 @@ final class OutboxPass {
                 fullJobs.add(rows.get(0).name());
             }
             postpone(rows, e);
+            freeRoom(rows.get(0));
         }
     }
 
     private void postpone(List<OutboxRow> rows, Exception cause) throws SQLException {
         problem = problem.or(() -> Optional.of(rows.get(0) + ": " + cause.getMessage()));
-        rows.forEach(row -> waitingQueues.addAll(row.queues()));
+        rows.forEach(this::holdBack);
         connection.rollback();
     }
 

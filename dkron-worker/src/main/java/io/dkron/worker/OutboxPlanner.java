@@ -30,8 +30,8 @@ final class OutboxPlanner {
                 .toList();
     }
 
-    void noteOverrides(Map<List<String>, OutboxRow> found) {
-        found.forEach((task, row) -> lastOverrides.put(task, row.id()));
+    void noteOverrides(Map<List<String>, Long> found) {
+        lastOverrides.putAll(found);
     }
 
     /**

@@ -58,8 +58,21 @@ record OutboxRow(
     /** The task and, if it has one, the partition in which it must not overtake earlier rows. */
     List<String> queues() {
         String partition = change.map(TaskChange::partition).orElse("");
-        String task = name + "/key/" + key;
-        return partition.isEmpty() ? List.of(task) : List.of(task, name + "/partition/" + partition);
+        return partition.isEmpty() ? List.of(keyQueue()) : List.of(keyQueue(), name + "/partition/" + partition);
+    }
+
+    String keyQueue() {
+        return name + "/key/" + key;
+    }
+
+    /** The time that its task was scheduled for; empty for now, and if the server is going to refuse it. */
+    Optional<Instant> time() {
+        try {
+            return change.flatMap(TaskChange::request)
+                    .flatMap(task -> task.fields().instant("at"));
+        } catch (IllegalArgumentException | DateTimeException e) {
+            return Optional.empty();
+        }
     }
 
     boolean onlyAdds() {

@@ -86,10 +86,9 @@ record OutboxTable(String app) {
         return rows;
     }
 
-    /** The last row that cancels or replaces, for each {@linkplain OutboxRow#task task} of these keys that has one. */
-    Map<List<String>, OutboxRow> lastOverrides(Connection connection, String name, List<String> keys)
-            throws SQLException {
-        Map<List<String>, OutboxRow> last = new HashMap<>();
+    /** The id of the last row that cancels or replaces, for each {@linkplain OutboxRow#task task} of these keys that has one. */
+    Map<List<String>, Long> lastOverrides(Connection connection, String name, List<String> keys) throws SQLException {
+        Map<List<String>, Long> last = new HashMap<>();
         if (keys.isEmpty()) {
             return last;
         }
@@ -98,7 +97,7 @@ record OutboxTable(String app) {
         String marks = String.join(", ", Collections.nCopies(keys.size(), "?"));
         read(connection, ROWS + " AND name = ? AND task_key IN (" + marks + ")", values, 0, row -> {
             if (row.overrides()) {
-                last.merge(row.task(), row, (one, other) -> one.id() > other.id() ? one : other);
+                last.merge(row.task(), row.id(), Math::max);
             }
         });
         return last;

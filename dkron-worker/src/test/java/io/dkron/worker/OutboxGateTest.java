@@ -72,22 +72,6 @@ class OutboxGateTest extends OutboxFixture {
     }
 
     @Test
-    void inAFullJobATaskIsCancelledOnlyIfTheServerLacksItsReplacement() throws SQLException {
-        dkron.refuseTasks(call -> call.endsWith("/new") ? "429 task-limit" : "");
-        tasks.schedule("remind", TaskRequest.of("new").withPartition("p"), 2);
-        tasks.schedule("remind", TaskRequest.of("a").withPartition("p").withReplace(), 3);
-        connection.commit();
-
-        dkron.showTasksAs("{\"state\":\"running\",\"changed\":true}");
-        assertThat(run("created by the row", GRANT).asMap()).containsEntry("begun", false);
-        dkron.showTasksAs("{\"state\":\"running\",\"changed\":false}");
-        assertThat(run("older than the row", GRANT).string("state")).contains("cancelled");
-
-        assertThat(calls).isEmpty();
-        assertThat(keysWhere("refusal IS NULL")).containsOnly("new", "a");
-    }
-
-    @Test
     void whileTheTableCannotBeReadATaskUsesNeitherARetryNorItsTimeout() throws SQLException {
         execute("ALTER TABLE dkron_outbox RENAME TO away");
         dkron.offer(

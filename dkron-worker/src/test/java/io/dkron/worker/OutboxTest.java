@@ -13,6 +13,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OutboxTest extends OutboxFixture {
     @AutoClose
@@ -184,6 +186,41 @@ class OutboxTest extends OutboxFixture {
 
         assertThat(dkron.taskChanges()).containsExactly("DELETE billing-full/earlier");
         assertThat(keysWhere("refusal IS NULL AND name <> 'marker'")).containsOnly("a", "b", "c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "scheduled,false,true",
+        "failed,false,true",
+        "scheduled,true,false",
+        "running,false,false",
+        "success,false,false"
+    })
+    void aReplacementThatWaitsInAFullJobCancelsOnlyAnOlderTaskThatTakesRoom(
+            String state, boolean changed, boolean cancels) throws SQLException {
+        dkron.refuseTasks(call -> call.endsWith("/new") ? "429 task-limit" : "");
+        dkron.showTasksAs("{\"state\":\"" + state + "\",\"changed\":" + changed + "}");
+        tasks.schedule("remind", TaskRequest.of("new").withPartition("p"), null);
+        tasks.schedule("remind", TaskRequest.of("a").withPartition("p").withReplace(), null);
+
+        commitAndAwaitAPass("1");
+        commitAndAwaitAPass("2");
+
+        assertThat(dkron.taskChanges())
+                .filteredOn(call -> !call.startsWith("GET"))
+                .isEqualTo(cancels ? List.of("DELETE billing-remind/a") : List.of());
+        assertThat(keysWhere("name = 'remind'")).containsOnly("new", "a");
+    }
+
+    @Test
+    void aReplacementPassesAWaitingAdditionThatIsDueLater() throws SQLException {
+        dkron.refuseTasks(call -> call.endsWith("/new") ? "429 task-limit" : "");
+        tasks.schedule("remind", TaskRequest.of("new").withPartition("p").withDelay(Duration.ofDays(3)), null);
+        tasks.schedule("remind", TaskRequest.of("a").withPartition("p").withReplace(), null);
+
+        commitAndAwaitAPass("1");
+
+        assertThat(dkron.taskChanges()).containsExactly("PUT billing-remind/a");
     }
 
     @Test

@@ -118,8 +118,6 @@ class OutboxIT {
             tasks.schedule("remind", TaskRequest.of("b").withPartition("p"), "added");
             tasks.schedule("remind", held.withReplace(), "replaced");
 
-            tasks.runNow("remind", "a");
-
             Awaitility.await("both tasks")
                     .atMost(LIMIT)
                     .until(() -> tasks.find("remind", "a").orElseThrow().state().equals("success"));

@@ -10,7 +10,7 @@ import javax.sql.DataSource;
  *
  * @param wakeRelay to be run once the row is committed
  */
-public record OutboxInsert(DataSource database, Writer writer, Runnable wakeRelay) {
+public record OutboxInsert(TaskChange change, DataSource database, Writer writer, Runnable wakeRelay) {
     /** Adds the row without committing it. */
     public interface Writer {
         void write(Connection connection) throws SQLException;
@@ -25,6 +25,11 @@ public record OutboxInsert(DataSource database, Writer writer, Runnable wakeRela
         try (Connection connection = database.getConnection()) {
             writer.write(connection);
         }
+    }
+
+    /** The same row for another way to the same database. */
+    public OutboxInsert through(DataSource other) {
+        return new OutboxInsert(change, other, writer, wakeRelay);
     }
 
     public void storeAlone() throws SQLException {
