@@ -133,7 +133,7 @@ final class SimulatedWorker {
     private boolean stallsAt(List<Map<String, Object>> offers) {
         return cluster.network.faulty
                 && offers.stream().anyMatch(offer -> Json.text(offer, "id").startsWith(TaskWorkload.OWN_JOB.value()))
-                && simulation.oneIn(3);
+                && simulation.oneIn(2);
     }
 
     private void claim(List<Map<String, Object>> offers) {

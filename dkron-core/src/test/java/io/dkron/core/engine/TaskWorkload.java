@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.Concurrency;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -94,6 +95,7 @@ final class TaskWorkload implements Workload {
 
     @Override
     public void act() {
+        replaceUnclaimed();
         Optional.ofNullable(cluster.history.jobs().get(OWN_JOB.value())).ifPresent(this::actOn);
         Optional.ofNullable(cluster.history.jobs().get(RIVAL_JOB.value()))
                 .filter(any -> simulation.oneIn(3))
@@ -110,6 +112,20 @@ final class TaskWorkload implements Workload {
                         new LinkedHashSet<>(
                                 Stream.generate(cluster::uid).limit(6).toList()),
                         false));
+    }
+
+    /** By chance alone, a change would hardly ever meet a task that is on offer. */
+    private void replaceUnclaimed() {
+        cluster.history
+                .open()
+                .filter(run -> run.journal().equals(WorkerClaim.UNCLAIMED)
+                        && run.input().task().isPresent())
+                .findFirst()
+                .filter(cluster.history::hasJobOf)
+                .ifPresent(run -> add(
+                        cluster.history.jobs().get(run.job().value()),
+                        Set.of(run.input().task().orElseThrow().key()),
+                        true));
     }
 
     private void actOn(Job job) {
