@@ -42,6 +42,7 @@ import io.dkron.server.store.StoreGuard;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -117,6 +118,7 @@ final class LeaderComponents {
                 node,
                 layout.executions(guard),
                 name -> model.jobs().find(name).map(found -> found.job().definition()),
+                name -> model.jobs().find(name).map(found -> found.dependents()).orElse(List.of()),
                 parts.threads(),
                 parts.later(),
                 metrics,

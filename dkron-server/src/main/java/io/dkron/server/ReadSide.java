@@ -7,6 +7,7 @@ import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.kind.RecordCache;
 import io.dkron.core.store.BatchListener;
 import io.dkron.core.store.Layout;
+import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.server.access.AccessDirectory;
 import io.dkron.server.access.AccessFactory;
 import io.dkron.server.access.AccessService;
@@ -42,6 +43,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -146,11 +148,13 @@ record ReadSide(
     }
 
     /** What the leader computes plans and previews from. */
-    PlanningGate.Source forPlanning(StoreGuard store, Layout layout, BooleanSupplier leads) {
+    PlanningGate.Source forPlanning(
+            StoreGuard store, Layout layout, BooleanSupplier leads, Supplier<VerdictProvider> verdicts) {
         return new PlanningGate.Source(
                 name -> model.jobs().find(name).map(CatalogJob::job).filter(job -> leads.getAsBoolean()),
                 records,
-                id -> StoredKinds.BACKFILL_PLANS.find(store, layout.keys(), id));
+                id -> StoredKinds.BACKFILL_PLANS.find(store, layout.keys(), id),
+                verdicts);
     }
 
     /** Wakes a watcher, unless the node stops. */

@@ -173,7 +173,11 @@ public final class Server {
         membership = new Membership(
                 parts.cluster(), parts.agent(), copy.model(), leading.writer(), clocks::offsets, parts.workers());
         features = new FeatureGate(membership::serversWithout, membership::whyHeld);
-        planning = new PlanningGate(copy.forPlanning(guard, layout, leading::leads), clocks.engine(), parts.answers());
+        planning = new PlanningGate(
+                copy.forPlanning(
+                        guard, layout, leading::leads, () -> situations().verdicts()),
+                clocks.engine(),
+                parts.answers());
         loops = new VitalLoops(parts.loops(), this::stopping, this::end);
         RemoteRoute.Parts routing = new RemoteRoute.Parts(
                 leading::leads,
@@ -273,8 +277,15 @@ public final class Server {
                 new TaskBacklogReader(tasks, () -> guard.trouble().isEmpty(), clocks.engine());
         metrics.tasks(
                 () -> new TaskMetrics(backlogs.backlogs(1), clocks.engine().instant()));
-        situations =
-                new SituationService(facts, queue, placement, executions, store.history(), backlogs, copy.chainRuns());
+        situations = new SituationService(
+                facts,
+                queue,
+                placement,
+                executions,
+                store.history(),
+                backlogs,
+                copy.chainRuns(),
+                settings.integer(Setting.EXECUTIONS_KEPT));
     }
 
     /**

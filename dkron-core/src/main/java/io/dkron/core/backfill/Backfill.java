@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dkron.core.job.JobName;
 import io.dkron.core.text.Digests;
+import io.dkron.core.time.Rfc3339;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
  * @param createdBy the caller who asked for it; empty where access is not controlled
  * @param params the values for all its runs
  * @param total the size of its plan
+ * @param inactive the followers that were switched off when it was requested; empty if that was not recorded
  */
 public record Backfill(
         String id,
@@ -31,7 +34,8 @@ public record Backfill(
         BackfillRequest request,
         SortedMap<String, String> params,
         int total,
-        Cursor cursor) {
+        Cursor cursor,
+        Optional<List<JobName>> inactive) {
     /** After so many failed instants it starts no more: the job is probably broken, and the list stays short. */
     public static final int MAX_FAILURES = 100;
 
@@ -72,6 +76,25 @@ public record Backfill(
 
     public Backfill {
         params = Collections.unmodifiableSortedMap(new TreeMap<>(params));
+    }
+
+    /** Without a record of its followers. */
+    public Backfill(
+            String id,
+            JobName job,
+            String jobUid,
+            Instant createdAt,
+            String createdBy,
+            BackfillRequest request,
+            SortedMap<String, String> params,
+            int total,
+            Cursor cursor) {
+        this(id, job, jobUid, createdAt, createdBy, request, params, total, cursor, Optional.empty());
+    }
+
+    /** Whether it was started with this follower, so that an instant without it has not succeeded. */
+    public boolean expects(JobName follower) {
+        return inactive.filter(jobs -> !jobs.contains(follower)).isPresent();
     }
 
     /** The id of the backfill that this request creates. A repeated request finds it by that. */
@@ -152,6 +175,19 @@ public record Backfill(
                 : this;
     }
 
+    /** The request for the instants that it has not started; empty unless it was stopped before its end. */
+    public Optional<BackfillRequest> remainder(BackfillPlan plan) {
+        return cursor.stopped()
+                .filter(any -> cursor.next() < total)
+                .map(any -> new BackfillRequest(
+                        Rfc3339.format(plan.get(cursor.next())),
+                        Rfc3339.format(plan.get(total - 1)),
+                        request.parallel(),
+                        request.only(),
+                        request.chain(),
+                        Map.copyOf(params)));
+    }
+
     /** The instants of its plan that it has run with success, or is going to run. */
     public Stream<Instant> covered(BackfillPlan plan) {
         Set<Instant> failed = Set.copyOf(cursor.failed());
@@ -168,7 +204,7 @@ public record Backfill(
     }
 
     private Backfill with(Cursor moved) {
-        return new Backfill(id, job, jobUid, createdAt, createdBy, request, params, total, moved);
+        return new Backfill(id, job, jobUid, createdAt, createdBy, request, params, total, moved, inactive);
     }
 
     private static List<Instant> plus(List<Instant> instants, Instant at) {

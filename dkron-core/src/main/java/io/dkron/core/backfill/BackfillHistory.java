@@ -34,6 +34,13 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
 
     /** @param zone of the job */
     public Validated<BackfillPlan> plan(BackfillDraft draft, BackfillRequest request, ZoneId zone) {
+        Validated<BackfillPlan> selected = select(draft, request, zone);
+        return selected.problems().isEmpty()
+                ? new Problems().orValue(() -> selected.orThrow().without(draft.covered().stream()))
+                : selected;
+    }
+
+    private Validated<BackfillPlan> select(BackfillDraft draft, BackfillRequest request, ZoneId zone) {
         Problems problems = new Problems();
         problems.addAll(draft.problems());
         if (problems.isEmpty() && request.only() == BackfillRequest.Only.FAILED) {
@@ -43,7 +50,10 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
                 .orThrow()
                 .without(
                         request.only() == BackfillRequest.Only.MISSED
-                                ? earlier.stream().flatMap(this::covered)
+                                ? earlier.stream()
+                                        .filter(other ->
+                                                hasParams(other, draft.params().orThrow()))
+                                        .flatMap(this::covered)
                                 : Stream.empty()));
     }
 
@@ -80,6 +90,12 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
                 && later.params().entrySet().containsAll(first.params().entrySet());
     }
 
+    private static boolean hasParams(Backfill backfill, Map<String, String> params) {
+        return backfill.params().entrySet().stream()
+                .allMatch(
+                        its -> params.getOrDefault(its.getKey(), its.getValue()).equals(its.getValue()));
+    }
+
     private Stream<Instant> covered(Backfill backfill) {
         return plans.apply(backfill.id()).stream().flatMap(backfill::covered);
     }
@@ -91,10 +107,8 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
         Function<Backfill, List<Instant>> failures = backfill -> backfill.cursor().failed().stream()
                 .filter(at -> !at.isBefore(from) && !at.isAfter(to))
                 .toList();
-        Predicate<Backfill> alike = backfill -> backfill.request().chain() == request.chain()
-                && backfill.params().entrySet().stream()
-                        .allMatch(its -> params.getOrDefault(its.getKey(), its.getValue())
-                                .equals(its.getValue()));
+        Predicate<Backfill> alike =
+                backfill -> backfill.request().chain() == request.chain() && hasParams(backfill, params);
         Set<Instant> left = stillFailed(
                 earlier.stream()
                         .filter(alike)

@@ -30,7 +30,8 @@ public final class BackfillJson {
             "started",
             "running",
             "failed",
-            "reason");
+            "reason",
+            "inactive");
 
     private BackfillJson() {}
 
@@ -65,6 +66,9 @@ public final class BackfillJson {
     public static byte[] write(Backfill backfill) {
         Map<String, Object> json = shown(backfill);
         json.put("uid", backfill.jobUid());
+        backfill.inactive()
+                .ifPresent(jobs ->
+                        json.put("inactive", jobs.stream().map(JobName::value).toList()));
         json.keySet().retainAll(STORED);
         return Json.write(json);
     }
@@ -94,7 +98,11 @@ public final class BackfillJson {
                         (int) in.integer("started", 0, total, 0),
                         instants(in, "running"),
                         instants(in, "failed"),
-                        in.raw("reason").map(Object::toString)));
+                        in.raw("reason").map(Object::toString)),
+                in.raw("inactive")
+                        .map(any -> in.list("inactive").stream()
+                                .map(job -> new JobName(job.toString()))
+                                .toList()));
         if (!problems.isEmpty()) {
             throw new MalformedInputException(problems.list());
         }

@@ -38,6 +38,11 @@ public final class BackfillPlan {
         return Instant.ofEpochSecond(seconds[index]);
     }
 
+    /** Negative if it lacks the instant. */
+    public int indexOf(Instant at) {
+        return at.getNano() == 0 ? Arrays.binarySearch(seconds, at.getEpochSecond()) : -1;
+    }
+
     public List<Instant> instants() {
         return LongStream.of(seconds).mapToObj(Instant::ofEpochSecond).toList();
     }

@@ -134,6 +134,11 @@ public record ChainRun(
         return origin.rerun() || resumes() > 0 || backfill().isPresent();
     }
 
+    /** Whether a caller named its instant when it began, by {@code at} or in a backfill. */
+    public boolean isForChosenInstant() {
+        return origin.rerun() || backfill().isPresent();
+    }
+
     /** That of the runs that it starts from now on. */
     public RunClass runClass() {
         return backfill().isPresent() ? RunClass.BACKFILL : isRerun() ? RunClass.RERUN : RunClass.REGULAR;

@@ -86,6 +86,9 @@ public final class ChainRunJson {
                 json.text("reason", step.reason().code())
                         .textsOrNull("parents", step.reason().parents());
             }
+            if (!step.reason().note().isEmpty()) {
+                json.text("note", step.reason().note());
+            }
             step.run().ifPresent(run -> {
                 json.number("group", run.group()).time("started_at", run.startedAt());
                 run.finishedAt().ifPresent(at -> json.time("finished_at", at));
@@ -111,7 +114,8 @@ public final class ChainRunJson {
                                 in.text("reason", ""),
                                 in.list("parents").stream()
                                         .map(name -> new JobName((String) name))
-                                        .toList()),
+                                        .toList(),
+                                in.text("note", "")),
                         in.time("started_at")
                                 .map(start -> new ChainStep.Run(
                                         in.integer("group", Long.MIN_VALUE, Long.MAX_VALUE, 0),

@@ -1,15 +1,33 @@
 package io.dkron.core.chain;
 
+import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
-/** A chain run with its steps, as they were read from the store. */
-public record ChainRunRecords(ChainRun run, List<ChainStep> steps) {
+/**
+ * A chain run with its steps, as they were read from the store.
+ *
+ * @param updated the jobs whose steps differ from the stored ones, since the reader has taken later runs into account. An older
+ *     leader ignores this, so it works with those steps but does not store them
+ */
+public record ChainRunRecords(ChainRun run, List<ChainStep> steps, Set<JobName> updated) {
     public ChainRunRecords {
         Objects.requireNonNull(run, "run");
         steps = List.copyOf(steps);
+        updated = Set.copyOf(updated);
+    }
+
+    public ChainRunRecords(ChainRun run, List<ChainStep> steps) {
+        this(run, steps, Set.of());
+    }
+
+    public Optional<ChainStep> step(JobName job) {
+        return steps.stream().filter(step -> step.job().equals(job)).findFirst();
     }
 
     /** The form between servers. */
@@ -18,7 +36,9 @@ public record ChainRunRecords(ChainRun run, List<ChainStep> steps) {
                 "run",
                 Json.read(ChainRunJson.write(run)),
                 "steps",
-                steps.stream().map(step -> Json.read(ChainRunJson.write(step))).toList());
+                steps.stream().map(step -> Json.read(ChainRunJson.write(step))).toList(),
+                "updated",
+                updated.stream().map(JobName::value).sorted().toList());
     }
 
     /** Reads what {@link #fields} wrote. */
@@ -28,6 +48,8 @@ public record ChainRunRecords(ChainRun run, List<ChainStep> steps) {
                 ((List<?>) fields.get("steps"))
                         .stream()
                                 .map(step -> ChainRunJson.readStep(Json.write(step)))
-                                .toList());
+                                .toList(),
+                ((List<?>) fields.getOrDefault("updated", List.of()))
+                        .stream().map(job -> new JobName(job.toString())).collect(Collectors.toSet()));
     }
 }

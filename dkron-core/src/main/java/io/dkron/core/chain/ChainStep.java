@@ -69,6 +69,16 @@ public record ChainStep(
         return needs.isEmpty() && state() != StepState.NOT_REACHED;
     }
 
+    /** Whether its parents have ended here, but it waits for their other runs of the same period. */
+    public boolean isHeld() {
+        return state() == StepState.WAITING && reason.code().equals(StepReason.RUNS_UNDER_WAY);
+    }
+
+    /** Whether somebody has marked its failure as done. */
+    public boolean isMarked() {
+        return reason.code().equals(StepReason.MARKED);
+    }
+
     /** Whether the job should have run, but is not known to have. A job that is switched off leaves no gap. */
     public boolean isGap() {
         return state() == StepState.UNKNOWN
@@ -102,6 +112,19 @@ public record ChainStep(
     public ChainStep ended(ParentEnd end, StepReason why, Instant now) {
         Optional<Run> ended = run.map(own -> new Run(own.group(), own.startedAt(), Optional.of(now)));
         return new ChainStep(job, uid, needs, end, why, ended, joined, false);
+    }
+
+    /** Its failure as a success, with the results that the run has left. */
+    public ChainStep marked(String note) {
+        ParentEnd done = new ParentEnd(StepState.SUCCESS, List.of(), status.result(), false);
+        return new ChainStep(
+                job, uid, needs, done, new StepReason(StepReason.MARKED, List.of(), note), run, joined, false);
+    }
+
+    /** With the success of a run outside its chain run in place of its own outcome. */
+    public ChainStep adopting(Run other, ParentEnd end) {
+        return new ChainStep(
+                job, uid, needs, end, StepReason.of(StepReason.RAN_ELSEWHERE), Optional.of(other), joined, false);
     }
 
     /** For display only. */

@@ -1,7 +1,9 @@
 package io.dkron.core.chain;
 
+import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Need;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,22 @@ public record ParentEnd(
 
     public static ParentEnd of(StepState state) {
         return new ParentEnd(state, List.of(), Collections.emptySortedMap(), false);
+    }
+
+    /** @param lastAttempts of each node, by its name. The first result counts */
+    public static ParentEnd of(StepState state, Collection<Execution> lastAttempts) {
+        List<Integer> exitCodes = lastAttempts.stream()
+                .flatMap(
+                        execution -> execution.termination().exitCode().stream().boxed())
+                .distinct()
+                .sorted()
+                .toList();
+        SortedMap<String, String> result = lastAttempts.stream()
+                .map(Execution::result)
+                .filter(values -> !values.isEmpty())
+                .findFirst()
+                .orElseGet(TreeMap::new);
+        return new ParentEnd(state, exitCodes, result, false);
     }
 
     public boolean meets(Need.Condition on) {

@@ -64,6 +64,11 @@ public record PeriodJoin(
         return new PeriodJoin(job, uid, period, range, ends, joined, value);
     }
 
+    /** The job is going to start for it again. */
+    public PeriodJoin reopened() {
+        return new PeriodJoin(job, uid, period, range, ends, false, deadline);
+    }
+
     public PeriodJoin asJoined() {
         return new PeriodJoin(job, uid, period, range, ends, true, Optional.empty());
     }

@@ -69,6 +69,17 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
                 below.stream().filter(byJob::containsKey).map(byJob::get).toList());
     }
 
+    /** The steps that wait for their parents again when this job counts as done. */
+    public static List<ChainStep> below(ChainRunRecords chain, JobName job, JobLookup jobs) {
+        Function<JobName, Collection<JobName>> followers = parent -> jobs.dependents().apply(parent).stream()
+                .filter(child ->
+                        chain.step(child).filter(step -> isServed(step, jobs)).isEmpty())
+                .toList();
+        return Lineage.reachable(followers.apply(job), followers).stream()
+                .flatMap(name -> chain.step(name).stream())
+                .toList();
+    }
+
     /** The jobs that a resume would start if they were not suspended. */
     public static List<Job> suspended(ChainRunRecords chain, Optional<JobName> from, JobLookup jobs) {
         return wanted(chain, from, jobs)
@@ -77,9 +88,14 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
                 .toList();
     }
 
+    /** Whether a resume that names no job starts it, unless it starts a job above it. */
+    public static boolean isResumable(ChainStep step) {
+        return RESUMABLE.contains(step.state());
+    }
+
     private static Stream<ChainStep> wanted(ChainRunRecords chain, Optional<JobName> from, JobLookup jobs) {
         if (from.isEmpty()) {
-            return chain.steps().stream().filter(step -> RESUMABLE.contains(step.state()));
+            return chain.steps().stream().filter(ResumePlan::isResumable);
         }
         return from
                 .flatMap(jobs.byName())

@@ -8,8 +8,9 @@ import java.util.List;
  *
  * @param code public API; one of the constants, or why the admission or the queue turned the run away
  * @param parents the parents that it is about. They are no part of the code, since a caller may not see all of them
+ * @param note who has marked the step, and why; otherwise empty
  */
-public record StepReason(String code, List<JobName> parents) {
+public record StepReason(String code, List<JobName> parents, String note) {
     public static final StepReason NONE = of("");
 
     /** The parents have not ended. */
@@ -45,6 +46,15 @@ public record StepReason(String code, List<JobName> parents) {
     /** The job became a follower after its parents had ended. */
     public static final String ADDED = "added";
 
+    /** The job joins by period, and a parent has another run for that period which has not ended. */
+    public static final String RUNS_UNDER_WAY = "runs-under-way";
+    /** A resume has taken over a later run of the job for the same instant. */
+    public static final String RAN_ELSEWHERE = "ran-elsewhere";
+    /** The job has not run since its parents were repaired or ran again. */
+    public static final String OUTDATED = "outdated";
+    /** The job failed, and somebody has marked it as done. */
+    public static final String MARKED = "marked";
+
     public static final String INACTIVE = "inactive";
     public static final String LOST = "lost";
     public static final String DELETED = "deleted";
@@ -52,6 +62,10 @@ public record StepReason(String code, List<JobName> parents) {
 
     public StepReason {
         parents = List.copyOf(parents);
+    }
+
+    public StepReason(String code, List<JobName> parents) {
+        this(code, parents, "");
     }
 
     public static StepReason of(String code) {
@@ -73,6 +87,10 @@ public record StepReason(String code, List<JobName> parents) {
                 parents + " ran with another value of an inherited parameter; run all parents with the same";
             case LATER_INSTANT -> "waits for the first job's last instant in this period";
             case PERIOD_JOINED -> "it has started for this period already; to repeat it, run a parent with at";
+            case RUNS_UNDER_WAY -> "waits for other runs of its parents in this period";
+            case RAN_ELSEWHERE -> "it succeeded in a later run for the same instant";
+            case OUTDATED -> "it has not run since its parents ran again; a resume runs it";
+            case MARKED -> "it failed, and was marked as done" + (note.isEmpty() ? "" : " " + note);
             case NO_TIMEZONE -> "it has join_period, but its parents share no time zone; set its timezone";
             case ADDED -> "it was added after its parents had ended; a resume runs it";
             case INACTIVE -> "it was disabled, or outside starts_at and expires_at";

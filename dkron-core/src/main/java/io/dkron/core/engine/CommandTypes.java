@@ -98,9 +98,7 @@ public final class CommandTypes {
                     .sentInOwnMessage(),
             once(Event.ResumeChainRun.class, Kind.RESUME_CHAIN_RUN)
                     .needs(Role.RUN)
-                    .changes(resume -> Stream.of(new ChangeTarget(
-                            StoredKinds.CHAIN_RUNS.name(),
-                            resume.records().run().id())))
+                    .changes(resume -> chainRun(resume.records().run().id()))
                     .sentAs(
                             "resume-chain-run",
                             resume -> {
@@ -114,6 +112,32 @@ public final class CommandTypes {
                                     request,
                                     ChainRunRecords.of(in),
                                     Optional.ofNullable(in.get("from")).map(job -> new JobName(job.toString())))),
+            once(Event.MarkChainStep.class, Kind.RESUME_CHAIN_RUN)
+                    .needs(Role.RUN)
+                    .forJob(Event.MarkChainStep::job)
+                    .changes(mark -> chainRun(mark.records().run().id()))
+                    .sentAs(
+                            "mark-chain-step",
+                            mark -> Map.of(
+                                    "records",
+                                    mark.records().fields(),
+                                    "job",
+                                    mark.job().value(),
+                                    "reason",
+                                    mark.reason()),
+                            (now, request, in) -> new Event.MarkChainStep(
+                                    now,
+                                    request,
+                                    ChainRunRecords.of(Json.object(in.get("records"))),
+                                    new JobName(Json.text(in, "job")),
+                                    Json.text(in, "reason"))),
+            repeatable(Event.CancelChainRun.class)
+                    .needs(Role.RUN)
+                    .dependsOn(cancel -> chainRun(cancel.id()))
+                    .sentAs(
+                            "cancel-chain-run",
+                            cancel -> Map.of("id", cancel.id()),
+                            (now, request, in) -> new Event.CancelChainRun(now, request, Json.text(in, "id"))),
             once(Event.Pause.class, Kind.PAUSE)
                     .dependsOn(pause -> Stream.of(ChangeTarget.PAUSE))
                     .sentInOwnMessage(),
@@ -195,14 +219,18 @@ public final class CommandTypes {
                                     "wanted",
                                     start.wanted().json(),
                                     "dry_run",
-                                    start.dryRun()),
+                                    start.dryRun(),
+                                    "continues",
+                                    start.continues()),
                             (now, request, in) -> new Event.StartBackfill(
                                     now,
                                     request,
                                     new JobName(Json.text(in, "job")),
                                     BackfillRequest.parse(Json.object(in.get("wanted")))
                                             .orThrow(),
-                                    Boolean.TRUE.equals(in.get("dry_run")))),
+                                    Boolean.TRUE.equals(in.get("dry_run")),
+                                    Optional.empty(),
+                                    in.getOrDefault("continues", "").toString())),
             repeatable(Event.StopBackfill.class)
                     .needs(Role.RUN)
                     .forJob(Event.StopBackfill::job)
@@ -305,5 +333,9 @@ public final class CommandTypes {
                 ? Stream.empty()
                 : Stream.of(new ChangeTarget(
                         ChangeTarget.ALL_ACCOUNTS.kind(), id.kind().text() + "/" + id.name()));
+    }
+
+    private static Stream<ChangeTarget> chainRun(String id) {
+        return Stream.of(new ChangeTarget(StoredKinds.CHAIN_RUNS.name(), id));
     }
 }

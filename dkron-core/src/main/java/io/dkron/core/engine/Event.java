@@ -548,6 +548,22 @@ public sealed interface Event {
         }
     }
 
+    /**
+     * Let a failed step count as done, and continue below it. Answered by {@link Outcome.Done}, {@link Outcome.NotResumable}.
+     *
+     * @param records as the server that received the request has read them
+     */
+    record MarkChainStep(Instant now, Request request, ChainRunRecords records, JobName job, String reason)
+            implements Command {
+        @Override
+        public Set<Feature> features() {
+            return Set.of(Feature.PIPELINES);
+        }
+    }
+
+    /** Cancel what runs or waits in a chain run, if anything does. Answered by {@link Outcome.Done}. */
+    record CancelChainRun(Instant now, Request request, String id) implements Command {}
+
     /** Refuse or accept new jobs. Answered by {@link Outcome.PauseSet}. */
     record Pause(Instant now, Request request, boolean paused) implements Command {}
 
@@ -644,6 +660,7 @@ public sealed interface Event {
      * Outcome.CapacityExceeded}.
      *
      * @param draft computed by the leader's server outside the engine's thread; never sent between servers
+     * @param continues the id of the stopped backfill whose rest this is; empty text for none
      */
     record StartBackfill(
             Instant now,
@@ -651,10 +668,15 @@ public sealed interface Event {
             JobName job,
             BackfillRequest wanted,
             boolean dryRun,
-            Optional<BackfillDraft> draft)
+            Optional<BackfillDraft> draft,
+            String continues)
             implements Command {
         public StartBackfill(Instant now, Request request, JobName job, BackfillRequest wanted, boolean dryRun) {
-            this(now, request, job, wanted, dryRun, Optional.empty());
+            this(now, request, job, wanted, dryRun, Optional.empty(), "");
+        }
+
+        public StartBackfill withDraft(Instant later, BackfillDraft computed) {
+            return new StartBackfill(later, request, job, wanted, dryRun, Optional.of(computed), continues);
         }
 
         @Override

@@ -5,11 +5,13 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobParameter;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Lineage;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -71,11 +73,55 @@ public record PipelineGraph(Function<JobName, Optional<Job>> jobs, Function<Job,
     public ZoneId dateZone(Job job, JobName root) {
         return hasZone(job.definition())
                 ? zoneOf(job)
-                : nearest(List.of(job.name()), each -> each.isSet(JobFields.JOIN_PERIOD)).stream()
-                        .findFirst()
+                : nearestJoinByPeriod(job)
                         .flatMap(this::periodZone)
                         .or(() -> sharedZone(List.of(root)))
                         .orElseGet(() -> zoneOf(job));
+    }
+
+    /** The job itself, or else one above it. */
+    Optional<Job> nearestJoinByPeriod(Job job) {
+        return nearest(List.of(job.name()), each -> each.isSet(JobFields.JOIN_PERIOD)).stream()
+                .findFirst();
+    }
+
+    /** The jobs with several parents among this one and its ancestors. */
+    List<Job> joinsAbove(Job job) {
+        return Lineage.reachable(
+                        List.of(job.name()),
+                        name -> jobs.apply(name)
+                                .map(each -> each.definition().parents())
+                                .orElse(List.of()))
+                .stream()
+                .flatMap(name -> jobs.apply(name).stream())
+                .filter(each -> each.definition().parents().size() > 1)
+                .toList();
+    }
+
+    /**
+     * Whether a run with these parameters does the work that is wanted of the job.
+     *
+     * @param wanted values in place of the defaults, which the job's scheduled runs get
+     */
+    public boolean hasParams(Job job, Map<String, String> values, Map<String, String> wanted) {
+        return job.definition().get(JobFields.PARAMS).stream()
+                .filter(parameter -> values.containsKey(parameter.name()))
+                .allMatch(parameter -> valueOf(job, parameter, wanted)
+                        .filter(value -> !value.equals(values.get(parameter.name())))
+                        .isEmpty());
+    }
+
+    private Optional<String> valueOf(Job job, JobParameter parameter, Map<String, String> wanted) {
+        if (job.definition().hasParents() && !parameter.inherit()) {
+            return parameter.defaultValue();
+        }
+        return Optional.ofNullable(wanted.get(parameter.name()))
+                .or(() -> roots(job.name()).stream()
+                        .flatMap(root -> root.definition().get(JobFields.PARAMS).stream())
+                        .filter(its -> its.name().equals(parameter.name()))
+                        .flatMap(its -> its.defaultValue().stream())
+                        .findFirst())
+                .or(parameter::defaultValue);
     }
 
     private static boolean hasZone(JobDefinition job) {
@@ -119,7 +165,11 @@ public record PipelineGraph(Function<JobName, Optional<Job>> jobs, Function<Job,
 
     /** The scheduled instant that {@code at} stands for: a rerun of a daily job rarely gives the exact time. */
     public Instant scheduledFor(JobName job, Instant at) {
-        return roots(job).stream()
+        return scheduledFor(roots(job), at);
+    }
+
+    Instant scheduledFor(List<Job> roots, Instant at) {
+        return roots.stream()
                 .flatMap(root -> onlyInstant(root, JoinPeriod.DAY.around(at, zoneOf(root))).stream())
                 .findFirst()
                 .orElse(at);

@@ -36,6 +36,11 @@ public enum RunClass {
         return countsInTotals(job.definition()) && (this != RERUN || job.state().isNewestRecent(group));
     }
 
+    /** Whether its success clears a failure of the job's newest instant, and meets its own instant's {@code done_by}. */
+    public boolean repairsHealth() {
+        return this != TASK;
+    }
+
     /** Whether the counters of executions in the job's metrics include it. */
     public boolean countsInMetrics() {
         return this != BACKFILL;

@@ -113,6 +113,14 @@ public record NoticeSummary(
                         .toList());
     }
 
+    /** With the chain run of a failed step, and the jobs that it keeps from running. */
+    public NoticeSummary withChainRun(String id, String blocked) {
+        List<Fact> all = new ArrayList<>(facts);
+        add(all, "Pipeline", "chain run " + id);
+        add(all, "Blocks", blocked);
+        return new NoticeSummary(title, state, all, output, description, page, links);
+    }
+
     private static void add(List<Fact> facts, String label, String value) {
         String line = TextExcerpts.line(value);
         if (!line.isEmpty()) {

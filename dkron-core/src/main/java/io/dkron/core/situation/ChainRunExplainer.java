@@ -11,6 +11,9 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.verdict.ResumePreparer;
+import io.dkron.core.verdict.VerdictProvider;
+import io.dkron.core.verdict.VerdictReader;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -24,15 +27,14 @@ import java.util.stream.Stream;
 /** Says whether a chain run should be resumed, and what that would start. For one request. */
 public final class ChainRunExplainer {
     private final JobFacts facts;
-    private final JobArchive archive;
+    private final VerdictProvider verdicts;
     private final ResumePlan.JobLookup jobs;
-    private final Map<JobName, List<ChainRun>> kept = new HashMap<>();
     private final Map<ChainRun, ResumePlan> plans = new HashMap<>();
     private final Map<ChainRun, Boolean> repeated = new HashMap<>();
 
     public ChainRunExplainer(JobFacts facts, JobArchive archive) {
         this.facts = facts;
-        this.archive = archive;
+        verdicts = facts.verdicts(archive, List.of());
         jobs = new ResumePlan.JobLookup(
                 facts.jobs(),
                 facts.dependents()::apply,
@@ -41,9 +43,17 @@ public final class ChainRunExplainer {
 
     /** The jobs that this caller's resume would start. Empty if none would, or if the work was repeated since. */
     public List<JobName> restarts(ChainRun run, Collection<ChainStep> steps) {
-        return isRepeated(run, steps)
-                ? List.of()
-                : plan(run, steps).restart().stream().map(ChainStep::job).toList();
+        if (!isBroken(run) || run.steps() != steps.size() || isRepeated(run, steps)) {
+            return List.of();
+        }
+        ChainRunRecords records = forResume(new ChainRunRecords(run, List.copyOf(steps)), Optional.empty());
+        return plan(records).restart().stream().map(ChainStep::job).toList();
+    }
+
+    /** The records with the later runs for the same instant. If those left nothing to do, a resume is meant to repeat them. */
+    public ChainRunRecords forResume(ChainRunRecords stored, Optional<JobName> from) {
+        ResumePreparer preparer = new ResumePreparer(verdicts.forChain(stored.run()));
+        return from.isEmpty() && preparer.isRepaired(stored) ? stored : preparer.prepare(stored);
     }
 
     /** Whether this caller's resume would get to the step. It reads no store, and so ignores whether the work was repeated. */
@@ -59,10 +69,11 @@ public final class ChainRunExplainer {
         if (!isBroken(run) || run.steps() != steps.size()) {
             return new ResumePlan(List.of(), List.of());
         }
-        return plans.computeIfAbsent(run, any -> {
-            ChainRunRecords records = new ChainRunRecords(run, List.copyOf(steps));
-            return ResumePlan.of(records, ResumePlan.completion(records, jobs), jobs, facts.caller());
-        });
+        return plans.computeIfAbsent(run, any -> plan(new ChainRunRecords(run, List.copyOf(steps))));
+    }
+
+    private ResumePlan plan(ChainRunRecords records) {
+        return ResumePlan.of(records, ResumePlan.completion(records, jobs), jobs, facts.caller());
     }
 
     /** The visible jobs that a resume leaves out until their suspension is lifted. */
@@ -75,47 +86,21 @@ public final class ChainRunExplainer {
                 : List.of();
     }
 
-    /** Whether it did not succeed, and later runs have taken up the same instant with the same values. */
+    /** Whether it did not succeed, and later runs have taken up all of its work for the same instant and values. */
     public boolean isRepeated(ChainRun run, Collection<ChainStep> steps) {
         return isBroken(run)
                 && repeated.computeIfAbsent(run, any -> {
-                    List<ChainStep> broken = plan(run, steps).restart();
+                    VerdictReader reader = verdicts.forChain(run);
                     return facts.jobs()
                                     .apply(run.root())
-                                    .filter(root -> hasSuccessor(root, run) || isMadeUp(root, run))
+                                    .filter(root -> reader.hasSuccessor(root, run) || isMadeUp(root, run))
                                     .isPresent()
-                            || (!broken.isEmpty() && broken.stream().allMatch(step -> wasRerun(step.job(), run)));
+                            || new ResumePreparer(reader).isRepaired(new ChainRunRecords(run, List.copyOf(steps)));
                 });
-    }
-
-    /** By hand, outside the chain run, and with what follows it. */
-    private boolean wasRerun(JobName job, ChainRun run) {
-        return archive.executions(job).stream()
-                .filter(each -> each.success()
-                        && each.input().rerun()
-                        && each.worksFor().equals(run.at()))
-                .filter(each -> each.startedAt().isAfter(run.finishedAt().orElseThrow()))
-                .filter(each ->
-                        !each.input().alone() || facts.dependents().apply(job).isEmpty())
-                .anyMatch(each -> each.input().params().entrySet().stream()
-                        .allMatch(value -> run.origin()
-                                .params()
-                                .getOrDefault(value.getKey(), value.getValue())
-                                .equals(value.getValue())));
     }
 
     private static boolean isBroken(ChainRun run) {
         return run.finishedAt().isPresent() && run.state() != ChainRun.State.SUCCESS;
-    }
-
-    private boolean hasSuccessor(Job root, ChainRun run) {
-        return kept.computeIfAbsent(root.name(), any -> archive.chainRuns(root).toList()).stream()
-                .anyMatch(other -> other.at().equals(run.at())
-                        && other.startedAt().isAfter(run.startedAt())
-                        && other.origin()
-                                .params()
-                                .entrySet()
-                                .containsAll(run.origin().params().entrySet()));
     }
 
     /** A failed chain run is kept longer than the successful one that repeated it. */

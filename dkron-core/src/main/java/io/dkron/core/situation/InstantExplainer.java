@@ -24,6 +24,11 @@ import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.time.Rfc3339;
+import io.dkron.core.verdict.InstantRun;
+import io.dkron.core.verdict.Verdict;
+import io.dkron.core.verdict.VerdictReader;
+import io.dkron.core.verdict.VerdictState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -48,6 +53,7 @@ final class InstantExplainer {
     private final WaitExplainer waits;
     private final StepExplainer steps;
     private final JobArchive archive;
+    private final VerdictReader verdicts;
     private final OutcomeExplainer outcomes;
     private final ScheduleExplainer schedules;
     private final BackfillExplainer backfills;
@@ -59,12 +65,18 @@ final class InstantExplainer {
     }
 
     InstantExplainer(
-            JobFacts facts, TimeFormatter times, WaitExplainer waits, StepExplainer steps, JobArchive archive) {
+            JobFacts facts,
+            TimeFormatter times,
+            WaitExplainer waits,
+            StepExplainer steps,
+            JobArchive archive,
+            VerdictReader verdicts) {
         this.facts = facts;
         this.times = times;
         this.waits = waits;
         this.steps = steps;
         this.archive = archive;
+        this.verdicts = verdicts;
         outcomes = new OutcomeExplainer(facts, times);
         schedules = new ScheduleExplainer(facts, times, archive);
         backfills = new BackfillExplainer(facts, times);
@@ -79,13 +91,13 @@ final class InstantExplainer {
                 .min(Comparator.naturalOrder());
         Optional<Instant> due = first.filter(asked::has);
         List<SituationReason> reasons =
-                explain(job, due.map(instant -> new Window(instant, 1)).orElse(asked));
+                explain(job, due.map(instant -> new Window(instant, 1)).orElse(asked), due.isPresent());
         if (due.isPresent()
                 || !Set.of(NOT_SCHEDULED, UNKNOWN).contains(reasons.get(0).state())) {
             return reasons;
         }
         // A follower or a queued run starts later than the instant that it works for.
-        List<SituationReason> started = runs(job, run -> asked.has(run.startedAt()), List.of());
+        List<SituationReason> started = runs(job, run -> asked.has(run.startedAt()), List.of(), List.of());
         // Midnight is what a date without a time becomes, so that day's first run is added.
         first.filter(next -> next.atZone(times.zone(job))
                         .truncatedTo(ChronoUnit.DAYS)
@@ -93,12 +105,13 @@ final class InstantExplainer {
                         .equals(at))
                 .ifPresent(next -> {
                     reasons.removeIf(reason -> reason.state() == UNKNOWN); // nobody meant midnight itself
-                    reasons.addAll(explain(job, new Window(next, 1)));
+                    reasons.addAll(explain(job, new Window(next, 1), true));
                 });
         return started.isEmpty() ? reasons : started;
     }
 
-    private List<SituationReason> explain(Job job, Window window) {
+    /** @param isDue whether a first job of its pipeline was scheduled for that time */
+    private List<SituationReason> explain(Job job, Window window, boolean isDue) {
         Instant at = window.from();
         List<ChainRunSteps> chains = lineage(job)
                 .flatMap(archive::chainRuns)
@@ -114,10 +127,19 @@ final class InstantExplainer {
                 .filter(item -> window.has(
                         item.run().run().input().at().orElse(item.run().run().dueAt())))
                 .toList()));
+        // The runs that stand for a scheduled instant may have worked for another time of its day or period.
+        Optional<Verdict> verdict = Optional.of(at).filter(any -> isDue).map(due -> verdicts.of(job, due));
+        List<Long> groups = verdict.stream()
+                .flatMap(its -> its.runs().stream())
+                .map(InstantRun::group)
+                .toList();
+        verdict.flatMap(its -> ofVerdict(job, its)).ifPresent(reasons::add);
         // A task that was due at the same time is not the scheduled run.
         reasons.addAll(runs(
                 job,
-                run -> window.has(run.worksFor()) && (run.runClass().servesSchedule() || notDue.isPresent()),
+                run -> groups.contains(run.group())
+                        || (window.has(run.worksFor()) && (run.runClass().servesSchedule() || notDue.isPresent())),
+                groups,
                 chains));
         Predicate<MissedFirings> exact = miss ->
                 window.has(miss.worksFor().orElse(miss.first())) || (miss.count() > 1 && window.has(miss.last()));
@@ -147,6 +169,21 @@ final class InstantExplainer {
             backfilled.filter(reason -> reason.state() == SCHEDULED).ifPresent(reasons::add);
         }
         return reasons;
+    }
+
+    /** What the runs alone do not tell. */
+    private Optional<SituationReason> ofVerdict(Job job, Verdict verdict) {
+        String subject = "The run for " + times.format(job, verdict.at());
+        Optional<String> mark =
+                verdict.run().flatMap(InstantRun::mark).filter(any -> verdict.state() == VerdictState.SUCCESS);
+        if (verdict.state() == VerdictState.STALE) {
+            return Optional.of(new SituationReason(
+                            SituationState.STALE, subject + " succeeded, but a job above it has run again since.")
+                    .withAdvice("To run it with the newer results: dkron chain repair " + job.name() + " --from "
+                            + Rfc3339.format(verdict.at()) + " --to " + Rfc3339.format(verdict.at())));
+        }
+        return mark.map(note -> new SituationReason(
+                SituationState.SUCCESS, StepReason.MARKED, subject + " failed, and was marked as done " + note + "."));
     }
 
     /** A backfill that has yet to come to the instant, or whose run for it is queued. */
@@ -202,9 +239,16 @@ final class InstantExplainer {
         return lineage(job).filter(each -> !each.definition().hasParents());
     }
 
-    /** The groups with such an execution, newest first, so that a rerun counts before what it repaired. */
-    private List<SituationReason> runs(Job job, Predicate<Execution> wanted, List<ChainRunSteps> chains) {
-        Map<Long, List<Execution>> groups = new TreeMap<>(Comparator.reverseOrder());
+    /**
+     * The groups with such an execution, newest first, so that a rerun counts before what it repaired.
+     *
+     * @param decisive the groups of the instant's verdict, which come before those with other parameters
+     */
+    private List<SituationReason> runs(
+            Job job, Predicate<Execution> wanted, List<Long> decisive, List<ChainRunSteps> chains) {
+        Map<Long, List<Execution>> groups = new TreeMap<>(Comparator.<Long, Boolean>comparing(decisive::contains)
+                .thenComparing(Comparator.naturalOrder())
+                .reversed());
         archive.executions(job.name())
                 .forEach(run -> groups.computeIfAbsent(run.group(), any -> new ArrayList<>())
                         .add(run));
@@ -316,7 +360,10 @@ final class InstantExplainer {
 
     /** Its miss counts even if it was made up, since that happened without a chain run. */
     private SituationReason ofRoot(Job root, Window window) {
-        List<SituationReason> all = explain(root, window);
+        List<SituationReason> all = explain(
+                root,
+                window,
+                schedules.firstFrom(root, window.from()).filter(window::has).isPresent());
         return all.stream()
                 .filter(each -> Set.of(SUSPENDED, MISSED, SKIPPED).contains(each.state()))
                 .findFirst()

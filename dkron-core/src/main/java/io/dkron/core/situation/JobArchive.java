@@ -1,27 +1,17 @@
 package io.dkron.core.situation;
 
-import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunSteps;
-import io.dkron.core.execution.Execution;
 import io.dkron.core.history.Revision;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.store.StoreException;
+import io.dkron.core.verdict.RunArchive;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** What the store still has of the past. For one request. Methods throw {@link io.dkron.core.store.StoreException}. */
-public interface JobArchive {
-    List<Execution> executions(JobName job);
-
-    /** The chain runs that began with this job. */
-    Stream<ChainRun> chainRuns(Job root);
-
-    ChainRunSteps withSteps(ChainRun run);
-
+public interface JobArchive extends RunArchive {
     /** The root's chain run for its newest instant; empty if none is kept. */
     Optional<ChainRunSteps> currentChainRun(Job root);
 

@@ -5,10 +5,12 @@ import io.dkron.core.access.Role;
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.engine.Exclusion;
+import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.WorkFault;
 import io.dkron.core.engine.WorkOwner;
+import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -20,11 +22,16 @@ import io.dkron.core.job.RecentGroup;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.queue.JobView;
+import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.queue.WaitReason;
 import io.dkron.core.schedule.WorkCalendar;
+import io.dkron.core.verdict.RunArchive;
+import io.dkron.core.verdict.VerdictProvider;
+import io.dkron.core.verdict.VerdictSource;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,6 +116,15 @@ public record JobFacts(
 
     Timetable timetable(Job job) {
         return SCHEDULES.of(job.definition(), job.state().anchor(), calendars);
+    }
+
+    /** @param queued the runs in the queue; without them, such an instant keeps its earlier verdict */
+    public VerdictProvider verdicts(RunArchive archive, List<QueueSnapshot.Item> queued) {
+        Map<JobName, Timetable> timetables = new HashMap<>();
+        PipelineGraph graph =
+                new PipelineGraph(jobs, job -> timetables.computeIfAbsent(job.name(), any -> timetable(job)));
+        List<PendingRun> runs = queued.stream().map(item -> item.run().run()).toList();
+        return new VerdictProvider(new VerdictSource(now, graph, dependents, archive, this::backfillsOf, runs));
     }
 
     List<Suspension> suspensionsOf(Job job) {

@@ -195,6 +195,13 @@ public final class SituationReader {
      * @throws StoreException if the store cannot be read
      */
     public List<SituationReason> at(Job job, Instant at) {
-        return new InstantExplainer(facts, times, waits, steps, archive).explain(job, at);
+        return new InstantExplainer(
+                        facts,
+                        times,
+                        waits,
+                        steps,
+                        archive,
+                        facts.verdicts(archive, waits.queued(job)).forDefaults())
+                .explain(job, at);
     }
 }

@@ -32,7 +32,9 @@ public enum SituationState {
     EXCLUDED,
     // The following are states of instants only.
     NOT_SCHEDULED,
-    SCHEDULED;
+    SCHEDULED,
+    /** It succeeded, but a job above it has run again for that instant since. */
+    STALE;
 
     private final String text = name().toLowerCase(Locale.ROOT);
 

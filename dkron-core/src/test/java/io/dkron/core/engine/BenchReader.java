@@ -7,6 +7,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.PendingJoin;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.history.Revision;
@@ -25,6 +26,7 @@ import io.dkron.core.situation.TaskBacklog;
 import io.dkron.core.situation.TaskSource;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.task.TaskNames;
+import io.dkron.core.verdict.VerdictProvider;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,6 +60,10 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
 
     SituationReader situations(Caller caller) {
         return new SituationReader(facts(caller), queue(), queued(caller), this, this);
+    }
+
+    VerdictProvider verdicts() {
+        return facts(Caller.SYSTEM).verdicts(this, queued(Caller.SYSTEM));
     }
 
     List<QueueSnapshot.Item> queued(Caller caller) {
@@ -120,6 +126,18 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
     @Override
     public ChainRunSteps withSteps(ChainRun run) {
         return new ChainRunSteps(run, chains.steps(run).collect(Collectors.toMap(ChainStep::job, step -> step)));
+    }
+
+    @Override
+    public Optional<JobName> observedOpener(Job join) {
+        return StoredKinds.PENDING_JOINS
+                .find(bench.store, bench.layout.keys(), ChainRunIds.job(join.name()))
+                .flatMap(PendingJoin::opener);
+    }
+
+    @Override
+    public int executionsKept() {
+        return bench.settings.executionsKept();
     }
 
     @Override

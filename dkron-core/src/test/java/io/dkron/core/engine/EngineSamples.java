@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Examples of every command, for the tests that each one is declared, handled and forwarded. */
@@ -145,6 +146,14 @@ public final class EngineSamples {
                         new Suspension("s1", "billing-*", new MaintenanceWindow("é", NOW, Optional.of(NOW), "anna"))),
                 new Event.Resume(NOW, REQUEST, "job:" + JOB),
                 new Event.ResumeChainRun(NOW, REQUEST, failedChainRun(NOW)),
+                new Event.MarkChainStep(
+                        NOW,
+                        REQUEST,
+                        new ChainRunRecords(
+                                failedChainRun(NOW).run(), failedChainRun(NOW).steps(), Set.of(new JobName("load"))),
+                        new JobName("load"),
+                        "loaded by hand"),
+                new Event.CancelChainRun(NOW, REQUEST, failedChainRun(NOW).run().id()),
                 new Event.ResumeChainRun(NOW, REQUEST, failedChainRun(NOW), Optional.of(new JobName("load"))),
                 new Event.Pause(NOW, REQUEST, true),
                 new Event.Work(

@@ -5,6 +5,7 @@ import static io.dkron.core.engine.WorkerBench.json;
 import io.dkron.core.access.Account;
 import io.dkron.core.access.Grant;
 import io.dkron.core.backfill.BackfillRequest;
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.cluster.Progress;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunInputJson;
@@ -162,6 +163,17 @@ final class ExtremeCommands {
             stored.list("", 10)
                     .toList()
                     .forEach(run -> b.send(new Event.ResumeChainRun(b.now(), b.request(), stored.records(run))));
+        });
+        add("mark and cancel steps", "{'id':'a'}", (b, in) -> {
+            JobName parent = b.newJob("{}");
+            b.save("parent_job", parent.value());
+            b.fail(parent);
+            ChainRunRepository stored = new ChainRunRepository(b.bench.store, b.bench.layout.keys());
+            b.send(new Event.CancelChainRun(b.now(), b.request(), Json.text(in, "id")));
+            for (ChainRun run : stored.list("", 10).toList()) {
+                b.send(new Event.MarkChainStep(b.now(), b.request(), stored.records(run), parent, "done by hand"));
+                b.send(new Event.CancelChainRun(b.now(), b.request(), run.id()));
+            }
         });
         add("webhook", "{'id':'a'," + VALUES + "}", (b, in) -> {
             Job job = b.bench.job(b.newJob("{" + PARAMS + """

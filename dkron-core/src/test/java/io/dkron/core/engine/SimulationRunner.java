@@ -69,6 +69,7 @@ final class SimulationRunner {
                 new OutcomeChecker(history),
                 repeats,
                 progress,
+                new VerdictChecker(cluster),
                 new GraceChecker(cluster)));
         history.queue.awaitsChain = turns::mayWait;
         history.queue.checksOrder = !scenario.has(Option.NODE_SLOTS);

@@ -59,7 +59,8 @@ class ToStringTest {
             NodeLimit.tags Note.action Notification.error Notified.error Notified.remark Origin.caller Origin.client
             Origin.login Poll.cancelling Poll.running Processed.errors ReadOutput.run StepReason.code Subject.headline
             Used.token WorkerRequest.app WorkerRequest.worker Follow.after KeyQuota.holder Notified.backlog
-            FeatureHold.servers SuspensionHolds.scope NotRepeatable.execution
+            FeatureHold.servers SuspensionHolds.scope NotRepeatable.execution StepReason.note
+            StartBackfill.continues
             """.split("\\s+"));
 
     private static final JobDefinition JOB = Bench.manual("a")

@@ -49,6 +49,9 @@ class RunClassTableTest {
                     "decides the job's status, `last_success`, `last_error`, `suspend_after`, `unusual`, and the metrics of its last execution",
                     (each, job) -> each.affectsHealth(job, GROUP)),
             row(
+                    "repairs a failure of the job's newest instant, and meets the `done_by` of its own",
+                    RunClass::repairsHealth),
+            row(
                     "counts in the job's counters and [reports](alerts.md)",
                     (each, job) -> each.countsInTotals(job.definition())),
             row("counts in the [metrics](monitoring.md#of-single-jobs) of executions", RunClass::countsInMetrics),

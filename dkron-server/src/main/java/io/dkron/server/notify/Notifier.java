@@ -10,11 +10,13 @@ import io.dkron.core.engine.Event;
 import io.dkron.core.engine.NoticeRules;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionJson;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Notification.Channel;
 import io.dkron.core.execution.Notification.Moment;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.notification.BacklogSummary;
+import io.dkron.core.notification.BlockedJobFinder;
 import io.dkron.core.notification.DeliveryFailure;
 import io.dkron.core.notification.Endpoint;
 import io.dkron.core.notification.Notice;
@@ -28,6 +30,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -68,6 +71,7 @@ public final class Notifier {
             String node,
             ExecutionRepository executions,
             Function<JobName, Optional<JobDefinition>> jobs,
+            Function<JobName, List<JobName>> dependents,
             ThreadFactory threads,
             ScheduledExecutorService later,
             ServerMetrics metrics,
@@ -239,8 +243,13 @@ public final class Notifier {
         String output = notice.isOfAlert()
                 ? subject.headline()
                 : run.map(found -> ExecutionJson.text(found.output().bytes())).orElse("");
-        NoticeSummary summary =
-                NoticeSummary.of(notice, run, parts.jobs().apply(subject.job()), Channels.context(parts.settings()));
+        Optional<JobDefinition> job = parts.jobs().apply(subject.job());
+        NoticeSummary summary = NoticeSummary.of(notice, run, job, Channels.context(parts.settings()));
+        String chain = run.map(found -> found.input().chain()).orElse("");
+        if (!chain.isEmpty() && (subject.state() == ExecutionState.FAILED || subject.state() == ExecutionState.LOST)) {
+            BlockedJobFinder blocked = new BlockedJobFinder(parts.jobs(), parts.dependents());
+            summary = summary.withChainRun(chain, job.map(blocked::describe).orElse(""));
+        }
         return new Message(notice, summary, parts.node(), output, span, 0);
     }
 

@@ -13,6 +13,10 @@ import io.dkron.core.situation.NextRunExplainer;
 import io.dkron.core.situation.SituationReader;
 import io.dkron.core.situation.TaskBacklog;
 import io.dkron.core.situation.TaskSource;
+import io.dkron.core.verdict.RepairPlanner;
+import io.dkron.core.verdict.VerdictProvider;
+import io.dkron.core.verdict.VerdictReader;
+import io.dkron.core.verdict.VerdictState;
 import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.job.HistoryService;
 import io.dkron.server.service.queue.PlacementService;
@@ -21,6 +25,7 @@ import io.dkron.server.service.task.TaskBacklogReader;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Explains jobs from this server's copy of the store, so asking costs the leader nothing. Thread-safe. */
@@ -31,7 +36,8 @@ public record SituationService(
         ExecutionService executions,
         HistoryService history,
         TaskBacklogReader backlogs,
-        ChainRunCache chains) {
+        ChainRunCache chains,
+        int executionsKept) {
     public SituationReader reader(Caller caller) {
         // First, so that a run which starts meanwhile is in one of the two.
         List<QueueSnapshot.Item> queued = queue.items();
@@ -66,6 +72,18 @@ public record SituationService(
         return able.stream().allMatch(PlacementService.Verdict::full) ? TaskSource.Nodes.FULL : TaskSource.Nodes.READY;
     }
 
+    /** For one request. They are the same for every caller, who must be shown only those of visible jobs. */
+    public VerdictProvider verdicts() {
+        List<QueueSnapshot.Item> queued = queue.items(); // first, as above
+        JobFacts facts = jobs.read(Caller.SYSTEM);
+        return facts.verdicts(archive(facts), queued);
+    }
+
+    /** For one request. @param included see {@link RepairPlanner} */
+    public RepairPlanner repairPlanner(VerdictReader verdicts, Caller caller, Set<VerdictState> included) {
+        return new RepairPlanner(verdicts, caller, included, jobs.read(caller)::isSuspended);
+    }
+
     /** For one request. */
     public ChainRunExplainer chainRunExplainer(Caller caller) {
         JobFacts facts = jobs.read(caller);
@@ -88,6 +106,6 @@ public record SituationService(
     }
 
     private JobArchive archive(JobFacts facts) {
-        return new StoredJobArchive(executions, chains, history, facts.inTime());
+        return new StoredJobArchive(executions, chains, history, jobs.backfills(), executionsKept, facts.inTime());
     }
 }

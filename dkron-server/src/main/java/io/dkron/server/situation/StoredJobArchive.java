@@ -14,6 +14,7 @@ import io.dkron.core.situation.JobArchive;
 import io.dkron.core.store.StoreException;
 import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.job.HistoryService;
+import io.dkron.server.service.pipeline.BackfillService;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
@@ -32,15 +33,24 @@ final class StoredJobArchive implements JobArchive {
     private final ExecutionService executions;
     private final ChainRunCache chains;
     private final HistoryService history;
+    private final BackfillService backfills;
+    private final int executionsKept;
     private final BooleanSupplier inTime;
     private boolean failureLogged;
 
     /** @param inTime whether the request may still wait for a current chain run that is not cached */
     StoredJobArchive(
-            ExecutionService executions, ChainRunCache chains, HistoryService history, BooleanSupplier inTime) {
+            ExecutionService executions,
+            ChainRunCache chains,
+            HistoryService history,
+            BackfillService backfills,
+            int executionsKept,
+            BooleanSupplier inTime) {
         this.executions = executions;
         this.chains = chains;
         this.history = history;
+        this.backfills = backfills;
+        this.executionsKept = executionsKept;
         this.inTime = inTime;
     }
 
@@ -57,6 +67,16 @@ final class StoredJobArchive implements JobArchive {
     @Override
     public ChainRunSteps withSteps(ChainRun run) {
         return chains.withSteps(run);
+    }
+
+    @Override
+    public Optional<JobName> observedOpener(Job join) {
+        return backfills.observedOpener(join);
+    }
+
+    @Override
+    public int executionsKept() {
+        return executionsKept;
     }
 
     @Override

@@ -114,6 +114,7 @@ class NotifierTest {
                         "s1",
                         layout.executions(store),
                         name -> Optional.ofNullable(jobs.get(name)),
+                        name -> List.of(),
                         Thread::new,
                         later,
                         metrics,

@@ -3,6 +3,7 @@ package io.dkron.core.engine.backfill;
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
@@ -184,14 +185,20 @@ public final class BackfillRunner implements RunListener, LeaderTask {
     /** A chain run that began late, at a follower, holds only a part of the instant's work, so it revises nothing. */
     @Override
     public void chainEnded(ChainRun chain, Collection<ChainStep> steps) {
-        boolean success = chain.state() == ChainRun.State.SUCCESS;
         chain.backfill()
-                .ifPresent(id -> update(
-                        id,
-                        backfill -> backfill.cursor().open().contains(chain.at())
-                                        || !chain.root().equals(backfill.job())
-                                ? backfill.ended(chain.at(), success)
-                                : backfill.revised(chain.at(), success)));
+                .ifPresent(id -> update(id, backfill -> {
+                    boolean success = chain.state() == ChainRun.State.SUCCESS && !hasLeftOut(backfill, steps);
+                    return backfill.cursor().open().contains(chain.at())
+                                    || !chain.root().equals(backfill.job())
+                            ? backfill.ended(chain.at(), success)
+                            : backfill.revised(chain.at(), success);
+                }));
+    }
+
+    /** A follower that is switched off meanwhile leaves no gap in its chain run, but the backfill was started for it. */
+    private static boolean hasLeftOut(Backfill backfill, Collection<ChainStep> steps) {
+        return steps.stream()
+                .anyMatch(step -> step.reason().code().equals(StepReason.INACTIVE) && backfill.expects(step.job()));
     }
 
     @Override

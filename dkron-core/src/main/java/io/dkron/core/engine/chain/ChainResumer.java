@@ -15,6 +15,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Need;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,13 +26,15 @@ public final class ChainResumer {
     private final Jobs jobs;
     private final Writes writes;
     private final OpenChainRuns chains;
+    private final JoinCoordinator joins;
     private final FeatureSwitch feature;
     private final ResumePlan.JobLookup lookup;
 
-    ChainResumer(Jobs jobs, Writes writes, OpenChainRuns chains, FeatureSwitch feature) {
+    ChainResumer(Jobs jobs, Writes writes, OpenChainRuns chains, JoinCoordinator joins, FeatureSwitch feature) {
         this.jobs = jobs;
         this.writes = writes;
         this.chains = chains;
+        this.joins = joins;
         this.feature = feature;
         lookup = new ResumePlan.JobLookup(
                 name -> jobs.find(name).map(JobEntry::job),
@@ -76,10 +79,9 @@ public final class ChainResumer {
 
     /** Decides the resume in the present step. {@link ChainRunner#advance} does the rest. */
     public void resume(ChainRunRecords read, Optional<JobName> from, Caller caller) {
-        jobs.quarantine().lift(WorkOwner.of(read.run()));
+        OpenChainRun chain = load(read);
         from.ifPresent(any -> feature.use());
         ChainRun again = read.run().resumed(from);
-        OpenChainRun chain = chains.load(read);
         ResumePlan own = ResumePlan.of(read, from, lookup, caller);
         if (own.equals(ResumePlan.of(read, from, lookup, Caller.SYSTEM))) {
             chains.reopen(chain, again);
@@ -89,6 +91,37 @@ public final class ChainResumer {
             apply(own, chain);
             chains.reopen(chain, again.afterReset());
         }
+    }
+
+    /** Whether the step's run is lost, or one that marking it would repeat. */
+    public boolean isLost(ChainRunRecords read, ChainStep step) {
+        return Stream.concat(Stream.of(step), ResumePlan.below(read, step.job(), lookup).stream())
+                .anyMatch(each -> LateResultHandler.isUnsettled(each, jobs));
+    }
+
+    /** Lets a failed step count as a success. The jobs below it are judged again, as in a resume. */
+    public void mark(ChainRunRecords read, ChainStep failed, String note) {
+        OpenChainRun chain = load(read);
+        ResumePlan.below(read, failed.job(), lookup).forEach(step -> put(chain, step, StepState.WAITING));
+        chains.record(chain, failed.marked(note));
+        chains.reopen(chain, read.run().resumed(Optional.empty()).afterReset());
+    }
+
+    /** Stores the updated steps first. After a crash the chain run has still ended, and the request can be repeated. */
+    private OpenChainRun load(ChainRunRecords read) {
+        OpenChainRun chain = chains.load(read);
+        for (ChainStep step : read.steps()) {
+            boolean updated = read.updated().contains(step.job());
+            if (updated) {
+                chains.put(chain, step);
+            }
+            if (updated || step.needs().stream().map(Need::job).anyMatch(read.updated()::contains)) {
+                jobs.find(step).ifPresent(entry -> joins.refresh(chain, entry, step, read.updated()));
+                writes.endStep();
+            }
+        }
+        jobs.quarantine().lift(WorkOwner.of(read.run()));
+        return chain;
     }
 
     /** Resets the steps, each in a step of the engine. After a crash in between, the next leader does it again. */

@@ -28,6 +28,7 @@ import io.dkron.core.job.JobName;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -49,6 +50,7 @@ public final class ChainRunner implements RunListener, LeaderTask {
     private final RunAdmission admission;
     private final OpenChainRuns chains;
     private final JoinCoordinator joins;
+    private final ResultCorrector corrector;
     private final ParentLocator parents;
     private final FollowerStarter followers;
     private final ChainResumer resumer;
@@ -80,15 +82,29 @@ public final class ChainRunner implements RunListener, LeaderTask {
                 inputs,
                 chains,
                 upcoming);
+        corrector = joins.newCorrector();
         parents = new ParentLocator(jobs);
         followers = new FollowerStarter(chains, joins, parents, inputs, admission, writes);
-        resumer = new ChainResumer(jobs, writes, chains, feature);
+        resumer = new ChainResumer(jobs, writes, chains, joins, feature);
         lateResults = new LateResultHandler(jobs, chains);
         takeover.chainRuns().forEach(chains::load);
     }
 
     public boolean isOpen(String id) {
         return chains.find(id).isPresent();
+    }
+
+    /** The steps of a chain run that has not ended; empty for any other. */
+    public List<ChainStep> openSteps(String id) {
+        return chains.find(id)
+                .filter(chain -> chain.run().finishedAt().isEmpty())
+                .map(chain -> List.copyOf(chain.steps()))
+                .orElse(List.of());
+    }
+
+    /** Cancels a step of an open chain run that has no run yet. */
+    public void cancelStep(String id, ChainStep step) {
+        chains.record(chains.find(id).orElseThrow(), step.become(StepState.CANCELLED, StepReason.NONE));
     }
 
     public ChainResumer resumer() {
@@ -104,7 +120,7 @@ public final class ChainRunner implements RunListener, LeaderTask {
                 chains.put(own.get(), own.get().run().underWay());
             }
             chains.put(own.get(), own.get().step(entry.name()).orElseThrow().running(group.group(), group.at()));
-            return joins.withNewestResults(entry, input);
+            return joins.withNewestResults(own.get(), entry, input);
         }
         if (entry.definition().hasParents() && input.backfill().isEmpty() && !input.rerun()) {
             joins.startedAlone(entry);
@@ -151,6 +167,9 @@ public final class ChainRunner implements RunListener, LeaderTask {
 
     @Override
     public void ended(RunOutcome outcome, Instant now) {
+        if (outcome instanceof RunOutcome.Succeeded run && isRepetitionAlone(run)) {
+            corrector.ranAlone(run);
+        }
         if (outcome instanceof RunOutcome.Started started) {
             groupEnded(started, now);
         } else if (outcome instanceof RunOutcome.NotStarted dropped) {
@@ -159,6 +178,13 @@ public final class ChainRunner implements RunListener, LeaderTask {
                     .ifPresent(chain -> chains.record(
                             chain, GroupEnds.notStarted(chain.step(job).orElseThrow(), dropped.reason())));
         }
+    }
+
+    private boolean isRepetitionAlone(RunOutcome.Succeeded run) {
+        RunInput input = run.group().input();
+        return input.alone()
+                && !input.runClass().isFresh()
+                && jobs.graph().hasParams(run.entry().job(), input.params(), Map.of());
     }
 
     private void groupEnded(RunOutcome.Started outcome, Instant now) {
@@ -258,6 +284,9 @@ public final class ChainRunner implements RunListener, LeaderTask {
     /** Makes one decision that an end has left open, or ends a chain run that is done. */
     @Override
     public boolean advance(Instant now) {
+        if (corrector.advance()) {
+            return true;
+        }
         Optional<OpenChainRun> changed = chains.firstChanged();
         changed.ifPresent(chain -> {
             if (jobs.quarantine().isFrozen(chain.owner())) {
@@ -288,12 +317,21 @@ public final class ChainRunner implements RunListener, LeaderTask {
                     chain,
                     ready.get(),
                     entry -> unlessQuarantined(chain, entry, () -> followers.restart(chain, entry, ready.get(), now)));
-        } else if (chain.isActive()) {
+        } else if (chains.takeHeld(chain)) {
+            judgeHeld(chain, now);
+        } else if (chain.isActive() || !chain.held().isEmpty()) {
             chains.settled(chain);
         } else if (!chain.waiting().isEmpty()) {
             withJob(chain, topmostWaiting(chain), entry -> judge(chain, entry, true, now));
         } else {
             close(chain, now);
+        }
+    }
+
+    private void judgeHeld(OpenChainRun chain, Instant now) {
+        for (JobName job : List.copyOf(chain.held())) {
+            withJob(chain, chain.step(job).orElseThrow(), entry -> judge(chain, entry, false, now));
+            writes.endStep();
         }
     }
 

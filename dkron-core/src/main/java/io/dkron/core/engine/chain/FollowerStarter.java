@@ -42,7 +42,7 @@ record FollowerStarter(
             return;
         }
         Map<JobName, ParentEnd> joined = known.map(ChainStep::joined).orElseGet(TreeMap::new);
-        JoinCoordinator.Decision decision = joins.judge(
+        JoinDecision decision = joins.judge(
                 chain, follower, parents.rule(chain, follower.definition().needs(), stalled), joined, now);
         JoinRule.Verdict verdict = decision.verdict();
         ChainStep step = ChainStep.of(follower.job(), verdict.state(), verdict.reason());
@@ -52,7 +52,8 @@ record FollowerStarter(
             if (!start(chain, follower, step.withJoined(independent), firstRun(chain, follower, now), now)) {
                 decision.undo().run();
             }
-        } else if (verdict.state() != StepState.WAITING || known.isEmpty()) {
+        } else if (verdict.state() != StepState.WAITING
+                || known.filter(old -> old.isHeld() == step.isHeld()).isEmpty()) {
             // No gap. Not skipped either, or a resume would start it without its parents once it is enabled.
             boolean off = step.isUnjudged() && follower.definition().disabledOrRetired();
             chains.record(

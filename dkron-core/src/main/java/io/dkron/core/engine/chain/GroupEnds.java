@@ -7,13 +7,8 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.state.RunGroup;
-import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.queue.DropReason;
-import java.util.Collection;
-import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /** What the outcome of a run means for its step. Pure. */
 final class GroupEnds {
@@ -24,20 +19,8 @@ final class GroupEnds {
         if (isCancelled(group)) {
             return ParentEnd.of(StepState.CANCELLED);
         }
-        Collection<Execution> last = group.lastAttempts();
-        List<Integer> exitCodes = last.stream()
-                .flatMap(
-                        execution -> execution.termination().exitCode().stream().boxed())
-                .distinct()
-                .sorted()
-                .toList();
-        SortedMap<String, String> result = last.stream()
-                .map(Execution::result)
-                .filter(values -> !values.isEmpty())
-                .findFirst()
-                .orElseGet(TreeMap::new);
         StepState state = outcome instanceof RunOutcome.Succeeded ? StepState.SUCCESS : StepState.FAILED;
-        return new ParentEnd(state, exitCodes, result, false);
+        return ParentEnd.of(state, group.lastAttempts());
     }
 
     /** A user's cancellation holds, even if the process ended in another way before it arrived. */

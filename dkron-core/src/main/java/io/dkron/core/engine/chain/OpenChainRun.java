@@ -21,6 +21,7 @@ final class OpenChainRun {
     private final Set<JobName> ready = new TreeSet<>();
     private final Set<JobName> active = new TreeSet<>();
     private final Set<JobName> waiting = new TreeSet<>();
+    private final Set<JobName> held = new TreeSet<>();
     private final SortedSet<JobName> entryPoints = new TreeSet<>();
     private ChainRun run;
 
@@ -59,6 +60,7 @@ final class OpenChainRun {
         index(entryPoints, step, step.isEntryPoint());
         index(ready, step, step.state() == StepState.READY);
         index(active, step, step.state().isActive());
+        index(held, step, step.isHeld());
         index(waiting, step, step.state() == StepState.WAITING);
     }
 
@@ -95,5 +97,10 @@ final class OpenChainRun {
     /** A live view. */
     Set<JobName> waiting() {
         return Collections.unmodifiableSet(waiting);
+    }
+
+    /** A live view of the jobs whose steps are {@linkplain ChainStep#isHeld held}. */
+    Set<JobName> held() {
+        return Collections.unmodifiableSet(held);
     }
 }

@@ -37,6 +37,9 @@ final class OpenChainRuns {
     private final Set<OpenChainRun> changed = new LinkedHashSet<>();
     private final Set<OpenChainRun> unchecked = new LinkedHashSet<>();
 
+    /** Those with a held step that nothing has changed for since it was last judged. */
+    private final Set<OpenChainRun> holding = new LinkedHashSet<>();
+
     /** The latest ends of chain runs that were opened again. A resume may bring records that were read before. */
     private final Map<String, ChainRun> revised = new LinkedHashMap<>();
 
@@ -84,6 +87,17 @@ final class OpenChainRuns {
         index(chain, step);
         writes.put(StoredKinds.CHAIN_STEPS, ChainRunIds.step(chain.id(), step.job()), step);
         changed.add(chain);
+        wakeHolding();
+    }
+
+    private void wakeHolding() {
+        changed.addAll(holding);
+        holding.clear();
+    }
+
+    /** Whether the chain run has held steps that are to be judged again. If so, that is due again after the next change. */
+    boolean takeHeld(OpenChainRun chain) {
+        return !chain.held().isEmpty() && holding.add(chain);
     }
 
     /** Stores a verdict. If it ends the step, the same record says that its followers are still to be judged. */
@@ -145,6 +159,8 @@ final class OpenChainRuns {
     private void forget(OpenChainRun chain) {
         changed.remove(chain);
         unchecked.remove(chain);
+        holding.remove(chain);
+        wakeHolding();
     }
 
     Optional<OpenChainRun> find(String id) {

@@ -54,6 +54,17 @@ public final class PeriodRegistry implements LeaderTask {
         return feature.isOn();
     }
 
+    boolean hasRecords(JobName job) {
+        return byJob.containsKey(job);
+    }
+
+    List<PeriodJoin> all(JobEntry entry) {
+        return of(entry.name()).values().stream()
+                .map(Sized::join)
+                .filter(join -> belongs(join, entry))
+                .toList();
+    }
+
     /** The stored record for the same job and period. */
     Optional<PeriodJoin> find(PeriodJoin like) {
         return Optional.ofNullable(of(like.job()).get(like.name())).map(Sized::join);
@@ -61,11 +72,8 @@ public final class PeriodRegistry implements LeaderTask {
 
     /** The job's round that contained the instant when it began, whatever its schedules are now. */
     Optional<PeriodJoin> round(JobEntry entry, Instant at) {
-        return of(entry.name()).values().stream()
-                .map(Sized::join)
-                .filter(join -> join.period() == JoinPeriod.NONE
-                        && belongs(join, entry)
-                        && join.range().contains(at))
+        return all(entry).stream()
+                .filter(join -> join.period() == JoinPeriod.NONE && join.range().contains(at))
                 .max(Comparator.comparing(join -> join.range().from()));
     }
 
@@ -184,6 +192,14 @@ public final class PeriodRegistry implements LeaderTask {
                 && job.startsAt().filter(join.range().from()::isBefore).isEmpty()
                 && job.expiresAt().filter(join.range().until()::isAfter).isEmpty()
                 && job.needs().stream().allMatch(need -> need.on().isMetBySuccess())
-                && !jobs.graph().isIdle(job.name(), join.range());
+                && !jobs.graph().isIdle(job.name(), scheduledRange(join));
+    }
+
+    /** A round's range begins with its first end, which may be after its opener's instant. The next one stands in for that. */
+    private static JoinPeriod.Range scheduledRange(PeriodJoin join) {
+        JoinPeriod.Range range = join.range();
+        return join.period() == JoinPeriod.NONE
+                ? new JoinPeriod.Range(range.from(), range.until().plusSeconds(1))
+                : range;
     }
 }

@@ -33,6 +33,7 @@ import io.dkron.core.engine.request.AccessRequests;
 import io.dkron.core.engine.request.BackfillRequests;
 import io.dkron.core.engine.request.CalendarHooks;
 import io.dkron.core.engine.request.CancelRequests;
+import io.dkron.core.engine.request.ChainRunCanceller;
 import io.dkron.core.engine.request.ChainRunRequests;
 import io.dkron.core.engine.request.ChangeTargets;
 import io.dkron.core.engine.request.CommandHandlers;
@@ -317,6 +318,7 @@ final class LeaderParts {
                         tasks)
                 .register(handlers, recordRequests);
         new ChainRunRequests(replies, jobs, chains.resumer(), changes).register(handlers);
+        new ChainRunCanceller(jobs, commits, runs, admission, chains, changes).register(handlers);
         new RunRequests(replies, jobs, commits, sizes, admission, retention, outbox, changes).register(handlers);
         new CancelRequests(replies, jobs, commits, runs, admission, backfillRequests, applications, changes)
                 .register(handlers);

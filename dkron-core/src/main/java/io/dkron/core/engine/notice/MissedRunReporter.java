@@ -9,6 +9,7 @@ import io.dkron.core.execution.Notification.Channel;
 import io.dkron.core.execution.Notification.Moment;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.MissedFirings;
@@ -91,7 +92,7 @@ public final class MissedRunReporter {
         if (span.count() == 0
                 || reason.isIntended()
                 || reason == Reason.QUARANTINED // its alert says so
-                || isReported(watch, span, reason, now)
+                || isReported(entry, span, reason, now)
                 || continuesCordon(entry, span)) {
             return;
         }
@@ -109,13 +110,19 @@ public final class MissedRunReporter {
     }
 
     /** A report in the future is from before the clock was set back. */
-    private static boolean isReported(JobWatch watch, Span span, Reason reason, Instant now) {
-        return watch.missReported()
+    private static boolean isReported(JobEntry entry, Span span, Reason reason, Instant now) {
+        return entry.state()
+                .watch()
+                .missReported()
                 .filter(at -> !at.isAfter(now))
                 .filter(at -> switch (reason) {
                     // These lose one run after the other until somebody acts.
                     case QUEUE_FULL, QUEUE_TIMEOUT, RESULTS_TOO_LARGE -> now.isBefore(at.plus(BACKLOG_INTERVAL));
-                    case INCOMPLETE_PERIOD -> at.equals(now); // its instant is two periods old
+                    // Its instant is two periods old. Rounds can be much shorter than any period.
+                    case INCOMPLETE_PERIOD ->
+                        entry.definition().isSet(JobFields.JOIN_PERIOD)
+                                ? at.equals(now)
+                                : now.isBefore(at.plus(BACKLOG_INTERVAL));
                     // A queued run may be older than a report about something else.
                     case ROLLBACK -> wasDue(span, at, now) && now.isBefore(at.plus(WINDOW));
                     // Runs that were due at the last report belong to the same outage.

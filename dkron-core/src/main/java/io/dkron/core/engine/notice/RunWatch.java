@@ -10,6 +10,7 @@ import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.Join;
 import io.dkron.core.job.Lineage;
@@ -19,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -88,6 +90,12 @@ public record RunWatch(Jobs jobs, Writes writes) {
                 entry,
                 now,
                 rules -> rules.settled(group, jobs.graph().standsFor(entry.name(), group.input(), group.worksFor())));
+        if (!entry.countsInTotals(group)
+                && group.runClass().repairsHealth()
+                && group.status() == JobStatus.SUCCESS
+                && jobs.graph().hasParams(entry.job(), group.input().params(), Map.of())) {
+            change(entry, now, rules -> rules.repaired(group, group.worksFor()));
+        }
     }
 
     /** The job is suspended: it need not start, nor meet a deadline up to this instant. */

@@ -138,16 +138,24 @@ record WatchRules(JobEntry job, Instant now) {
                         .isPresent());
     }
 
-    private JobWatch succeeded(JobWatch before, RunGroup group, Instant worksFor) {
-        Duration took = group.took();
+    /** A run that does not decide the job's health has succeeded. It still meets the deadline of its instant. */
+    JobWatch repaired(RunGroup group, Instant worksFor) {
+        return expect().has(Kind.DONE_BY) ? done(watch(), group, worksFor) : watch();
+    }
+
+    private JobWatch done(JobWatch before, RunGroup group, Instant worksFor) {
         JobWatch watch = before.owed()
                 .filter(deadline -> serves(worksFor, deadline))
-                .map(deadline ->
-                        group.at().plus(took).isAfter(deadline) ? notDone(before, deadline) : before.judging(deadline))
+                .map(deadline -> group.at().plus(group.took()).isAfter(deadline)
+                        ? notDone(before, deadline)
+                        : before.judging(deadline))
                 .orElse(before);
-        if (serves(worksFor, watch.judged())) {
-            watch = watch.good(Kind.DONE_BY, now);
-        }
+        return serves(worksFor, watch.judged()) ? watch.good(Kind.DONE_BY, now) : watch;
+    }
+
+    private JobWatch succeeded(JobWatch before, RunGroup group, Instant worksFor) {
+        Duration took = group.took();
+        JobWatch watch = done(before, group, worksFor);
         if (!expect().has(Kind.UNUSUAL)) {
             return watch;
         }

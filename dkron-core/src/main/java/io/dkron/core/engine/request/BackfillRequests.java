@@ -18,13 +18,17 @@ import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.history.Change;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.problem.Validated;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Plans, starts and stops backfills on request. */
 public final class BackfillRequests {
     private static final String SUBJECT = "backfill";
+    private static final int MAX_INACTIVE = 50;
 
     private final Jobs jobs;
     private final Placement placement;
@@ -66,7 +70,8 @@ public final class BackfillRequests {
         }
         BackfillDraft draft = event.draft()
                 .filter(given -> given.jobVersion().equals(entry.job().version()))
-                .orElseGet(() -> BackfillPlanner.draft(entry.job(), entry.timetable(), event.wanted(), event.now()));
+                .orElseGet(() -> BackfillPlanner.draft(entry.job(), entry.timetable(), event.wanted(), event.now()))
+                .without(event.draft().map(BackfillDraft::covered).orElse(Set.of()));
         Validated<BackfillPlan> planned = registry.history(entry.job())
                 .plan(draft, event.wanted(), entry.timetable().zone());
         if (!planned.problems().isEmpty()) {
@@ -83,10 +88,21 @@ public final class BackfillRequests {
                 event.wanted().withoutParams(),
                 draft.params().orThrow(),
                 plan.size(),
-                Backfill.Cursor.START);
+                Backfill.Cursor.START,
+                event.wanted().chain() ? inactiveFollowers(entry, event.now()) : Optional.empty());
         return refusal(entry, plan)
                 .or(() -> registry.refusal(backfill, event.request().caller()).map(Outcome.CapacityExceeded::new))
                 .orElseGet(() -> event.dryRun() ? new Outcome.BackfillPlanned(plan) : store(event, backfill, plan));
+    }
+
+    /** Empty if they are too many for a record that is written with each instant. */
+    private Optional<List<JobName>> inactiveFollowers(JobEntry root, Instant now) {
+        List<JobName> inactive = Lineage.reachable(jobs.childrenOf(root.name()), jobs::childrenOf).stream()
+                .flatMap(name -> jobs.find(name).stream())
+                .filter(entry -> !entry.definition().isActiveAt(now))
+                .map(JobEntry::name)
+                .toList();
+        return inactive.size() <= MAX_INACTIVE ? Optional.of(inactive) : Optional.empty();
     }
 
     private Optional<Outcome> refusal(JobEntry entry, BackfillPlan plan) {

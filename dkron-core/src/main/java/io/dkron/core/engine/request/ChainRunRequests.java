@@ -2,8 +2,9 @@ package io.dkron.core.engine.request;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
-import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
@@ -18,23 +19,64 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Resumes chain runs. Only the jobs that the caller may run by hand start again; the others stay as they are. */
+/** Resumes chain runs, and marks their steps as done. Only the jobs that the caller may run by hand start again; the others stay as they are. */
 public record ChainRunRequests(Replies replies, Jobs jobs, ChainResumer resumer, ChangeLog changes) {
     public void register(CommandHandlers handlers) {
         handlers.on(Event.ResumeChainRun.class, this::resume);
+        handlers.on(Event.MarkChainStep.class, this::mark);
     }
 
     private Outcome resume(Event.ResumeChainRun event) {
-        ChainRun run = event.records().run();
-        if (resumer.isOutdated(run)) {
-            return new Outcome.NotResumable("It is running, or was resumed just now. Wait for its end.");
-        }
-        if (run.steps() != event.records().steps().size()) {
-            return new Outcome.NotResumable("Some of its records were deleted. Run its first job again.");
-        }
-        return event.from()
-                .flatMap(job -> refusal(event, job))
+        return whyUnusable(event.records())
+                .or(() -> event.from().flatMap(job -> refusal(event, job)))
                 .orElseGet(() -> resume(event, event.from().or(() -> resumer.defaultStart(event.records()))));
+    }
+
+    private Optional<Outcome> whyUnusable(ChainRunRecords records) {
+        if (resumer.isOutdated(records.run())) {
+            return Optional.of(new Outcome.NotResumable("It is running, or was resumed just now. Wait for its end."));
+        }
+        return records.run().steps() == records.steps().size()
+                ? Optional.empty()
+                : Optional.of(new Outcome.NotResumable("Some of its records were deleted. Run its first job again."));
+    }
+
+    private Outcome mark(Event.MarkChainStep event) {
+        Optional<ChainStep> step = event.records().step(event.job());
+        Optional<JobEntry> entry = step.flatMap(jobs::find);
+        if (entry.isEmpty()) {
+            return new Outcome.JobNotFound(event.job());
+        }
+        return whyUnusable(event.records())
+                .or(() -> whyNotMarkable(event.records(), step.get()).map(Outcome.NotResumable::new))
+                .orElseGet(() -> mark(event, entry.get(), step.get()));
+    }
+
+    private Optional<String> whyNotMarkable(ChainRunRecords records, ChainStep step) {
+        if (step.state() != StepState.FAILED) {
+            return Optional.of("Only a failed step can be marked as done. "
+                    + (step.reason().code().equals(StepReason.RAN_ELSEWHERE)
+                            ? "A later run of " + step.job() + " has succeeded for the same instant."
+                            : "The state of " + step.job() + " is "
+                                    + step.state().text() + "."));
+        }
+        return resumer.isLost(records, step)
+                ? Optional.of("A run at or below " + step.job()
+                        + " is lost, and may still succeed. Wait for its result, or settle it.")
+                : Optional.empty();
+    }
+
+    private Outcome mark(Event.MarkChainStep event, JobEntry entry, ChainStep step) {
+        String caller = RunRequests.callerOf(event);
+        resumer.mark(
+                event.records(), step, (caller.isEmpty() ? "" : "by " + caller + " ") + "(" + event.reason() + ")");
+        changes.note(
+                event,
+                new Subject(Subject.RUN, entry.name().value()),
+                "marked",
+                "as done in chain run " + event.records().run().id() + ": " + event.reason());
+        replies.done(event, Optional.of(entry.job()), OptionalLong.empty());
+        return new Outcome.Done();
     }
 
     /** A job that was not reached lacks the results of its parents. */

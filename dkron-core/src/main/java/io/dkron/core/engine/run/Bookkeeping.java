@@ -4,13 +4,10 @@ import io.dkron.core.engine.notice.FailureCounter;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
-import io.dkron.core.engine.state.MissedRecords;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Trigger;
-import io.dkron.core.job.JobFields;
-import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
@@ -23,8 +20,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** What the start and the end of a group mean for a job's status and tally, its expectations, and a schedule {@code @after}. */
 record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
@@ -74,34 +69,10 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
                     || run.entry().state().next().isEmpty()) {
                 follow(run.entry(), now);
             }
-            if (run instanceof RunOutcome.Succeeded
-                    && run.group().input().at().isPresent()
-                    && run.group().runClass().servesSchedule()
-                    && !run.entry().state().missed().isEmpty()) {
-                makeUp(run.entry(), run.group());
+            if (run instanceof RunOutcome.Succeeded) {
+                new RepairRecorder(jobs).succeeded(run.entry(), run.group());
             }
             watch.writes().put(run.entry().job());
-        }
-    }
-
-    private void makeUp(JobEntry entry, RunGroup group) {
-        Set<Instant> served = new TreeSet<>(List.of(group.worksFor()));
-        served.add(jobs.graph().standsFor(entry.name(), group.input(), group.worksFor()));
-        if (entry.definition().isSet(JobFields.JOIN_PERIOD)) {
-            jobs.graph().period(entry.job(), group.worksFor()).ifPresent(period -> served.add(period.from()));
-        }
-        served.forEach(at -> entry.set(
-                entry.state().with().missed(MissedRecords.makeUp(entry.state().missed(), at, entry.timetable()))));
-        JobState state = entry.state();
-        // Otherwise job lists would still show it as missed, since it has misses and no result.
-        if (state.recent().isEmpty()
-                && state.missedCount() > 0
-                && JobHealth.lastMiss(state).isEmpty()) {
-            entry.set(state.with()
-                    .status(JobStatus.SUCCESS)
-                    .addRecent(
-                            new RecentGroup(group.number(), group.at(), JobStatus.SUCCESS, group.took()),
-                            JobState.MAX_RECENT));
         }
     }
 

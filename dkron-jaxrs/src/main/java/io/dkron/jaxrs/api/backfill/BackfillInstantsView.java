@@ -1,8 +1,6 @@
 package io.dkron.jaxrs.api.backfill;
 
 import io.dkron.core.backfill.Backfill;
-import io.dkron.core.backfill.BackfillHistory;
-import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.json.JsonOut;
@@ -26,10 +24,15 @@ final class BackfillInstantsView {
      * @param retained the job's executions
      * @param chains the job's chain runs; a failed one is kept longer than the execution of its root
      */
-    BackfillInstantsView(Backfill backfill, BackfillHistory history, List<Execution> retained, List<ChainRun> chains) {
+    BackfillInstantsView(
+            Backfill backfill,
+            List<Instant> plan,
+            List<Instant> madeUp,
+            List<Execution> retained,
+            List<ChainRun> chains) {
         cursor = backfill.cursor();
-        plan = history.plans().apply(backfill.id()).map(BackfillPlan::instants).orElse(List.of());
-        madeUp = history.madeUp(backfill);
+        this.plan = plan;
+        this.madeUp = madeUp;
         // The last attempt wins; of those on several nodes, one that failed.
         retained.stream()
                 .filter(each -> each.input().backfill().equals(Optional.of(backfill.id())))

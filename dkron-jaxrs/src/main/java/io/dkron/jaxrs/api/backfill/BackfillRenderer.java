@@ -1,17 +1,17 @@
 package io.dkron.jaxrs.api.backfill;
 
 import io.dkron.core.backfill.Backfill;
-import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillJson;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.json.Json;
 import io.dkron.core.queue.QueueSnapshot.Item;
 import io.dkron.core.situation.BackfillExplainer;
 import io.dkron.core.store.StoreException;
+import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
-import io.dkron.server.service.pipeline.BackfillService;
+import io.dkron.server.service.memory.BusyException;
 import io.dkron.server.service.queue.QueueService;
 import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -35,9 +34,6 @@ public class BackfillRenderer {
 
     @Inject
     private QueueService queue;
-
-    @Inject
-    private BackfillService stored;
 
     @Inject
     private SituationService situations;
@@ -61,13 +57,12 @@ public class BackfillRenderer {
                         .collect(Collectors.groupingBy(
                                 item -> backfillOf(item.run().run())));
         BackfillExplainer explainer = situations.backfillExplainer();
-        Function<String, BackfillHistory> histories = stored.histories();
+        VerdictProvider verdicts = situations.verdicts();
         return backfills.stream()
                 .map(backfill -> {
                     Map<String, Object> json = BackfillJson.shown(backfill);
                     json.put("waits_for", explainer.waitsFor(backfill, queued.getOrDefault(backfill.id(), List.of())));
-                    madeUp(backfill, histories)
-                            .ifPresent(instants -> json.put("made_up", BackfillJson.texts(instants)));
+                    madeUp(backfill, verdicts).ifPresent(instants -> json.put("made_up", BackfillJson.texts(instants)));
                     return json;
                 })
                 .toList();
@@ -78,10 +73,10 @@ public class BackfillRenderer {
     }
 
     /** Empty while the store is away, since the overview must still get its list. */
-    private static Optional<List<Instant>> madeUp(Backfill backfill, Function<String, BackfillHistory> histories) {
+    private static Optional<List<Instant>> madeUp(Backfill backfill, VerdictProvider verdicts) {
         try {
-            return Optional.of(histories.apply(backfill.jobUid()).madeUp(backfill));
-        } catch (StoreException e) {
+            return Optional.of(verdicts.madeUp(backfill));
+        } catch (StoreException | BusyException e) {
             LOG.log(Level.DEBUG, "backfill shown without its instants that were made up", e);
             return Optional.empty();
         }

@@ -95,9 +95,11 @@ public class BackfillsResource {
     public Response instants(
             @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
         Job found = job(job);
+        Backfill backfill = backfills.find(found, id).orElseThrow(() -> notFound(job));
         BackfillInstantsView view = new BackfillInstantsView(
-                backfills.find(found, id).orElseThrow(() -> notFound(job)),
-                backfills.histories().apply(found.state().uid()),
+                backfill,
+                backfills.instants(backfill),
+                situations.verdicts().madeUp(backfill),
                 executions.list(found.name()).orElse(List.of()),
                 chains.of(List.of(found), MAX_CHAIN_RUNS));
         Call call = Call.of(http);
@@ -128,6 +130,31 @@ public class BackfillsResource {
                                 call.query().flag("dry_run"))
                         .thenApply(outcome ->
                                 started(call, new JobName(job), wanted.orThrow().chain(), outcome)));
+    }
+
+    /** Starts the rest of a stopped backfill as a new one. */
+    @POST
+    @Path("{id}/continue")
+    @Needs(Role.RUN)
+    @AcceptsDryRun
+    public CompletionStage<Response> resume(
+            @Context HttpServletRequest http, @PathParam("job") String job, @PathParam("id") String id) {
+        Call call = Call.of(http);
+        Backfill stopped = backfills.find(job(job), id).orElseThrow(() -> notFound(job));
+        BackfillRequest rest = backfills
+                .remainder(stopped)
+                .orElseThrow(() -> ApiProblem.of(
+                        ProblemType.NOT_RESUMABLE,
+                        "Only a backfill that was stopped before its last instant can be continued."));
+        return Failures.answered(
+                call,
+                backfills
+                        .resume(
+                                Headers.repeatable(call),
+                                stopped,
+                                rest,
+                                call.query().flag("dry_run"))
+                        .thenApply(outcome -> started(call, stopped.job(), rest.chain(), outcome)));
     }
 
     private Response started(Call call, JobName job, boolean chain, Outcome outcome) {

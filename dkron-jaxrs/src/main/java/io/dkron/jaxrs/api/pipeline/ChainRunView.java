@@ -107,7 +107,7 @@ final class ChainRunView {
     }
 
     /** The steps of a root with {@code overlap_scope} are likely to share files, which its later runs have overwritten. */
-    private Stream<String> overwriteWarning(Optional<JobName> from) {
+    Stream<String> overwriteWarning(Optional<JobName> from) {
         return Stream.ofNullable(visible.get(run.root()))
                 .filter(step -> step.state() == StepState.SUCCESS && !from.equals(Optional.of(run.root())))
                 .flatMap(step -> step.run().stream())
@@ -137,7 +137,7 @@ final class ChainRunView {
     Optional<String> endMessage(ChainStep step) {
         List<JobName> parents =
                 step.reason().parents().stream().filter(this::mayName).toList();
-        return message(step.state(), step.reason().code(), names(parents));
+        return message(step.state(), step.reason(), names(parents));
     }
 
     boolean isEmpty() {
@@ -211,8 +211,9 @@ final class ChainRunView {
 
     private void write(JsonOut json, ChainStep step, StepWaits waits) {
         StepState state = step.state() == StepState.READY ? StepState.QUEUED : step.state();
-        StepReason reason =
-                state == StepState.WAITING ? new StepReason(StepReason.PARENTS, awaited(step)) : step.reason();
+        StepReason reason = state == StepState.WAITING && !step.isHeld()
+                ? new StepReason(StepReason.PARENTS, awaited(step))
+                : step.reason();
         List<JobName> parents = reason.parents().stream().filter(this::mayName).toList();
         json.startObject().text("name", step.job().value()).text("state", state.text());
         ChainResource.needs(json, step.needs(), this::mayName);
@@ -233,7 +234,7 @@ final class ChainRunView {
         waits.message(run, step)
                 .or(() -> Optional.of("it failed, and was then cancelled")
                         .filter(any -> explainer.failedBeforeCancel(step)))
-                .or(() -> message(state, reason.code(), names(parents)))
+                .or(() -> message(state, reason, names(parents)))
                 .ifPresent(text -> json.text("message", text));
         step.run()
                 .ifPresent(own -> json.number("group", own.group())
@@ -260,14 +261,15 @@ final class ChainRunView {
                 : jobs.stream().map(JobName::value).collect(Collectors.joining(", "));
     }
 
-    private static Optional<String> message(StepState state, String code, String parents) {
+    private static Optional<String> message(StepState state, StepReason reason, String parents) {
         if (state == StepState.QUEUED) {
             return Optional.of("waits in the queue");
         } else if (state == StepState.UNKNOWN) {
             return Optional.of("its outcome was not recorded here; see the job's history");
-        } else if (state == StepState.DEFERRED && code.equals(StepReason.PARENTS)) {
+        } else if (state == StepState.DEFERRED && reason.code().equals(StepReason.PARENTS)) {
             return Optional.of("waits for " + parents + ", and is decided in another chain run");
         }
-        return Optional.of(StepReason.of(code).describe(parents)).filter(text -> !text.isEmpty());
+        return Optional.of(new StepReason(reason.code(), List.of(), reason.note()).describe(parents))
+                .filter(text -> !text.isEmpty());
     }
 }

@@ -1,9 +1,12 @@
 package io.dkron.jaxrs.api.pipeline;
 
+import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.Request;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -16,6 +19,7 @@ import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.message.Rendered;
+import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
@@ -43,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -149,8 +154,7 @@ public class ChainRunsResource {
     public Response step(@Context HttpServletRequest http, @PathParam("id") String id, @PathParam("job") String job) {
         Call call = Call.of(http);
         ChainRunView view = visible(call, id);
-        ChainStep step = view.step(new JobName(job))
-                .orElseThrow(() -> ApiProblem.of(ProblemType.NOT_FOUND, "The chain run has no such step."));
+        ChainStep step = view.step(new JobName(job)).orElseThrow(() -> noStep(job));
         List<Execution> own = step.run().stream()
                 .flatMap(run -> executions.list(step.job(), run.group()).orElse(List.of()).stream()
                         .filter(each -> each.group() == run.group()))
@@ -161,13 +165,24 @@ public class ChainRunsResource {
     @POST
     @Path("{id}/resume")
     @Needs(Role.RUN)
+    @AcceptsDryRun
     public CompletionStage<Response> resume(
             @Context HttpServletRequest http, @PathParam("id") String id, InputStream body) {
         Call call = Call.of(http);
         Optional<JobName> from = ResumeBody.from(Bodies.read(body, MAX_BODY));
         ChainRunView view = visible(call, id);
         List<String> warnings = view.resumeWarnings(from);
-        CompletionStage<Outcome> resumed = chains.resume(Headers.request(call), view.run(), from);
+        if (call.query().flag("dry_run")) {
+            List<String> restarts = from.map(List::of).orElseGet(view::restarts).stream()
+                    .filter(job -> view.step(job).isPresent() || from.isEmpty())
+                    .map(JobName::value)
+                    .toList();
+            return CompletableFuture.completedStage(
+                    call.ok(Json.write(Map.of("id", id, "restarts", restarts, "warnings", warnings)))
+                            .build());
+        }
+        Request request = Headers.request(call);
+        CompletionStage<Outcome> resumed = chains.resume(request, records(view.run(), from), from);
         return Failures.answered(call, resumed.thenApply(outcome -> {
             if (outcome instanceof Outcome.Invalid invalid) {
                 throw ApiProblem.fields(ProblemType.VALIDATION, invalid.problems());
@@ -183,6 +198,60 @@ public class ChainRunsResource {
             Headers.warn(response, warnings);
             return (outcome instanceof Outcome.Repeated ? response.header("Idempotent-Replayed", "true") : response)
                     .build();
+        }));
+    }
+
+    @POST
+    @Path("{id}/steps/{job}/mark")
+    @Needs(Role.RUN)
+    public CompletionStage<Response> mark(
+            @Context HttpServletRequest http,
+            @PathParam("id") String id,
+            @PathParam("job") String job,
+            InputStream body) {
+        Call call = Call.of(http);
+        String reason = MarkBody.reason(Bodies.read(body, MAX_BODY));
+        ChainRunView view = visible(call, id);
+        JobName name = view.step(new JobName(job)).map(ChainStep::job).orElseThrow(() -> noStep(job));
+        Request request = Headers.request(call);
+        return accepted(call, id, chains.mark(request, records(view.run(), Optional.of(name)), name, reason));
+    }
+
+    @POST
+    @Path("{id}/cancel")
+    @Needs(Role.RUN)
+    public CompletionStage<Response> cancel(@Context HttpServletRequest http, @PathParam("id") String id) {
+        Call call = Call.of(http);
+        if (visible(call, id).run().finishedAt().isPresent()) {
+            throw ApiProblem.of(ProblemType.NOT_RUNNING, "The chain run has ended already.");
+        }
+        return accepted(call, id, chains.cancel(Headers.repeatable(call), id));
+    }
+
+    /** A job that does not exist gets the answer of a hidden one. */
+    private ApiProblem noStep(String job) {
+        return jobs.find(new JobName(job)).isEmpty()
+                ? ApiProblem.jobNotFound(job)
+                : ApiProblem.of(ProblemType.NOT_FOUND, "The chain run has no such step.");
+    }
+
+    private ChainRunRecords records(ChainRun run, Optional<JobName> from) {
+        return situations
+                .chainRunExplainer(Caller.SYSTEM)
+                .forResume(chains.stored().records(run), from);
+    }
+
+    private static CompletionStage<Response> accepted(Call call, String id, CompletionStage<Outcome> asked) {
+        return Failures.answered(call, asked.thenApply(outcome -> {
+            if (outcome instanceof Outcome.Forbidden refusal && refusal.job().isEmpty()) {
+                throw ApiProblem.of(ProblemType.FORBIDDEN, "This needs the role run for each job that it concerns.");
+            }
+            return outcome.done()
+                    ? call.answer(202, Json.write(Map.of("id", id)))
+                            .header("Location", call.prefix().link("/v1/chain-runs/" + id))
+                            .header("Idempotent-Replayed", outcome instanceof Outcome.Repeated ? "true" : null)
+                            .build()
+                    : OutcomeMapper.of(call, outcome);
         }));
     }
 

@@ -10,6 +10,8 @@ import io.dkron.core.job.Lineage;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.core.situation.MissedParentExplainer;
+import io.dkron.core.verdict.Verdict;
+import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
 import io.dkron.jaxrs.api.execution.RunQuery;
@@ -35,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,11 +74,12 @@ public class ChainStepsResource {
         }
     }
 
-    private static Row row(ChainRunView view, ChainStep step, boolean mayRun) {
+    private static Row row(ChainRunView view, ChainStep step, boolean mayRun, Supplier<Optional<Verdict>> verdict) {
         ChainRun run = view.run();
         return new Row(step.job(), view.resultOf(step), run.at(), run.startedAt(), json -> {
             json.text("chain_run", run.id()).bool("resumable", mayRun && view.resumeReaches(step));
             step.run().ifPresent(own -> json.number("group", own.group()));
+            verdict.get().ifPresent(found -> json.text("verdict", found.state().text()));
             view.endMessage(step).ifPresent(text -> json.text("message", text));
         });
     }
@@ -114,6 +118,7 @@ public class ChainStepsResource {
         Map<JobName, Job> matching =
                 query.jobs(jobs, visibility).stream().collect(Collectors.toMap(Job::name, job -> job));
         ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
+        VerdictProvider verdicts = situations.verdicts();
         Stream<Row> steps = chains.of(roots(matching.keySet()), RUNS_PER_ROOT).stream()
                 .filter(run -> run.state() != ChainRun.State.SUCCESS
                         && query.overlaps(run.startedAt(), run.finishedAt().orElse(Instant.MAX)))
@@ -124,17 +129,21 @@ public class ChainStepsResource {
                         .filter(step -> states.contains(view.resultOf(step)) && !view.isNotNeeded(step))
                         .flatMap(step -> Optional.ofNullable(matching.get(step.job()))
                                 .filter(view::includes)
-                                .map(job -> row(view, step, call.caller().may(Role.RUN, job.definition())))
+                                .map(job -> row(
+                                        view,
+                                        step,
+                                        call.caller().may(Role.RUN, job.definition()),
+                                        () -> verdicts.forChain(view.run()).of(job, view.run())))
                                 .stream()));
         boolean withUnstarted = call.query().flag("unstarted") && states.contains(StepState.NOT_REACHED);
         List<Row> all = Stream.concat(steps, withUnstarted ? unstarted(call, matching.values(), query) : Stream.empty())
                 .sorted(Comparator.comparing(Row::since).reversed())
                 .toList();
-        Response.ResponseBuilder response = Rendered.sent(call, json -> {
+        Response.ResponseBuilder response = call.ok(Rendered.json(json -> {
             json.startArray();
             rows.of(all).forEach(row -> row.write(json));
             json.endArray();
-        });
+        }));
         return Rendered.counted(response, call, all.size(), rows).build();
     }
 

@@ -79,6 +79,30 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Backfill'}}}
         default: {$ref: '#/components/responses/Problem'}
 
+  /v1/jobs/{job}/backfills/{id}/continue:
+    post:
+      operationId: continueBackfill
+      summary: Start a backfill of the instants that a stopped one has not started
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/IdInPath'
+        - {name: dry_run, in: query, schema: {type: boolean}, description: only list the instants}
+      responses:
+        '201':
+          description: the new backfill; the same one if this is repeated
+          content: {application/json: {schema: {$ref: '#/components/schemas/Backfill'}}}
+        2XX:
+          description: '200 with dry_run: the instants'
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  instants: {type: array, items: {type: string, format: date-time}}
+                  warnings: {type: array, items: {type: string}}
+        default: {$ref: '#/components/responses/Problem'}
+
   /v1/jobs/{job}/backfills/{id}/instants:
     get:
       operationId: listBackfillInstants

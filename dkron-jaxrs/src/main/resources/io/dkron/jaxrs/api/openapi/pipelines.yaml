@@ -43,6 +43,7 @@ paths:
                       type: boolean
                       description: the chain run has jobs to restart, and the caller may run this job
                     group: {type: integer, format: int64}
+                    verdict: {$ref: '#/components/schemas/VerdictState'}
                     message: {type: string}
                     count: {type: integer, description: 'without a chain run: how many runs the row stands for'}
           headers: {X-Total-Count: {schema: {type: string}}, Link: {schema: {type: string}}}
@@ -210,6 +211,7 @@ paths:
         - $ref: '#/components/parameters/IdInPath'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/DkronKeyRetention'
+        - {name: dry_run, in: query, schema: {type: boolean}, description: only return the jobs and the warnings}
       requestBody:
         content:
           application/json:
@@ -222,9 +224,164 @@ paths:
         '202':
           description: resumed
           content: {application/json: {schema: {type: object, properties: {id: {type: string}}}}}
+        2XX:
+          description: 200 with dry_run
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  id: {type: string}
+                  restarts: {type: array, items: {type: string}}
+                  warnings: {type: array, items: {type: string}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/chain-runs/{id}/cancel:
+    post:
+      operationId: cancelChainRun
+      summary: Cancel the running and queued jobs of a chain run
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/IdInPath'
+      responses:
+        '202':
+          description: they are being cancelled
+          content: {application/json: {schema: {type: object, properties: {id: {type: string}}}}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/chain-runs/{id}/steps/{job}/mark:
+    post:
+      operationId: markChainStep
+      summary: Mark a failed step as done, and continue below it
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/IdInPath'
+        - $ref: '#/components/parameters/JobInPath'
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [reason]
+              additionalProperties: false
+              properties:
+                reason: {type: string, minLength: 1, maxLength: 500}
+      responses:
+        '202':
+          description: marked
+          content: {application/json: {schema: {type: object, properties: {id: {type: string}}}}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/jobs/{job}/instants:
+    get:
+      operationId: listInstants
+      summary: The verdict of each instant of a job, oldest first
+      x-role: read
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - {name: from, in: query, schema: {type: string}, description: 'an RFC 3339 time, or a date in the zone of the job'}
+        - {name: to, in: query, schema: {type: string}, description: 'likewise; included. By default now'}
+        - {name: last, in: query, schema: {type: integer, default: 30}, description: 'without from: how many instants'}
+        - {name: groups, in: query, schema: {type: string}, description: 'in place of a time: run groups, with commas'}
+      responses:
+        '200':
+          description: OK
+          content: {application/json: {schema: {type: array, items: {$ref: '#/components/schemas/Verdict'}}}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/jobs/{job}/grid:
+    get:
+      operationId: pipelineGrid
+      summary: The verdicts of all jobs of a job's pipeline
+      x-role: read
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - {name: from, in: query, schema: {type: string}, description: 'an RFC 3339 time, or a date in the zone of the job'}
+        - {name: to, in: query, schema: {type: string}, description: 'likewise; included. By default now'}
+        - {name: last, in: query, schema: {type: integer, default: 30}, description: 'without from: how many instants'}
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  jobs:
+                    type: array
+                    description: those that the caller may see, each after its parents
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                        timezone: {type: string, description: of its days}
+                        instants: {type: array, items: {$ref: '#/components/schemas/Verdict'}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/jobs/{job}/repairs:
+    post:
+      operationId: repairPipeline
+      summary: Start what failed, was missed, was not reached or is stale in a job's pipeline
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+        - {name: dry_run, in: query, schema: {type: boolean}, description: only return the plan}
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [from, to]
+              additionalProperties: false
+              properties:
+                from: {type: string, description: 'an RFC 3339 time, or a date in the zone of each job'}
+                to: {type: string, description: likewise; included}
+                instants: {type: array, items: {type: string, format: date-time}, description: only these of that time}
+                include: {type: array, items: {type: string, enum: [unknown, cancelled]}}
+      responses:
+        '200':
+          description: what it started, or would
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  starts: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
+                  follows: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
+                  left: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
+                  refused: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
+                  warnings: {type: array, items: {type: string}}
         default: {$ref: '#/components/responses/Problem'}
 components:
   schemas:
+    VerdictState:
+      type: string
+      enum: [success, failed, missed, not_reached, running, waiting, not_needed, stale, cancelled, unknown]
+    Verdict:
+      type: object
+      properties:
+        at: {type: string, format: date-time}
+        day: {type: string, description: the date of the instant in the zone of the job}
+        state: {$ref: '#/components/schemas/VerdictState'}
+        reason: {type: string, description: 'a code that says more, such as expired, no-record, lost or marked'}
+        chain_run: {type: string}
+        groups: {type: array, items: {type: integer, format: int64}, description: 'its kept runs, newest first'}
+        execution: {type: string, description: of the newest run}
+        started_at: {type: string, format: date-time}
+        finished_at: {type: string, format: date-time}
+        marked: {type: string, description: 'who has marked its failure as done, and why'}
+    RepairItem:
+      type: object
+      properties:
+        job: {type: string}
+        at: {type: string, format: date-time}
+        day: {type: string}
+        state: {$ref: '#/components/schemas/VerdictState'}
+        by: {type: string, enum: [resume, backfill]}
+        chain_run: {type: string}
+        backfill: {type: string}
+        message: {type: string, description: why it is left or was refused}
     ChainRun:
       type: object
       properties:
@@ -261,8 +418,8 @@ components:
                 type: string
                 description: >-
                   why it is in this state, such as parents, condition, overlap, inactive, added, not-in-chain-run,
-                  independent-parent, later-instant, period-joined, params-differ or no-timezone; lost also for a
-                  running step
+                  independent-parent, later-instant, period-joined, params-differ, no-timezone, runs-under-way,
+                  ran-elsewhere, outdated or marked; lost also for a running step
               waits_for: {type: array, items: {type: string}, description: the parents that have not ended}
               blocked_by:
                 type: array
@@ -282,7 +439,7 @@ components:
                   absent
         repeated:
           type: boolean
-          description: it did not succeed, and a later chain run has taken up the same instant with the same parameters
+          description: it did not succeed, and later runs have taken up its work for the same instant with the same parameters
         restarts:
           type: array
           items: {type: string}

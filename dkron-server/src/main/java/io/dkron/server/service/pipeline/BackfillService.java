@@ -68,6 +68,11 @@ public record BackfillService(RecordCache cache, Store store, Keys keys, LeaderR
         return plan(backfill.id()).map(BackfillPlan::instants).orElse(List.of());
     }
 
+    /** See {@link Backfill#remainder}. Reads the store. */
+    public Optional<BackfillRequest> remainder(Backfill backfill) {
+        return plan(backfill.id()).flatMap(backfill::remainder);
+    }
+
     /** The backfills of each job, by its uid. Plans are read from the store on demand, once each. For one request. */
     public Function<String, BackfillHistory> histories() {
         Map<String, List<Backfill>> byJob = all().stream().collect(Collectors.groupingBy(Backfill::jobUid));
@@ -91,6 +96,14 @@ public record BackfillService(RecordCache cache, Store store, Keys keys, LeaderR
     /** See {@link Event.StartBackfill}. */
     public CompletionStage<Outcome> start(Request request, JobName job, BackfillRequest wanted, boolean dryRun) {
         return leader.ask(request, now -> new Event.StartBackfill(now, request, job, wanted, dryRun));
+    }
+
+    /** Starts the rest of a stopped backfill. The request's id follows from that one, so it is continued only once. */
+    public CompletionStage<Outcome> resume(Request request, Backfill stopped, BackfillRequest rest, boolean dryRun) {
+        Request once = request.part("continue/" + stopped.id(), request.until());
+        return leader.ask(
+                once,
+                now -> new Event.StartBackfill(now, once, stopped.job(), rest, dryRun, Optional.empty(), stopped.id()));
     }
 
     /** See {@link Event.StopBackfill}. */

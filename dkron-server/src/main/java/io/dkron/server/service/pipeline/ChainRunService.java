@@ -41,8 +41,17 @@ public record ChainRunService(ChainRunRepository stored, LeaderRoute leader) {
     }
 
     /** See {@link Event.ResumeChainRun} for the outcomes. */
-    public CompletionStage<Outcome> resume(Request request, ChainRun run, Optional<JobName> from) {
-        ChainRunRecords records = stored.records(run);
+    public CompletionStage<Outcome> resume(Request request, ChainRunRecords records, Optional<JobName> from) {
         return leader.ask(request, now -> new Event.ResumeChainRun(now, request, records, from));
+    }
+
+    /** See {@link Event.MarkChainStep}. */
+    public CompletionStage<Outcome> mark(Request request, ChainRunRecords records, JobName job, String reason) {
+        return leader.ask(request, now -> new Event.MarkChainStep(now, request, records, job, reason));
+    }
+
+    /** See {@link Event.CancelChainRun}. */
+    public CompletionStage<Outcome> cancel(Request request, String id) {
+        return leader.ask(request, now -> new Event.CancelChainRun(now, request, id));
     }
 }

@@ -4,6 +4,7 @@ import io.dkron.core.access.Role;
 import io.dkron.core.backfill.BackfillDraft;
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillPlan;
+import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.engine.BackfillPlanner;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
@@ -15,6 +16,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.kind.RecordCache;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.server.service.route.LeaderRoute;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -51,7 +53,8 @@ public final class PlanningGate {
     public record Source(
             Function<JobName, Optional<Job>> jobs,
             RecordCache records,
-            Function<String, Optional<BackfillPlan>> plans) {}
+            Function<String, Optional<BackfillPlan>> plans,
+            Supplier<VerdictProvider> verdicts) {}
 
     private final Source source;
     private final InstantSource clock;
@@ -110,7 +113,11 @@ public final class PlanningGate {
 
     private CompletionStage<Outcome> plan(LeaderRoute engine, Event.StartBackfill start, Job job) {
 
-        BackfillDraft draft = BackfillPlanner.draft(job, timetable(job), start.wanted(), clock.instant());
+        BackfillDraft all = BackfillPlanner.draft(job, timetable(job), start.wanted(), clock.instant());
+        BackfillDraft draft = start.wanted().only() == BackfillRequest.Only.ALL
+                        && start.continues().isEmpty()
+                ? all
+                : source.verdicts().get().withoutCovered(job, start.wanted(), all, start.continues());
         if (start.dryRun()) {
             List<Problem> problems = BackfillHistory.of(
                             job, source.records().all(StoredKinds.BACKFILLS).values(), source.plans())
@@ -121,10 +128,7 @@ public final class PlanningGate {
             }
         }
         // Only the engine knows whether the job can run, and whether there is room for another backfill.
-        return engine.ask(
-                start.request(),
-                now -> new Event.StartBackfill(
-                        now, start.request(), start.job(), start.wanted(), start.dryRun(), Optional.of(draft)));
+        return engine.ask(start.request(), now -> start.withDraft(now, draft));
     }
 
     private Outcome withNext(Outcome.Checked checked) {

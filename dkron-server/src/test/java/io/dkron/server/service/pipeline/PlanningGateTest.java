@@ -44,7 +44,10 @@ class PlanningGateTest {
                     new PlanningGate.Source(
                             name -> Optional.of(JOB),
                             new RecordCache(new Keys("dkron"), new MemoryStore(Limits.NONE), StoredKinds.all()),
-                            id -> Optional.empty()),
+                            id -> Optional.empty(),
+                            () -> {
+                                throw new AssertionError("a backfill without only needs no verdicts");
+                            }),
                     InstantSource.fixed(NOW),
                     tasks::add)
             .before((request, event) -> {

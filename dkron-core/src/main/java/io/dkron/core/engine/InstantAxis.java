@@ -1,0 +1,147 @@
+package io.dkron.core.engine;
+
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Join;
+import io.dkron.core.job.JoinPeriod;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The instants of a job, and which of them a run stands for. They are the scheduled times of its roots. At and below a join by
+ * period or round, the last of them stands for the whole period or round. Pure.
+ *
+ * @param periodic the nearest job at or above it that joins by period
+ * @param rounds empty if there is such a job
+ */
+public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> periodic, Optional<Rounds> rounds) {
+    private static final int MAX_STEPS = 100_000; // of a walk through a period
+
+    public record Rounds(RoundRule rule, Job opener) {}
+
+    /** @param observedOpener the root that came first when a job's parents first joined */
+    public static InstantAxis of(PipelineGraph graph, Job job, Function<Job, Optional<JobName>> observedOpener) {
+        List<Job> roots = graph.roots(job.name());
+        Optional<Job> periodic = graph.nearestJoinByPeriod(job)
+                .filter(join -> graph.periodZone(join).isPresent());
+        if (periodic.isPresent() || roots.size() < 2) {
+            return new InstantAxis(graph, roots, periodic, Optional.empty());
+        }
+        List<Job> joins = graph.joinsAbove(job);
+        Optional<Rounds> rounds = RoundRule.of(graph, roots)
+                .filter(any -> joins.stream().anyMatch(join -> joinsIndependentParents(graph, join)))
+                .flatMap(rule -> rule.opener(Optional.empty())
+                        .or(() -> rule.opener(joins.stream()
+                                .flatMap(join -> observedOpener.apply(join).stream())
+                                .findFirst()))
+                        .map(opener -> new Rounds(rule, opener)));
+        return new InstantAxis(graph, roots, periodic, rounds);
+    }
+
+    private static boolean joinsIndependentParents(PipelineGraph graph, Job join) {
+        int roots = graph.roots(join.name()).size();
+        return join.definition().get(JobFields.JOIN) == Join.ALL
+                && join.definition().parents().stream()
+                        .anyMatch(parent -> graph.roots(parent).size() < roots);
+    }
+
+    /** Whether a run for a given time stands for the same instant on both axes. */
+    public boolean isLike(InstantAxis other) {
+        return names().equals(other.names()) && rounds.isPresent() == other.rounds.isPresent();
+    }
+
+    private List<JobName> names() {
+        return Stream.concat(periodic.stream(), roots.stream()).map(Job::name).toList();
+    }
+
+    /** Whether a root has a recurring schedule. */
+    public boolean isScheduled() {
+        return roots.stream()
+                .anyMatch(root -> graph.next(root, root.state().anchor()).isPresent());
+    }
+
+    /** Whether a root's schedule has this very time. */
+    public boolean isDue(Instant at) {
+        return next(at.minusNanos(1)).equals(Optional.of(at));
+    }
+
+    /** The next scheduled time of any root. */
+    public Optional<Instant> next(Instant after) {
+        return roots.stream()
+                .flatMap(
+                        root -> graph.next(root, latest(after, root.definition().startsAt())).stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    private static Instant latest(Instant after, Optional<Instant> start) {
+        return start.filter(after::isBefore).map(at -> at.minusNanos(1)).orElse(after);
+    }
+
+    /** The instant of a run that was scheduled for this time, or that a caller asked for with it. */
+    public Instant instantOf(Instant worksFor) {
+        if (periodic.isPresent()) {
+            JoinPeriod.Range period = rangeOf(worksFor);
+            return last(period).orElse(period.from());
+        }
+        Instant due = isDue(worksFor) ? worksFor : graph.scheduledFor(roots, worksFor);
+        return rounds.flatMap(its -> last(new JoinPeriod.Range(due, its.rule().end(its.opener(), due))))
+                .orElse(due);
+    }
+
+    /**
+     * The instant of a run that was started without one. That of a daily job's day if it is already due, and otherwise none,
+     * except that a period takes all runs in it.
+     */
+    public Optional<Instant> instantOfPlainRun(Instant startedAt) {
+        Instant due = graph.scheduledFor(roots, startedAt);
+        return periodic.isPresent() || (isDue(due) && due.isBefore(startedAt))
+                ? Optional.of(instantOf(startedAt))
+                : Optional.empty();
+    }
+
+    /** The time that contains all instants of the parents that belong to this one, and perhaps others. */
+    public JoinPeriod.Range rangeOf(Instant instant) {
+        return periodic.flatMap(join -> graph.period(join, instant))
+                .orElseGet(() -> new JoinPeriod.Range(
+                        instant.minus(rounds.map(its -> its.rule().interval()).orElse(Duration.ZERO)),
+                        instant.plusNanos(1)));
+    }
+
+    /** Searches from the end, in windows that grow, since a month can have millions of instants. */
+    private Optional<Instant> last(JoinPeriod.Range range) {
+        if (next(range.from().minusNanos(1)).filter(range::contains).isEmpty()) {
+            return Optional.empty();
+        }
+        Instant from = range.from();
+        Duration length = Duration.between(from, range.until());
+        for (Duration window = Duration.ofMinutes(1); window.compareTo(length) < 0; window = window.multipliedBy(16)) {
+            if (next(range.until().minus(window).minusNanos(1))
+                    .filter(range::contains)
+                    .isPresent()) {
+                from = range.until().minus(window);
+                break;
+            }
+        }
+        return times(from).takeWhile(range::contains).limit(MAX_STEPS).reduce((earlier, later) -> later);
+    }
+
+    private Stream<Instant> times(Instant from) {
+        return Stream.iterate(next(from.minusNanos(1)), Optional::isPresent, at -> next(at.orElseThrow()))
+                .map(Optional::orElseThrow);
+    }
+
+    /** The scheduled instants from that time on, in order. */
+    public Stream<Instant> instants(Instant from) {
+        return Stream.iterate(
+                        next(from.minusNanos(1)).map(this::instantOf),
+                        Optional::isPresent,
+                        at -> next(at.orElseThrow()).map(this::instantOf))
+                .map(Optional::orElseThrow);
+    }
+}

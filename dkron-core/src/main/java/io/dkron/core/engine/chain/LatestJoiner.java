@@ -1,0 +1,68 @@
+package io.dkron.core.engine.chain;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.JoinRule;
+import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.RoundRule;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Join;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Joins the newest run of each independent parent, once all have ended since the job last started. */
+record LatestJoiner(Jobs jobs, PendingJoins pending, EndCollector collector) {
+    /**
+     * @param alone the verdict without the ends that are kept
+     * @param rounds present if the order in which the parents join is still to be observed
+     */
+    JoinDecision judge(JoinArrival arrival, JoinRule.Verdict alone, Optional<RoundRule> rounds) {
+        JobEntry job = arrival.job();
+        boolean backfill = arrival.run().backfill().isPresent();
+        List<JobName> independent = arrival.rule().at(JoinRule.Position.INDEPENDENT);
+        if (backfill && alone.state() == StepState.DEFERRED && !independent.isEmpty()) {
+            return new JoinDecision(StepState.NOT_REACHED, new StepReason(StepReason.INDEPENDENT_PARENT, independent));
+        }
+        if (backfill || alone.state() != StepState.DEFERRED || isOvertaken(arrival)) {
+            return new JoinDecision(alone); // it must neither use nor replace the ends that newer runs join
+        }
+        Map<JobName, ParentEnd> ends = collector.merged(job, pending.of(job), arrival.own());
+        JoinRule.Verdict verdict = arrival.rule().judge(Join.ALL, ends);
+        List<Instant> instants =
+                ends.values().stream().flatMap(end -> end.at().stream()).toList();
+        pending.set(
+                job,
+                verdict.state() == StepState.READY ? Map.of() : ends,
+                rounds.filter(any -> instants.size() == job.definition().needs().size())
+                        .flatMap(found -> found.observe(instants)));
+        return new JoinDecision(verdict, () -> pending.set(job, ends));
+    }
+
+    /** Whether a parent has a run for a newer instant. One in the future is from before the clock was set back. */
+    private boolean isOvertaken(JoinArrival arrival) {
+        ChainRun run = arrival.run();
+        // Reruns of all parents for one day join each other, as long as no end of a later day waits.
+        boolean guarded = run.resumes() > 0
+                || (run.isRerun()
+                        && pending.of(arrival.job()).values().stream()
+                                .flatMap(end -> end.at().stream())
+                                .anyMatch(
+                                        at -> jobs.graph().isOlder(arrival.job().name(), run.at(), at)));
+        Function<JobName, Optional<Instant>> newest =
+                parent -> Optional.ofNullable(pending.of(arrival.job()).get(parent))
+                        .flatMap(ParentEnd::at)
+                        .or(() -> jobs.find(parent)
+                                .filter(any -> guarded)
+                                .flatMap(entry -> entry.state().newestInstant()));
+        return arrival.own().keySet().stream()
+                .anyMatch(parent -> newest.apply(parent)
+                        .filter(at -> !at.isAfter(arrival.now()) && jobs.graph().isOlder(parent, run.at(), at))
+                        .isPresent());
+    }
+}

@@ -1,0 +1,56 @@
+package io.dkron.core.engine.chain;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.JoinRule;
+import io.dkron.core.chain.PeriodJoin;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.RoundRule;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JoinPeriod;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Joins the runs of independent parents whose schedules have equal intervals, by the rounds that this root opens. */
+record RoundJoiner(Jobs jobs, PeriodRegistry periods, EndCollector collector, RoundRule rounds, Job opener) {
+    JoinDecision judge(JoinArrival arrival) {
+        ChainRun run = arrival.run();
+        JoinPeriod.Range range = rangeOf(run);
+        Optional<PeriodJoin> stored = find(arrival.job(), run);
+        PeriodJoin before = stored.filter(join ->
+                        !join.joined() || run.resumes() > 0) // a resume repeats the join, whichever parent ended last
+                .orElseGet(() -> PeriodJoin.empty(arrival.job().job(), range)
+                        .withDeadline(stored.isPresent() ? Optional.empty() : deadline(arrival, range)));
+        PeriodJoin after = collector.add(
+                arrival,
+                before,
+                end -> arrival.joined().containsValue(end)
+                        || end.at()
+                                .map(its -> rounds.end(opener, its).equals(range.until()))
+                                .orElseGet(() -> range.until().isAfter(arrival.now())));
+        JoinRule.Verdict verdict = arrival.verdict(arrival.rule(), after);
+        periods.put(verdict.state() == StepState.READY ? after.asJoined() : after);
+        return new JoinDecision(
+                verdict, () -> periods.put(after.withDeadline(Optional.empty()))); // the skip is its miss
+    }
+
+    /** The record of the job's round that the chain run belongs to. */
+    Optional<PeriodJoin> find(JobEntry job, ChainRun run) {
+        JoinPeriod.Range range = rangeOf(run);
+        return periods.find(PeriodJoin.empty(job.job(), range))
+                .or(() -> run.root().equals(opener.name()) ? Optional.empty() : periods.round(job, range.from()));
+    }
+
+    private JoinPeriod.Range rangeOf(ChainRun run) {
+        Instant at = run.origin().rerun() ? jobs.graph().scheduledFor(run.root(), run.at()) : run.at();
+        return new JoinPeriod.Range(at, rounds.end(opener, at));
+    }
+
+    /** None for the last round of a schedule that ends. */
+    private Optional<Instant> deadline(JoinArrival arrival, JoinPeriod.Range range) {
+        return jobs.graph()
+                .next(opener, range.from())
+                .flatMap(end -> arrival.deadline(range, jobs.graph().next(opener, end)));
+    }
+}

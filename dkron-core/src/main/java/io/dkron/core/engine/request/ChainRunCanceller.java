@@ -1,0 +1,83 @@
+package io.dkron.core.engine.request;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Role;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.admission.RunAdmission;
+import io.dkron.core.engine.chain.ChainRunner;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.run.ExecutionCanceller;
+import io.dkron.core.engine.run.Runs;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.history.Change;
+import java.util.List;
+import java.util.Optional;
+
+/** Cancels the runs of a chain run on request. The jobs below them are then not reached. */
+public record ChainRunCanceller(
+        Jobs jobs, Writes writes, Runs runs, RunAdmission admission, ChainRunner chains, ChangeLog changes) {
+    public void register(CommandHandlers handlers) {
+        handlers.on(Event.CancelChainRun.class, this::cancel);
+    }
+
+    /** Each run has a step of its own. After a crash, the repeated request cancels the rest. */
+    private Outcome cancel(Event.CancelChainRun event) {
+        List<ChainStep> open = chains.openSteps(event.id()).stream()
+                .filter(step -> step.state().isActive() || step.state() == StepState.READY || step.isHeld())
+                .filter(step -> jobs.find(step).isPresent())
+                .toList();
+        Optional<Outcome> refusal = open.stream()
+                .flatMap(step ->
+                        refusal(event.request().caller(), jobs.find(step).orElseThrow()).stream())
+                .findFirst();
+        if (refusal.isPresent()) {
+            return refusal.get();
+        }
+        for (ChainStep step : open) {
+            changes.note(
+                    event,
+                    new Change.Subject(Change.Subject.RUN, step.job().value()),
+                    "cancelled",
+                    "chain run " + event.id());
+            cancel(event, jobs.find(step).orElseThrow(), step);
+            writes.endStep();
+        }
+        return new Outcome.Done();
+    }
+
+    private Optional<Outcome> refusal(Caller caller, JobEntry entry) {
+        if (!caller.may(Role.RUN, entry.definition())) {
+            return Optional.of(new Outcome.Forbidden(
+                    Role.RUN, Optional.of(entry.name()).filter(any -> caller.may(Role.READ, entry.definition()))));
+        }
+        return jobs.quarantine().isFrozen(entry.name())
+                ? Optional.of(new Outcome.Quarantined(entry.name()))
+                : Optional.empty();
+    }
+
+    private void cancel(Event.CancelChainRun event, JobEntry entry, ChainStep step) {
+        if (!step.state().isActive()) {
+            chains.cancelStep(event.id(), step);
+            return;
+        }
+        for (PendingRun queued : admission.queued(entry.name())) {
+            if (queued.input().chain().equals(event.id())) {
+                admission.cancel(queued.id(), event.now());
+            }
+        }
+        ExecutionCanceller canceller = new ExecutionCanceller(writes, runs.results(), runs.cancellations());
+        for (Execution execution : List.copyOf(entry.unsettled())) {
+            if (step.run().filter(run -> run.group() == execution.group()).isPresent()) {
+                canceller.cancel(entry, execution, RunRequests.callerOf(event), event.now());
+                writes.endStep();
+            }
+        }
+    }
+}

@@ -1,0 +1,101 @@
+package io.dkron.core.engine.run;
+
+import io.dkron.core.engine.InstantAxis;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.MissedRecords;
+import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.JobHealth;
+import io.dkron.core.job.JobState;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.RecentGroup;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Notes in a job's record that a success has repaired an instant: its miss, and the job's status if that was its failure. */
+record RepairRecorder(Jobs jobs) {
+    void succeeded(JobEntry entry, RunGroup group) {
+        boolean hasMisses = !entry.state().missed().isEmpty();
+        boolean hiddenFailure = !entry.countsInTotals(group) && JobHealth.isFailing(entry.job());
+        if (!(hasMisses || hiddenFailure)
+                || !group.runClass().repairsHealth()
+                || !jobs.graph().hasParams(entry.job(), group.input().params(), Map.of())) {
+            return;
+        }
+        if (hasMisses) {
+            makeUp(entry, group);
+        }
+        if (hiddenFailure && isNewest(entry, group)) {
+            showSuccess(entry, group);
+        }
+    }
+
+    private void makeUp(JobEntry entry, RunGroup group) {
+        Set<Instant> served = served(entry, group);
+        served.forEach(at -> entry.set(
+                entry.state().with().missed(MissedRecords.makeUp(entry.state().missed(), at, entry.timetable()))));
+        JobState state = entry.state();
+        // Otherwise job lists would still show it as missed, since it has misses and no result.
+        if (!served.isEmpty()
+                && state.recent().isEmpty()
+                && state.missedCount() > 0
+                && JobHealth.lastMiss(state).isEmpty()) {
+            showSuccess(entry, group);
+        }
+    }
+
+    /** The times under which a miss of the run's instant can be recorded. */
+    private Set<Instant> served(JobEntry entry, RunGroup group) {
+        Set<Instant> served = new TreeSet<>();
+        if (group.input().at().isEmpty()) {
+            if (group.executions().iterator().next().trigger() == Trigger.MANUAL
+                    && !entry.definition().hasParents()) {
+                axisOf(entry).instantOfPlainRun(group.worksFor()).ifPresent(served::add);
+            }
+            return served;
+        }
+        served.add(group.worksFor());
+        served.add(jobs.graph().standsFor(entry.name(), group.input(), group.worksFor()));
+        List<Instant> incomplete = JobHealth.misses(entry.state())
+                .filter(miss -> miss.reason() == MissedFirings.Reason.INCOMPLETE_PERIOD)
+                .map(MissedFirings::first)
+                .toList();
+        if (!incomplete.isEmpty()) {
+            InstantAxis axis = axisOf(entry);
+            Instant own = axis.instantOf(group.worksFor());
+            incomplete.stream().filter(from -> axis.instantOf(from).equals(own)).forEach(served::add);
+        }
+        return served;
+    }
+
+    private InstantAxis axisOf(JobEntry entry) {
+        return InstantAxis.of(jobs.graph(), entry.job(), join -> Optional.empty());
+    }
+
+    /** Whether no newer instant has run, and no other run has started since. */
+    private boolean isNewest(JobEntry entry, RunGroup group) {
+        List<RecentGroup> recent = entry.state().recent();
+        RecentGroup last = recent.get(recent.size() - 1);
+        return last.group() < group.number()
+                && last.status() != JobStatus.RUNNING
+                && entry.state()
+                        .newestInstant()
+                        .filter(newest -> !jobs.graph().isOlder(entry.name(), group.worksFor(), newest))
+                        .isPresent();
+    }
+
+    private static void showSuccess(JobEntry entry, RunGroup group) {
+        entry.set(entry.state()
+                .with()
+                .status(JobStatus.SUCCESS)
+                .addRecent(
+                        new RecentGroup(group.number(), group.at(), JobStatus.SUCCESS, group.took()),
+                        JobState.MAX_RECENT));
+    }
+}

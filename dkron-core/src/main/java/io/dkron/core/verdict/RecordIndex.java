@@ -1,0 +1,171 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.engine.InstantAxis;
+import io.dkron.core.engine.PipelineGraph;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.RecentGroup;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads each record of a request once, and sorts those of a job by the instant that they stand for. */
+final class RecordIndex {
+    private final VerdictSource source;
+    private final Map<String, String> params;
+    private final Map<JobName, List<Execution>> executions = new HashMap<>();
+    private final Map<JobName, List<ChainRun>> chainRuns = new HashMap<>();
+    private final Map<String, ChainRunSteps> steps = new HashMap<>();
+    private final Map<JobName, JobRecords> byJob = new HashMap<>();
+    private final Map<JobName, Long> forgottenReruns = new HashMap<>();
+    private final List<InstantMapper> mappers = new ArrayList<>();
+
+    /** @param params values in place of the defaults; runs with others are different work */
+    RecordIndex(VerdictSource source, Map<String, String> params) {
+        this.source = source;
+        this.params = params;
+    }
+
+    JobRecords of(Job job) {
+        return byJob.computeIfAbsent(job.name(), any -> index(job));
+    }
+
+    private JobRecords index(Job job) {
+        JobRecords records = new JobRecords(mapperOf(job), RetentionHorizon.of(job, executions(job), source));
+        List<Job> lineage = source.withAncestors(List.of(job.name()));
+        WorkFilter filter =
+                new WorkFilter(source.graph(), params, records.mapper().isScheduled() ? Map.of() : ownParams(lineage));
+        Set<String> otherWork = new HashSet<>();
+        for (Job root : lineage) {
+            for (ChainRun chain : chainRuns(root)) {
+                ChainRun.Origin origin = chain.origin();
+                if (filter.accepts(root, origin.at(), origin.trigger(), origin.params())) {
+                    records.add(records.place(origin.at(), origin.trigger(), chain.isForChosenInstant()), chain);
+                } else {
+                    otherWork.add(chain.id());
+                }
+            }
+        }
+        for (List<Execution> group : groups(job)) {
+            Execution first = Collections.min(group, Comparator.comparing(Execution::id));
+            if (!otherWork.contains(first.input().chain())) {
+                place(job, records, filter, first.worksFor(), first.trigger(), first.input())
+                        .ifPresent(at -> records.add(at, InstantRun.of(group)));
+            }
+        }
+        for (PendingRun run : source.queued()) {
+            if (run.jobUid().equals(job.state().uid())
+                    && !otherWork.contains(run.input().chain())) {
+                place(job, records, filter, run.worksFor(), run.trigger(), run.input())
+                        .ifPresent(at -> records.add(at, run));
+            }
+        }
+        ZoneId zone = source.graph().timetables().apply(job).zone();
+        for (Backfill backfill : source.backfills().apply(job).earlier()) {
+            if (source.graph().hasParams(job, backfill.params(), params)) {
+                records.add(new JobRecords.Covering(
+                        backfill,
+                        backfill.request().start(zone),
+                        backfill.request().end(zone)));
+            }
+        }
+        return records;
+    }
+
+    private Collection<List<Execution>> groups(Job job) {
+        return executions(job).stream()
+                .filter(each -> each.runClass().servesSchedule())
+                .collect(Collectors.groupingBy(Execution::group))
+                .values();
+    }
+
+    /** Empty for other work. Its chain run knows best how a run came about. */
+    private static Optional<Instant> place(
+            Job job, JobRecords records, WorkFilter filter, Instant worksFor, Trigger trigger, RunInput input) {
+        return records.instantOfChain(input.chain())
+                .or(() -> filter.accepts(job, worksFor, trigger, input.params())
+                        ? Optional.of(records.place(
+                                worksFor, trigger, !input.runClass().isFresh()))
+                        : Optional.empty());
+    }
+
+    /** Without a schedule, each plain run makes an instant of its own, whose work is what that run was asked for. */
+    private Map<Instant, Map<String, String>> ownParams(List<Job> lineage) {
+        return lineage.stream()
+                .flatMap(root -> chainRuns(root).stream())
+                .filter(chain -> params.isEmpty() && !chain.isForChosenInstant())
+                .collect(Collectors.toMap(ChainRun::at, chain -> chain.origin().params(), (newer, older) -> newer));
+    }
+
+    /** @param byInstant the values that are wanted for some instants in place of {@code params} */
+    private record WorkFilter(
+            PipelineGraph graph, Map<String, String> params, Map<Instant, Map<String, String>> byInstant) {
+        /** A scheduled run had the defaults of its time. */
+        boolean accepts(Job job, Instant at, Trigger trigger, Map<String, String> values) {
+            return (trigger == Trigger.SCHEDULE && params.isEmpty())
+                    || graph.hasParams(job, values, byInstant.getOrDefault(at, params));
+        }
+    }
+
+    private InstantMapper mapperOf(Job job) {
+        InstantAxis axis = InstantAxis.of(source.graph(), job, source.archive()::observedOpener);
+        return mappers.stream()
+                .filter(known -> known.axis().isLike(axis))
+                .findFirst()
+                .orElseGet(() -> {
+                    InstantMapper mapper = new InstantMapper(axis);
+                    mappers.add(mapper);
+                    return mapper;
+                });
+    }
+
+    private List<Execution> executions(Job job) {
+        return executions.computeIfAbsent(job.name(), source.archive()::executions);
+    }
+
+    /** A follower begins a chain run only if it is started by itself, which spares two reads of the store for most. */
+    private List<ChainRun> chainRuns(Job root) {
+        return chainRuns.computeIfAbsent(root.name(), name -> {
+            String prefix = ChainRunIds.prefixOf(root.state().uid());
+            boolean leads = root.definition().hasParents()
+                    ? executions(root).stream()
+                            .anyMatch(each -> each.input().chain().startsWith(prefix))
+                    : !source.dependents().apply(name).isEmpty();
+            return leads ? source.archive().chainRuns(root).toList() : List.of();
+        });
+    }
+
+    /** The group of the job's newest run for an older instant whose executions are gone; 0 for none. */
+    long forgottenRerun(Job job) {
+        return forgottenReruns.computeIfAbsent(job.name(), name -> {
+            Set<Long> kept = executions(job).stream().map(Execution::group).collect(Collectors.toSet());
+            return job.state().reruns().stream()
+                    .mapToLong(RecentGroup::group)
+                    .filter(group -> !kept.contains(group))
+                    .max()
+                    .orElse(0);
+        });
+    }
+
+    ChainRunSteps withSteps(ChainRun run) {
+        return steps.computeIfAbsent(run.id(), id -> source.archive().withSteps(run));
+    }
+}

@@ -1,0 +1,44 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.backfill.BackfillRequest;
+import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.job.JobName;
+import io.dkron.core.time.Rfc3339;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What a repair starts, and what it leaves although that is not done.
+ *
+ * @param follows the verdicts whose jobs run after these starts, even if they have succeeded before
+ */
+public record RepairPlan(List<Resume> resumes, List<Range> backfills, List<Verdict> follows, List<Left> left) {
+    /**
+     * Restarts the jobs of these verdicts in their chain run.
+     *
+     * @param isNew the resume creates it, since the jobs above ran without one
+     */
+    public record Resume(ChainRunSteps chain, boolean isNew, List<Verdict> verdicts) {
+        public Set<JobName> jobs() {
+            return verdicts.stream().map(Verdict::job).collect(Collectors.toSet());
+        }
+    }
+
+    /** Consecutive scheduled instants of a first job that have no chain run, to be backfilled with its followers. */
+    public record Range(JobName job, List<Verdict> verdicts) {
+        public BackfillRequest request() {
+            return new BackfillRequest(
+                    Rfc3339.format(verdicts.get(0).at()),
+                    Rfc3339.format(verdicts.get(verdicts.size() - 1).at()),
+                    1,
+                    BackfillRequest.Only.ALL,
+                    true,
+                    Map.of());
+        }
+    }
+
+    /** @param why for people; it names no other job, which the reader may not know */
+    public record Left(Verdict verdict, String why) {}
+}

@@ -1,0 +1,51 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.execution.Execution;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.RetentionLimits;
+import io.dkron.core.time.Nanos;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the time since which all runs of a job are known. Failures are kept longer than the successes that repaired them, so
+ * an earlier failure does not prove that the work is missing.
+ */
+final class RetentionHorizon {
+    private RetentionHorizon() {}
+
+    static Instant of(Job job, List<Execution> executions, VerdictSource source) {
+        RetentionLimits keep = job.definition().get(JobFields.KEEP);
+        int limit = keep.runs().orElse(source.archive().executionsKept());
+        Stream<Instant> byCount = executions.stream()
+                .filter(each -> each.state().settled() && each.runClass().servesSchedule())
+                .collect(Collectors.groupingBy(each -> each.runClass().retainedWith()))
+                .values()
+                .stream()
+                .flatMap(ofClass -> oldestOfFull(ofClass, limit, keep.runs().isPresent()).stream());
+        Stream<Instant> byAge = keep.age().map(source.now()::minus).stream();
+        Stream<Instant> byRollback = job.state().missed().stream()
+                .filter(miss -> miss.reason() == MissedFirings.Reason.ROLLBACK)
+                .map(MissedFirings::last);
+        return Stream.of(byCount, byAge, byRollback)
+                .flatMap(Function.identity())
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.MIN);
+    }
+
+    /** The start of the oldest run that the limit keeps; empty if it is not reached. */
+    private static Optional<Instant> oldestOfFull(List<Execution> executions, int limit, boolean countsRuns) {
+        Stream<Long> groups = executions.stream().map(Execution::group).sorted(Comparator.reverseOrder());
+        return (countsRuns ? groups.distinct() : groups)
+                .skip(limit - 1L)
+                .findFirst()
+                .map(Nanos::instant);
+    }
+}

@@ -1,0 +1,27 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** What the store still has of past runs. For one request. Methods throw {@link io.dkron.core.store.StoreException}. */
+public interface RunArchive {
+    List<Execution> executions(JobName job);
+
+    /** The chain runs that began with this job. */
+    Stream<ChainRun> chainRuns(Job root);
+
+    /** The steps may lack their results. */
+    ChainRunSteps withSteps(ChainRun run);
+
+    /** The root that came first when the job's parents first joined. */
+    Optional<JobName> observedOpener(Job join);
+
+    /** How many executions of each class a job keeps that has no limit of its own. */
+    int executionsKept();
+}

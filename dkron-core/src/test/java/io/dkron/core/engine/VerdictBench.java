@@ -1,0 +1,206 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.date;
+import static io.dkron.core.engine.PipelineBench.march;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.backfill.BackfillDraft;
+import io.dkron.core.backfill.BackfillRequest;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.RunOrder;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.situation.ChainRunExplainer;
+import io.dkron.core.verdict.RepairPlan;
+import io.dkron.core.verdict.RepairPlanner;
+import io.dkron.core.verdict.ResumePreparer;
+import io.dkron.core.verdict.Verdict;
+import io.dkron.core.verdict.VerdictReader;
+import io.dkron.core.verdict.VerdictState;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Days of a pipeline whose processes are recorded, with verdicts and repairs as a server makes them. */
+final class VerdictBench {
+    static final List<String> JOBS = List.of("extract", "rates", "left", "right", "join", "publish");
+
+    final PipelineBench days = new PipelineBench();
+    final Bench bench = days.bench;
+    final ChainBench chains = days.chains;
+    final BenchReader reader = new BenchReader(bench, chains.stored);
+    final Set<String> withoutResult = new HashSet<>();
+    final List<Process> processes = new ArrayList<>();
+
+    /** @param inputs the number of the process that wrote each parent's result */
+    record Process(int number, String job, String day, boolean success, Map<String, String> inputs) {
+        @Override
+        public String toString() {
+            return number + " " + job + (success ? "" : " failed") + inputs;
+        }
+    }
+
+    /** A diamond whose join has an independent parent too. */
+    void diamond(String join) {
+        days.runs.save("extract", PipelineBench.daily(2));
+        days.runs.save("rates", PipelineBench.daily(3));
+        days.runs.save("left", "'parent_job':'extract'");
+        days.runs.save("right", "'parent_job':'extract'");
+        days.runs.save("join", "'needs':[{'job':'left'},{'job':'right'},{'job':'rates'}]", join);
+        days.runs.save("publish", "'parent_job':'join'");
+    }
+
+    /** Ends all runs, and those that follow. Each takes a second. */
+    void work() {
+        while (!bench.orders.isEmpty()) {
+            end(bench.orders.remove(0));
+        }
+        bench.pass(Duration.ofSeconds(1));
+    }
+
+    void end(RunOrder order) {
+        bench.pass(Duration.ofSeconds(1));
+        Map<String, String> inputs = new TreeMap<>();
+        order.variables().upstream().forEach((parent, result) -> inputs.put(parent, result.get("BY")));
+        boolean fails = days.failing.remove(order.job() + " " + date(order));
+        processes.add(new Process(processes.size(), order.job().value(), date(order), !fails, inputs));
+        chains.report(
+                order,
+                fails ? 1 : 0,
+                withoutResult.contains(order.job().value())
+                        ? Map.of()
+                        : Map.of("BY", Integer.toString(processes.size() - 1)));
+    }
+
+    void until(int day, int hour) {
+        while (bench.now.isBefore(march(day, hour))) {
+            bench.pass(Duration.between(
+                    bench.now, bench.now.truncatedTo(ChronoUnit.HOURS).plus(Duration.ofHours(1))));
+            work();
+        }
+    }
+
+    void outageUntil(int day, int hour) {
+        bench.now = march(day, hour);
+        bench.restart(MissedFirings.Reason.DOWN);
+        work();
+    }
+
+    void rerun(String job, int day, boolean alone) {
+        chains.run(job, RunInput.NONE.withAt(march(day, 12)).withAlone(alone));
+        work();
+    }
+
+    Verdict verdict(String job, int day) {
+        return reader.verdicts().forDefaults().of(bench.job(job), march(day, 12));
+    }
+
+    /** Of all jobs of the diamond. */
+    String states(int day) {
+        return JOBS.stream().map(job -> verdict(job, day).state().text()).collect(Collectors.joining(" "));
+    }
+
+    ChainRunExplainer explainer() {
+        return new ChainRunExplainer(reader.facts(Caller.SYSTEM), reader);
+    }
+
+    Outcome resume(ChainRun run, String... from) {
+        Optional<JobName> start = Stream.of(from).map(JobName::new).findFirst();
+        return resume(explainer().forResume(chains.stored.records(run), start), start);
+    }
+
+    private Outcome resume(ChainRunRecords records, Optional<JobName> from) {
+        return days.runs.queue.ask(request -> new Event.ResumeChainRun(bench.now, request, records, from));
+    }
+
+    Outcome mark(ChainRun run, String job) {
+        ChainRunRecords records = explainer().forResume(chains.stored.records(run), Optional.of(new JobName(job)));
+        return days.runs.queue.ask(
+                request -> new Event.MarkChainStep(bench.now, request, records, new JobName(job), "by hand"));
+    }
+
+    /** Returns the instants that it has. */
+    List<Instant> backfill(String job, int from, int to, String fields) {
+        Map<String, Object> body =
+                new TreeMap<>(Map.of("from", "2026-03-%02d".formatted(from), "to", "2026-03-%02d".formatted(to)));
+        body.putAll(WorkerBench.json("{" + fields + "}"));
+        return backfill(bench.job(job), BackfillRequest.parse(body).orThrow(), "");
+    }
+
+    List<Instant> backfill(Job job, BackfillRequest wanted, String continues) {
+        Timetable timetable = new ScheduleTimetables(ZoneId.of("UTC"))
+                .of(job.definition(), job.state().anchor());
+        BackfillDraft all = BackfillPlanner.draft(job, timetable, wanted, bench.now);
+        BackfillDraft draft = wanted.only() == BackfillRequest.Only.ALL && continues.isEmpty()
+                ? all
+                : reader.verdicts().withoutCovered(job, wanted, all, continues);
+        Outcome outcome = days.runs.queue.ask(request ->
+                new Event.StartBackfill(bench.now, request, job.name(), wanted, false, Optional.of(draft), continues));
+        assertThat(outcome).isInstanceOf(Outcome.BackfillStored.class);
+        return StoredKinds.BACKFILL_PLANS
+                .find(
+                        bench.store,
+                        bench.layout.keys(),
+                        ((Outcome.BackfillStored) outcome).backfill().id())
+                .orElseThrow()
+                .instants();
+    }
+
+    RepairPlan plan(int from, int to, Caller caller, VerdictState... included) {
+        VerdictReader verdicts = reader.verdicts().forDefaults();
+        Map<Job, List<Instant>> selected = new LinkedHashMap<>();
+        JOBS.stream()
+                .flatMap(name -> bench.find(name).stream())
+                .forEach(job -> selected.put(job, verdicts.instants(job, march(from, 0), march(to, 23), 1_000)));
+        return new RepairPlanner(verdicts, caller, Set.of(included), job -> false).plan(selected);
+    }
+
+    /** Starts it without ending any run. */
+    RepairPlan startRepair(int from, int to, VerdictState... included) {
+        RepairPlan plan = plan(from, to, Caller.SYSTEM, included);
+        ResumePreparer preparer = new ResumePreparer(reader.verdicts().forDefaults());
+        List<ChainRunRecords> prepared = plan.resumes().stream()
+                .map(resume -> preparer.prepare(resume, chains.stored::records))
+                .toList();
+        prepared.forEach(
+                records -> assertThat(resume(records, Optional.empty())).isInstanceOf(Outcome.Done.class));
+        plan.backfills().forEach(range -> backfill(bench.job(range.job().value()), range.request(), ""));
+        return plan;
+    }
+
+    /** Returns what ran, such as {@code left 03-02}. */
+    List<String> repair(int from, int to, VerdictState... included) {
+        return during(() -> startRepair(from, to, included));
+    }
+
+    List<String> during(Runnable action) {
+        int before = processes.size();
+        action.run();
+        work();
+        return processes.stream()
+                .skip(before)
+                .map(process -> process.job() + " " + process.day())
+                .toList();
+    }
+
+    Optional<Process> last(String job, int day) {
+        return processes.stream()
+                .filter(process -> process.job().equals(job) && process.day().equals("03-%02d".formatted(day)))
+                .reduce((older, newer) -> newer);
+    }
+}

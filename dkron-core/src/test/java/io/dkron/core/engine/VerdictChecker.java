@@ -1,0 +1,161 @@
+package io.dkron.core.engine;
+
+import io.dkron.core.backfill.BackfillHistory;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.GroupResult;
+import io.dkron.core.job.ExecutionId;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.verdict.InstantRun;
+import io.dkron.core.verdict.RunArchive;
+import io.dkron.core.verdict.Verdict;
+import io.dkron.core.verdict.VerdictProvider;
+import io.dkron.core.verdict.VerdictReader;
+import io.dkron.core.verdict.VerdictSource;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Holds the verdicts that a reader derives from the final store against all runs that there ever were. Retention may make a
+ * verdict unknown, but never wrong: work that is done must not be offered for a repair, and no failure may show as a success.
+ */
+final class VerdictChecker implements Checker, RunArchive {
+    private final SimulatedCluster cluster;
+    private final ChainRunRepository chains;
+    private final Map<String, Map<Long, Map<ExecutionId, Execution>>> everRun = new HashMap<>(); // by uid and group
+    private final Set<JobName> erased = new HashSet<>();
+
+    VerdictChecker(SimulatedCluster cluster) {
+        this.cluster = cluster;
+        chains = new ChainRunRepository(cluster.store, cluster.layout.keys());
+    }
+
+    @Override
+    public void handling(Event event) {
+        if (event instanceof Event.DeleteExecutions deletion) {
+            erased.add(deletion.job());
+        }
+    }
+
+    @Override
+    public void applied(ObservedCommit commit) {
+        for (Execution run : commit.put()) {
+            if (run.input().task().isEmpty()) {
+                everRun.computeIfAbsent(run.key().jobUid(), any -> new TreeMap<>())
+                        .computeIfAbsent(run.group(), any -> new TreeMap<>())
+                        .put(run.id(), run);
+            }
+        }
+    }
+
+    /** The model cannot tell what a rollback or a foreign write has taken out of the store. */
+    @Override
+    public void finish() {
+        if (cluster.history.situations.containsKey(Situation.ROLLBACK)
+                || cluster.scenario.has(Scenario.Option.FOREIGN_WRITES)) {
+            return;
+        }
+        Collection<Job> jobs = cluster.history.jobs().values();
+        PipelineGraph graph = new PipelineGraph(
+                name -> Optional.ofNullable(cluster.history.jobs().get(name.value())),
+                job -> new ScheduleTimetables(ZoneId.of("UTC"))
+                        .of(job.definition(), job.state().anchor()));
+        VerdictReader verdicts = new VerdictProvider(new VerdictSource(
+                        cluster.engineTime(),
+                        graph,
+                        name -> jobs.stream()
+                                .filter(job -> job.definition().parents().contains(name))
+                                .map(Job::name)
+                                .toList(),
+                        this,
+                        job -> BackfillHistory.of(job, List.of(), id -> Optional.empty()),
+                        List.of()))
+                .forDefaults();
+        Set<Instant> ofOtherWork = jobs.stream()
+                .flatMap(job -> groups(job).stream()
+                        .map(group -> group.get(0))
+                        .filter(run -> !graph.hasParams(job, run.input().params(), Map.of())))
+                .map(Execution::worksFor)
+                .collect(Collectors.toSet());
+        for (Job job : jobs) {
+            if (!erased.contains(job.name()) && !job.definition().isSet(JobFields.JOIN_PERIOD)) {
+                groups(job).stream()
+                        .filter(group -> !ofOtherWork.contains(group.get(0).worksFor()))
+                        .collect(Collectors.groupingBy(
+                                group -> group.get(0).worksFor(), TreeMap::new, Collectors.toList()))
+                        .forEach((at, groups) -> check(verdicts.of(job, at), at, groups));
+            }
+        }
+    }
+
+    private List<List<Execution>> groups(Job job) {
+        return everRun.getOrDefault(job.state().uid(), Map.of()).values().stream()
+                .map(group -> List.copyOf(group.values()))
+                .toList();
+    }
+
+    /** @param groups all that worked for that time, oldest first */
+    private void check(Verdict verdict, Instant at, List<List<Execution>> groups) {
+        Set<Long> own = groups.stream().map(group -> group.get(0).group()).collect(Collectors.toSet());
+        if (!verdict.at().equals(at)
+                || !verdict.runs().stream().map(InstantRun::group).allMatch(own::contains)) {
+            return; // other times stand for the same instant
+        }
+        List<Boolean> succeeded = groups.stream()
+                .map(group -> new GroupResult(group).status() == JobStatus.SUCCESS)
+                .toList();
+        boolean isDone = succeeded.get(succeeded.size() - 1);
+        boolean wrong = switch (verdict.state()) {
+            case SUCCESS, STALE -> !isDone;
+            case FAILED, CANCELLED, MISSED, NOT_REACHED ->
+                isDone && !verdict.runs().isEmpty();
+            default -> false;
+        };
+        cluster.history.saw(
+                Situation.VERDICT_OF_REPEATED_INSTANT, verdict.runs().size() > 1);
+        if (wrong) {
+            cluster.history.violation("verdict " + verdict + ", but its runs succeeded: " + succeeded);
+        }
+    }
+
+    @Override
+    public List<Execution> executions(JobName job) {
+        return cluster.layout.executions(cluster.store).list(job);
+    }
+
+    @Override
+    public Stream<ChainRun> chainRuns(Job root) {
+        return chains.list(ChainRunIds.prefixOf(root.state().uid()), Integer.MAX_VALUE);
+    }
+
+    @Override
+    public ChainRunSteps withSteps(ChainRun run) {
+        return new ChainRunSteps(run, chains.steps(run).collect(Collectors.toMap(ChainStep::job, step -> step)));
+    }
+
+    @Override
+    public Optional<JobName> observedOpener(Job join) {
+        return Optional.empty();
+    }
+
+    @Override
+    public int executionsKept() {
+        return cluster.settings.executionsKept();
+    }
+}

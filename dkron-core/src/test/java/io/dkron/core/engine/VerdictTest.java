@@ -1,0 +1,546 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.BY_DAY;
+import static io.dkron.core.engine.PipelineBench.daily;
+import static io.dkron.core.engine.PipelineBench.march;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Grant;
+import io.dkron.core.access.Role;
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillHistory;
+import io.dkron.core.backfill.BackfillRequest;
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.RunOrder;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobHealth;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobState;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.situation.SituationReader;
+import io.dkron.core.store.Batch;
+import io.dkron.core.store.CommitResult;
+import io.dkron.core.verdict.RepairPlan;
+import io.dkron.core.verdict.Verdict;
+import io.dkron.core.verdict.VerdictState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One verdict for a job and an instant, and the repairs that read it. */
+class VerdictTest {
+    private static final String BY_ROUND = "'join':'all'";
+    private static final String GREEN = "success success success success success success";
+
+    private final VerdictBench pipeline = new VerdictBench();
+    private final PipelineBench days = pipeline.days;
+    private final Bench bench = pipeline.bench;
+
+    private void assertNewestInputs(String job, int day) {
+        Map<String, String> newest = new TreeMap<>();
+        bench.job(job)
+                .definition()
+                .parents()
+                .forEach(parent -> newest.put(
+                        parent.value(),
+                        Integer.toString(
+                                pipeline.last(parent.value(), day).orElseThrow().number())));
+        assertThat(pipeline.last(job, day).orElseThrow().inputs()).isEqualTo(newest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BY_DAY, BY_ROUND})
+    void eachWayOfRepairTurnsItsDayGreen(String join) {
+        pipeline.diamond(join);
+        days.failing.addAll(
+                List.of("left 03-03", "extract 03-04", "rates 03-05", "right 03-06", "left 03-06", "rates 03-07"));
+        pipeline.until(7, 9);
+        assertThat(pipeline.states(2)).isEqualTo(GREEN);
+        assertThat(pipeline.states(3)).isEqualTo("success success failed success not_reached not_reached");
+        assertThat(pipeline.states(8)).isEqualTo("waiting waiting waiting waiting waiting waiting");
+
+        pipeline.during(() -> pipeline.resume(days.chain("extract", march(3, 2))));
+        pipeline.rerun("extract", 4, false);
+        pipeline.during(() -> pipeline.backfill("rates", 5, 5, "'chain':true"));
+        pipeline.during(() -> bench.run("rates"));
+
+        assertThat(pipeline.repair(2, 7)).containsExactly("left 03-06", "right 03-06", "join 03-06", "publish 03-06");
+        for (int day = 2; day <= 7; day++) {
+            assertThat(pipeline.states(day)).isEqualTo(GREEN);
+            assertNewestInputs("join", day);
+        }
+        assertThat(pipeline.repair(2, 7)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,left", "true,rates", "false,left", "false,rates"})
+    void aParentThatRanAgainAloneMakesAllBelowItStaleAndARepairTakesItsResult(boolean byDay, String parent) {
+        pipeline.diamond(byDay ? BY_DAY : BY_ROUND);
+        pipeline.withoutResult.add("extract");
+        pipeline.until(3, 9);
+
+        pipeline.rerun(parent, 2, true);
+
+        assertThat(pipeline.states(2)).isEqualTo("success success success success stale stale");
+        assertThat(pipeline.states(3)).isEqualTo(GREEN);
+        assertThat(bench.orders).isEmpty();
+        assertThat(pipeline.repair(2, 3)).containsExactly("join 03-02", "publish 03-02");
+        assertNewestInputs("join", 2);
+        assertThat(pipeline.states(2)).isEqualTo(GREEN);
+    }
+
+    @Test
+    void aJoinThatRunsAgainGetsTheResultOfAParentThatRanAlone() {
+        pipeline.diamond(BY_DAY);
+        pipeline.until(2, 9);
+        pipeline.rerun("rates", 2, true);
+
+        pipeline.rerun("extract", 2, false);
+
+        assertNewestInputs("join", 2);
+    }
+
+    @Test
+    void aResumeTakesOverABranchThatWasRunAgainAndIsStillOffered() {
+        pipeline.diamond(BY_ROUND);
+        pipeline.withoutResult.add("extract");
+        days.failing.add("left 03-02");
+        pipeline.until(2, 9);
+        pipeline.rerun("left", 2, false);
+        ChainRun original = days.chain("extract", march(2, 2));
+        List<ChainStep> steps = pipeline.chains.stored.records(original).steps();
+
+        assertThat(pipeline.explainer().isRepeated(original, steps)).isFalse();
+        assertThat(pipeline.during(() -> pipeline.resume(original))).containsExactly("join 03-02", "publish 03-02");
+
+        assertNewestInputs("join", 2);
+        assertThat(days.chain("extract", march(2, 2)).state()).isEqualTo(ChainRun.State.SUCCESS);
+    }
+
+    @Test
+    void aFailedJoinOfARoundIsResumedWithTheCorrectedResult() {
+        pipeline.diamond(BY_ROUND);
+        days.failing.add("join 03-02");
+        pipeline.until(2, 9);
+        pipeline.rerun("extract", 2, false);
+
+        pipeline.during(() -> days.resume(days.chain("rates", march(2, 3))));
+
+        assertNewestInputs("join", 2);
+        assertThat(pipeline.states(2)).isEqualTo(GREEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BY_DAY, BY_ROUND})
+    void missedDaysAreBackfilledAndJoinOnce(String join) {
+        pipeline.diamond(join);
+        pipeline.until(2, 9);
+        pipeline.outageUntil(5, 1);
+        assertThat(pipeline.states(3)).isEqualTo("missed missed not_reached not_reached not_reached not_reached");
+
+        RepairPlan plan = pipeline.startRepair(2, 4);
+        assertThat(plan.backfills()).hasSize(2);
+        assertThat(pipeline.startRepair(2, 4).backfills()).isEmpty();
+
+        assertThat(pipeline.during(() -> {})).hasSize(12).doesNotHaveDuplicates();
+        assertThat(pipeline.states(4)).isEqualTo(GREEN);
+    }
+
+    @Test
+    void aRunWithOtherParametersIsOtherWork() {
+        days.runs.save("extract", daily(2), "'params':{'region':{'default':'eu'}}");
+        days.runs.save("left", "'parent_job':'extract'");
+        days.failing.add("extract 03-02");
+        pipeline.until(2, 9);
+
+        pipeline.during(() -> pipeline.backfill("extract", 2, 2, "'chain':true,'params':{'region':'us'}"));
+
+        assertThat(pipeline.verdict("extract", 2).state()).isEqualTo(VerdictState.FAILED);
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.NOT_REACHED);
+        assertThat(bench.job("extract").state().status()).isEqualTo(JobStatus.FAILED);
+        assertThat(pipeline.reader
+                        .verdicts()
+                        .forRun(new JobName("extract"), Map.of("region", "us"))
+                        .isDone(bench.job("extract"), march(2, 2), true))
+                .isTrue();
+    }
+
+    @Test
+    void withoutAScheduleEachRunHasItsInstantWhateverItsParameters() {
+        days.runs.save("extract", "'params':{'region':{'default':'eu'}}");
+        days.runs.save("left", "'parent_job':'extract'");
+        pipeline.until(2, 12);
+        Instant at = bench.now;
+        days.failing.add("left 03-02");
+        pipeline.during(
+                () -> pipeline.chains.run("extract", RunInput.NONE.withParams(new TreeMap<>(Map.of("region", "us")))));
+
+        pipeline.during(() -> days.start("extract", at));
+
+        assertThat(pipeline.reader
+                        .verdicts()
+                        .forDefaults()
+                        .of(bench.job("left"), at)
+                        .state())
+                .isEqualTo(VerdictState.FAILED);
+        assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02");
+    }
+
+    @Test
+    void aPlainRunRepairsOnlyADailyInstantThatIsDue() {
+        days.runs.save("extract", daily(12));
+        days.runs.save("rates", "'schedule':'@hourly'");
+        days.failing.add("extract 03-02");
+        pipeline.until(3, 9);
+        days.failing.add("rates 03-03");
+        pipeline.until(3, 10);
+
+        pipeline.during(() -> Stream.of("extract", "rates").forEach(bench::run));
+
+        assertThat(pipeline.verdict("extract", 2).state()).isEqualTo(VerdictState.FAILED);
+        assertThat(pipeline.verdict("extract", 3).state()).isEqualTo(VerdictState.WAITING);
+        assertThat(pipeline.reader
+                        .verdicts()
+                        .forDefaults()
+                        .of(bench.job("rates"), march(3, 10))
+                        .state())
+                .isEqualTo(VerdictState.FAILED);
+    }
+
+    @Test
+    void aPlainRunMakesUpTheMissOfItsDay() {
+        days.runs.save("extract", daily(2));
+        pipeline.outageUntil(3, 9);
+
+        pipeline.during(() -> bench.run("extract"));
+
+        assertThat(days.missed("extract")).containsExactly(march(2, 2));
+        assertThat(pipeline.backfill("extract", 2, 3, "'only':'missed'")).containsExactly(march(2, 2));
+    }
+
+    @Test
+    void aFailureThatOutlastsLaterRunsIsUnknownAndRunsOnlyOnRequest() {
+        days.runs.save("extract", daily(2), "'keep':{'runs':2}");
+        days.failing.add("extract 03-02");
+        pipeline.until(2, 9);
+        pipeline.rerun("extract", 2, false);
+        pipeline.until(6, 9);
+
+        assertThat(bench.executions("extract")).hasSize(3);
+        assertThat(pipeline.verdict("extract", 2).state()).isEqualTo(VerdictState.UNKNOWN);
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).left()).hasSize(1);
+        assertThat(pipeline.repair(2, 6)).isEmpty();
+        assertThat(pipeline.repair(2, 2, VerdictState.UNKNOWN)).containsExactly("extract 03-02");
+    }
+
+    @Test
+    void aLostRunIsUnknown() {
+        days.runs.save("extract", daily(2), RunBench.FAR);
+        bench.pass(Duration.between(bench.now, march(2, 2)));
+
+        assertThat(pipeline.verdict("extract", 2).state()).isEqualTo(VerdictState.RUNNING);
+        days.runs.loseFar();
+
+        assertThat(pipeline.verdict("extract", 2).state()).isEqualTo(VerdictState.UNKNOWN);
+    }
+
+    @Test
+    void aCancelledChainRunStartsNothingMoreAndIsRepairedOnlyOnRequest() {
+        pipeline.diamond(BY_DAY);
+        bench.pass(Duration.between(bench.now, march(2, 2)));
+        pipeline.end(pipeline.chains.take("extract"));
+        String id = days.chain("extract", march(2, 2)).id();
+        Caller limited = new Caller("anna", List.of(Grant.parse("run:left").orElseThrow()));
+        assertThat(days.runs.queue.ask(request -> new Event.CancelChainRun(bench.now, request.by(limited), id)))
+                .isEqualTo(new Outcome.Forbidden(Role.RUN, Optional.empty()));
+        assertThat(bench.executions("left")).noneMatch(Execution::cancelAsked);
+
+        days.runs.queue.ask(request -> new Event.CancelChainRun(bench.now, request, id));
+        Stream.of("left", "right").forEach(job -> bench.finish(pipeline.chains.take(job), ExecutionState.CANCELLED));
+        pipeline.until(2, 9);
+
+        assertThat(pipeline.states(2)).isEqualTo("success success cancelled cancelled cancelled cancelled");
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+        assertThat(pipeline.repair(2, 2, VerdictState.CANCELLED)).hasSize(4);
+        assertThat(pipeline.states(2)).isEqualTo(GREEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BY_DAY, BY_ROUND})
+    void aStepThatIsMarkedAsDoneLetsTheOthersGoOn(String join) {
+        pipeline.diamond(join);
+        days.failing.add("left 03-02");
+        pipeline.until(3, 9);
+        assertThat(pipeline.mark(days.chain("extract", march(2, 2)), "right")).isInstanceOf(Outcome.NotResumable.class);
+
+        assertThat(pipeline.during(() -> pipeline.mark(days.chain("extract", march(2, 2)), "left")))
+                .containsExactly("join 03-02", "publish 03-02");
+
+        days.runs.restart();
+        assertThat(pipeline.states(2)).isEqualTo(GREEN);
+        assertThat(pipeline.verdict("left", 2).run().orElseThrow().mark()).contains("(by hand)");
+    }
+
+    @Test
+    void aHandlerIsNotNeededAndADisabledJobIsMissedOnceItIsEnabled() {
+        days.runs.save("extract", daily(2));
+        days.runs.save("left", "'parent_job':'extract','disabled':true");
+        days.runs.save("right", "'needs':[{'job':'extract','on':'failure'}]");
+        days.runs.save("publish", "'parent_job':'left'");
+        pipeline.until(2, 9);
+        assertThat(Stream.of("left", "right", "publish")
+                        .map(job -> pipeline.verdict(job, 2).state().text()))
+                .containsExactly("not_needed", "not_needed", "not_reached");
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+
+        days.runs.save("left", "'parent_job':'extract'");
+
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.MISSED);
+        assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02", "publish 03-02");
+    }
+
+    @Test
+    void aRepairStartsOnlyWhatTheCallerMayRun() {
+        pipeline.diamond(BY_DAY);
+        days.failing.addAll(List.of("left 03-02", "right 03-03"));
+        pipeline.until(3, 9);
+
+        RepairPlan plan = pipeline.plan(
+                2, 3, new Caller("anna", List.of(Grant.parse("run:left").orElseThrow())));
+
+        assertThat(plan.resumes())
+                .singleElement()
+                .matches(resume -> resume.jobs().equals(Set.of(new JobName("left"))));
+        assertThat(plan.left()).first().matches(left -> left.why().contains("role run"));
+    }
+
+    @Test
+    void aRetryOfABackfillLeavesOutADayThatWasRunAgain() {
+        pipeline.diamond(BY_DAY);
+        pipeline.outageUntil(5, 1);
+        days.failing.addAll(List.of("extract 03-02", "extract 03-03"));
+        pipeline.during(() -> pipeline.backfill("rates", 2, 3, "'chain':true"));
+        pipeline.during(() -> pipeline.backfill("extract", 2, 3, "'chain':true"));
+
+        pipeline.rerun("extract", 2, false);
+
+        Backfill failed = pipeline.reader
+                .facts(Caller.SYSTEM)
+                .backfills()
+                .apply(bench.job("extract").state().uid())
+                .earlier()
+                .get(0);
+        assertThat(pipeline.reader.verdicts().madeUp(failed)).containsExactly(march(2, 2));
+        assertThat(pipeline.backfill("extract", 2, 3, "'chain':true,'only':'failed'"))
+                .containsExactly(march(3, 2));
+    }
+
+    @Test
+    void aBackfillCountsNoDayThatLeftOutAFollowerItWasStartedFor() {
+        days.runs.save("extract", daily(2));
+        days.runs.save("left", "'parent_job':'extract'");
+        days.runs.save("right", "'parent_job':'extract','disabled':true");
+        String id = days.runs.backfill("extract", 2, true);
+        pipeline.end(pipeline.chains.take("extract"));
+
+        days.runs.save("left", "'parent_job':'extract','disabled':true");
+        days.runs.restart();
+        pipeline.work();
+
+        assertThat(days.runs.progress(id)).isEqualTo("finished succeeded=1 failed=1");
+    }
+
+    @Test
+    void aBackfillRepairsTheStatusOfTheNewestInstantAndItsDeadlineButNoCounter() {
+        days.runs.save("extract", daily(2), "'expect':{'done_by':'06:00'}");
+        days.failing.addAll(List.of("extract 03-02", "extract 03-03"));
+        pipeline.until(3, 4);
+
+        pipeline.during(() -> pipeline.backfill("extract", 2, 2, ""));
+        assertThat(bench.job("extract").state().status()).isEqualTo(JobStatus.FAILED);
+        assertThat(bench.job("extract").state().watch().owed()).contains(march(3, 6));
+        pipeline.during(() -> pipeline.backfill("extract", 3, 3, ""));
+        pipeline.until(3, 9);
+
+        JobState state = bench.job("extract").state();
+        assertThat(state.status()).isEqualTo(JobStatus.SUCCESS);
+        assertThat(JobHealth.isFailing(bench.job("extract"))).isFalse();
+        assertThat(state.watch().alerts()).noneMatch(Alert::isOpen);
+        assertThat(List.of(state.successCount(), state.errorCount())).containsExactly(0L, 2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPeriodWaitsForAnEarlierRunThatIsStillUnderWay(boolean newLeader) {
+        days.runs.save("extract", "'schedule':'0 0 2,4 * * *'");
+        days.runs.save("join", "'parent_job':'extract'", BY_DAY);
+        bench.pass(Duration.between(bench.now, march(2, 2)));
+        RunOrder slow = pipeline.chains.take("extract");
+        pipeline.until(2, 5);
+        if (newLeader) {
+            days.runs.restart();
+        }
+        assertThat(pipeline.last("join", 2)).isEmpty();
+        assertThat(pipeline.verdict("join", 2).state()).isEqualTo(VerdictState.WAITING);
+
+        assertThat(pipeline.during(() -> pipeline.end(slow))).containsExactly("extract 03-02", "join 03-02");
+
+        assertThat(pipeline.last("join", 2).orElseThrow().inputs()).containsEntry("extract", "0");
+        assertThat(pipeline.verdict("join", 2).state()).isEqualTo(VerdictState.SUCCESS);
+        assertThat(pipeline.chains.all()).allMatch(run -> run.state() == ChainRun.State.SUCCESS);
+    }
+
+    @Test
+    void rerunsOfTwoParentsAtOnceRepeatTheirPeriodOnce() {
+        pipeline.diamond(BY_DAY);
+        pipeline.until(2, 9);
+
+        List<String> ran =
+                pipeline.during(() -> Stream.of("rates", "extract").forEach(job -> days.start(job, march(2, 12))));
+
+        assertThat(ran).hasSize(6).doesNotHaveDuplicates();
+        assertNewestInputs("join", 2);
+    }
+
+    @Test
+    void anIncompleteRoundIsReportedWhenTheNextOneEndsAndCanBeMadeUp() {
+        pipeline.diamond(BY_ROUND);
+        days.failing.add("rates 03-02");
+        pipeline.until(3, 9);
+        pipeline.rerun("rates", 3, false);
+        assertThat(days.missed("join")).isEmpty();
+
+        pipeline.until(6, 9);
+        assertThat(days.missed("join")).containsExactly(march(2, 2));
+        pipeline.rerun("rates", 2, false);
+
+        assertThat(days.missed("join")).isEmpty();
+    }
+
+    @Test
+    void aFollowerThatRanWithoutItsParentsResultIsStale() {
+        pipeline.diamond(BY_DAY);
+        days.failing.add("publish 03-02");
+        pipeline.until(2, 9);
+
+        pipeline.during(() -> bench.run("publish"));
+
+        assertThat(pipeline.verdict("publish", 2).state()).isEqualTo(VerdictState.STALE);
+        assertThat(pipeline.repair(2, 2)).containsExactly("publish 03-02");
+        assertNewestInputs("publish", 2);
+    }
+
+    @Test
+    void aRepairOfSeveralHoursRepeatsTheirJoinOnceAndSaysSo() {
+        days.runs.save("extract", "'schedule':'0 0 2,4,6 * * *'");
+        days.runs.save("join", "'parent_job':'extract'", BY_DAY);
+        for (int hour : List.of(3, 5)) {
+            days.failing.add("extract 03-02");
+            pipeline.until(2, hour);
+        }
+        pipeline.until(2, 9);
+
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).follows())
+                .extracting(Verdict::job)
+                .containsExactly(new JobName("join"));
+        assertThat(pipeline.repair(2, 2)).containsExactly("extract 03-02", "extract 03-02", "join 03-02");
+    }
+
+    @Test
+    void aCleanUpRunsAgainAfterAMark() {
+        days.runs.save("extract", daily(2));
+        days.runs.save("left", "'parent_job':'extract'");
+        days.runs.save("publish", "'needs':[{'job':'left','on':'always'}]");
+        days.failing.add("extract 03-02");
+        pipeline.until(2, 9);
+
+        assertThat(pipeline.during(() -> pipeline.mark(days.chain("extract", march(2, 2)), "extract")))
+                .containsExactly("left 03-02", "publish 03-02");
+    }
+
+    @Test
+    void aFailureWhoseChainRunIsGoneIsUnknown() {
+        pipeline.diamond(BY_DAY);
+        days.failing.add("left 03-02");
+        pipeline.until(2, 9);
+        pipeline.during(() -> pipeline.mark(days.chain("extract", march(2, 2)), "left"));
+
+        Batch restore = new Batch();
+        pipeline.chains.keys(StoredKinds.CHAIN_RUNS).forEach(restore::delete);
+        assertThat(bench.store.commit(restore)).isInstanceOf(CommitResult.Committed.class);
+
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.UNKNOWN);
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).resumes()).isEmpty();
+    }
+
+    @Test
+    void aStaleRunDoesNotTurnGreenWhenItsParentsRerunExpires() {
+        days.runs.save("extract", daily(2), "'keep':{'runs':2}");
+        days.runs.save("left", "'parent_job':'extract'");
+        days.runs.save("publish", "'parent_job':'left'");
+        pipeline.until(3, 9);
+        pipeline.rerun("extract", 2, true);
+
+        pipeline.until(6, 9);
+
+        assertThat(pipeline.verdict("publish", 2).state()).isEqualTo(VerdictState.UNKNOWN);
+        assertThat(pipeline.verdict("publish", 4).state()).isEqualTo(VerdictState.SUCCESS);
+    }
+
+    @Test
+    void aContinuedBackfillLeavesOutOnlyWhatWasDoneSinceItBegan() {
+        days.runs.save("extract", daily(2));
+        pipeline.until(5, 9);
+        pipeline.backfill("extract", 2, 5, "");
+        Job job = bench.job("extract");
+        BackfillHistory before = pipeline.reader
+                .facts(Caller.SYSTEM)
+                .backfills()
+                .apply(job.state().uid());
+        String id = before.earlier().get(0).id();
+        days.runs.queue.ask(request -> new Event.StopBackfill(bench.now, request, job.name(), id));
+        pipeline.work();
+        pipeline.rerun("extract", 4, false);
+
+        Backfill stopped =
+                StoredKinds.BACKFILLS.find(bench.store, bench.layout.keys(), id).orElseThrow();
+        BackfillRequest rest =
+                stopped.remainder(before.plans().apply(id).orElseThrow()).orElseThrow();
+
+        assertThat(pipeline.backfill(bench.job("extract"), rest, id)).containsExactly(march(3, 2), march(5, 2));
+    }
+
+    @Test
+    void explainAnswersForTheDayWhicheverParentGivesTheTime() {
+        pipeline.diamond(BY_DAY);
+        days.failing.add("rates 03-03");
+        pipeline.until(4, 9);
+        pipeline.rerun("rates", 3, false);
+        pipeline.rerun("rates", 4, true);
+
+        SituationReader situations = pipeline.reader.situations(Caller.SYSTEM);
+
+        assertThat(Stream.of(march(2, 2), march(2, 3), march(3, 2), march(3, 3), march(4, 2))
+                        .map(at -> situations
+                                .at(bench.job("join"), at)
+                                .get(0)
+                                .state()
+                                .text()))
+                .containsExactly("success", "success", "success", "success", "stale");
+    }
+}

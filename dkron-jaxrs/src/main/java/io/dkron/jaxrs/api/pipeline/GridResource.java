@@ -1,0 +1,63 @@
+package io.dkron.jaxrs.api.pipeline;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.job.Job;
+import io.dkron.core.json.Json;
+import io.dkron.core.verdict.VerdictReader;
+import io.dkron.jaxrs.access.JobVisibility;
+import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Parameters;
+import io.dkron.server.service.job.JobService;
+import io.dkron.server.situation.SituationService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The verdicts of all visible jobs of a pipeline. */
+@Path("v1/jobs/{job}/grid")
+@ApplicationScoped
+public class GridResource {
+    @Inject
+    private JobService jobs;
+
+    @Inject
+    private SituationService situations;
+
+    @GET
+    @Needs(Role.READ)
+    public Response get(@Context HttpServletRequest http, @PathParam("job") String name) {
+        Call call = Call.of(http);
+        Parameters in = new Parameters(call.query());
+        InstantRange range = InstantRange.read(call, in);
+        int last = in.number("last", 1, InstantsResource.MAX_LAST, InstantsResource.DEFAULT_LAST);
+        in.check();
+        PipelineFinder finder = new PipelineFinder(jobs, JobVisibility.of(call, jobs));
+        VerdictReader verdicts = situations.verdicts().forDefaults();
+        List<Map<String, Object>> rows = new InstantSelector(verdicts, range)
+                .select(finder.of(finder.visible(name)), last).entrySet().stream()
+                        .map(each -> row(verdicts, each.getKey(), each.getValue()))
+                        .toList();
+        return call.ok(Json.write(Map.of("jobs", rows))).build();
+    }
+
+    private static Map<String, Object> row(VerdictReader verdicts, Job job, List<Instant> instants) {
+        ZoneId zone = verdicts.zoneOf(job);
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("name", job.name().value());
+        row.put("timezone", zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId());
+        row.put("instants", VerdictJson.of(verdicts, job, instants));
+        return row;
+    }
+}

@@ -1,0 +1,58 @@
+package io.dkron.jaxrs.api.pipeline;
+
+import io.dkron.core.json.Json;
+import io.dkron.core.json.JsonFields;
+import io.dkron.core.problem.Problems;
+import io.dkron.core.time.Rfc3339;
+import io.dkron.core.verdict.VerdictState;
+import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.ProblemType;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The body of a request for a repair.
+ *
+ * @param only the instants of the range that are wanted; empty for all
+ * @param included the states that are not repaired unless they are named
+ */
+record RepairBody(InstantRange range, Set<Instant> only, Set<VerdictState> included) {
+    private static final List<String> FIELDS = List.of("from", "to", "instants", "include");
+
+    /** @throws ApiProblem if a field is wrong or unknown */
+    static RepairBody parse(byte[] body) {
+        Problems problems = new Problems();
+        JsonFields in = new JsonFields(Json.object(Json.readSent(body)), FIELDS, "", problems);
+        in.unknown().stream()
+                .findFirst()
+                .ifPresent(name -> problems.add(name, "is unknown; a repair has " + String.join(", ", FIELDS)));
+        InstantRange range = new InstantRange(Optional.of(in.text("from", "")), Optional.of(in.text("to", "")));
+        range.check(problems::add);
+        List<Optional<Instant>> only = in.list("instants").stream()
+                .map(each -> Rfc3339.parse(each.toString()))
+                .toList();
+        problems.unless(
+                only.stream().allMatch(Optional::isPresent)
+                        && (in.raw("instants").isEmpty() || !only.isEmpty()),
+                "instants",
+                "must be one or more times such as 2026-03-01T06:00:00Z, or left out");
+        List<Object> named = in.list("include");
+        Set<VerdictState> included = Stream.of(VerdictState.UNKNOWN, VerdictState.CANCELLED)
+                .filter(state -> named.contains(state.text()))
+                .collect(Collectors.toSet());
+        problems.unless(
+                named.stream().distinct().count() == included.size(), "include", "may have only unknown and cancelled");
+        if (!problems.isEmpty()) {
+            throw ApiProblem.fields(ProblemType.VALIDATION, problems.list());
+        }
+        return new RepairBody(range, only.stream().map(Optional::orElseThrow).collect(Collectors.toSet()), included);
+    }
+
+    boolean wants(Instant at) {
+        return only.isEmpty() || only.contains(at);
+    }
+}

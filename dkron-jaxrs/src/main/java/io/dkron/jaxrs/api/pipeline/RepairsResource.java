@@ -1,0 +1,130 @@
+package io.dkron.jaxrs.api.pipeline;
+
+import io.dkron.core.access.Role;
+import io.dkron.core.engine.Request;
+import io.dkron.core.job.Job;
+import io.dkron.core.json.Json;
+import io.dkron.core.problem.Problem;
+import io.dkron.core.situation.ChainRunExplainer;
+import io.dkron.core.verdict.RepairPlan;
+import io.dkron.core.verdict.Verdict;
+import io.dkron.core.verdict.VerdictReader;
+import io.dkron.jaxrs.access.JobVisibility;
+import io.dkron.jaxrs.access.Needs;
+import io.dkron.jaxrs.api.validation.PipelineChecker;
+import io.dkron.jaxrs.message.Bodies;
+import io.dkron.jaxrs.message.Call;
+import io.dkron.jaxrs.message.Headers;
+import io.dkron.jaxrs.problem.AcceptsDryRun;
+import io.dkron.jaxrs.problem.ApiProblem;
+import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.job.JobService;
+import io.dkron.server.service.pipeline.BackfillService;
+import io.dkron.server.service.pipeline.ChainRunService;
+import io.dkron.server.service.pipeline.RepairService;
+import io.dkron.server.situation.SituationService;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Repairs the instants of a job's pipeline. The plan is made anew for each request, so an earlier dry run decides nothing. */
+@Path("v1/jobs/{job}/repairs")
+@ApplicationScoped
+public class RepairsResource {
+    private static final long MAX_BODY = 512 << 10;
+    private static final int MAX_STARTS = 500;
+
+    @Inject
+    private JobService jobs;
+
+    @Inject
+    private SituationService situations;
+
+    @Inject
+    private ChainRunService chains;
+
+    @Inject
+    private BackfillService backfills;
+
+    @Inject
+    private PipelineChecker pipelines;
+
+    @POST
+    @Needs(Role.RUN)
+    @AcceptsDryRun
+    public CompletionStage<Response> repair(
+            @Context HttpServletRequest http, @PathParam("job") String name, InputStream body) {
+        Call call = Call.of(http);
+        RepairBody wanted = RepairBody.parse(Bodies.read(body, MAX_BODY));
+        Request request = Headers.repeatable(call);
+        PipelineFinder finder = new PipelineFinder(jobs, JobVisibility.of(call, jobs));
+        VerdictReader verdicts = situations.verdicts().forDefaults();
+        Map<Job, List<Instant>> selected =
+                new InstantSelector(verdicts, wanted.range()).select(finder.of(finder.visible(name)), 1);
+        selected.replaceAll(
+                (job, instants) -> instants.stream().filter(wanted::wants).toList());
+        RepairPlan plan = situations
+                .repairPlanner(verdicts, call.caller(), wanted.included())
+                .plan(selected);
+        if (plan.resumes().size() + plan.backfills().size() > MAX_STARTS) {
+            throw ApiProblem.fields(
+                    ProblemType.VALIDATION,
+                    List.of(new Problem(
+                            "to", "needs more than " + MAX_STARTS + " resumes and backfills; choose a shorter time")));
+        }
+        RepairView view = new RepairView(
+                plan,
+                selected.keySet().stream().collect(Collectors.toMap(Job::name, verdicts::zoneOf)),
+                warnings(call, plan));
+        if (call.query().flag("dry_run")) {
+            return CompletableFuture.completedStage(
+                    call.ok(Json.write(view.planned())).build());
+        }
+        return Failures.answered(
+                call,
+                new RepairService(chains, backfills)
+                        .start(request, plan, verdicts)
+                        .thenApply(results ->
+                                call.ok(Json.write(view.started(call, results))).build()));
+    }
+
+    private List<String> warnings(Call call, RepairPlan plan) {
+        JobVisibility sight = JobVisibility.of(call, jobs);
+        ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
+        Stream<String> ofResumes = plan.resumes().stream()
+                .filter(resume -> !resume.jobs().contains(resume.chain().run().root()))
+                .flatMap(resume -> new ChainRunView(
+                                resume.chain().run(),
+                                List.copyOf(resume.chain().steps().values()),
+                                jobs::find,
+                                sight,
+                                explainer)
+                        .overwriteWarning(Optional.empty()));
+        Stream<String> ofBackfills = plan.backfills().stream()
+                .flatMap(range ->
+                        pipelines
+                                .ofBackfill(
+                                        call,
+                                        range.job(),
+                                        () -> range.verdicts().stream()
+                                                .map(Verdict::at)
+                                                .toList())
+                                .stream());
+        return Stream.concat(ofResumes, ofBackfills).distinct().toList();
+    }
+}
