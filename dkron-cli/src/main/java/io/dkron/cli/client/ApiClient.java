@@ -172,6 +172,18 @@ public final class ApiClient {
         }
     }
 
+    /** Like {@link #ask}; empty for any 404, so for details that a command can do without. */
+    public Optional<Answer> askOrSkip(Call call) {
+        try {
+            return find(call);
+        } catch (ApiException e) {
+            if (e.type().equals("not-found")) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     /** Like {@link #ask}; empty if nothing is at this path, as on a server that is too old to have the route. */
     public Optional<Answer> askIfPresent(Call call) {
         try {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,8 +27,16 @@ import picocli.CommandLine.Spec;
 /** {@code dkron chain} and its subcommands. */
 @Command(
         name = "chain",
-        description = "List, show and resume chain runs: a job's run with all that follows from it.",
-        subcommands = {ChainCommand.ListRuns.class, ChainCommand.Get.class, ChainCommand.Resume.class})
+        description = "List, show, resume and repair chain runs: a job's run with all that follows from it.",
+        subcommands = {
+            ChainCommand.ListRuns.class,
+            ChainCommand.Get.class,
+            ChainCommand.Resume.class,
+            ChainCommand.Cancel.class,
+            ChainCommand.Mark.class,
+            ChainGridCommand.class,
+            ChainRepairCommand.class
+        })
 public final class ChainCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
@@ -68,13 +77,16 @@ public final class ChainCommand implements Callable<Integer> {
                 case json -> json(answer.body());
                 case yaml -> out().print(YamlWriter.write(Json.read(answer.body())));
                 case name -> answer.objects().forEach(run -> out().println(Safe.text(Fields.text(run, "id"))));
-                case table -> table(answer.objects());
+                case table ->
+                    table(
+                            answer.objects(),
+                            new JobZoneReader(api, surroundings().clock()));
             }
             out().flush();
             return OK;
         }
 
-        private void table(List<Map<String, Object>> runs) {
+        private void table(List<Map<String, Object>> runs, JobZoneReader zones) {
             if (runs.isEmpty()) {
                 err().println("no chain runs");
                 return;
@@ -83,7 +95,9 @@ public final class ChainCommand implements Callable<Integer> {
             rows.add(row("STARTED", "FOR", "ROOT", "STATE", "DURATION", "FAILED", "CHAIN RUN"));
             runs.forEach(run -> rows.add(row(
                     Fields.time(run, "started_at").map(when()::both).orElse("-"),
-                    Fields.time(run, "at").map(when()::zoned).orElse("-"),
+                    Fields.time(run, "at")
+                            .map(zones.of(Fields.text(run, "root"))::zoned)
+                            .orElse("-"),
                     Fields.text(run, "root"),
                     Fields.text(run, "state"),
                     ChainRunFollower.took(run).orElse("-"),
@@ -117,15 +131,21 @@ public final class ChainCommand implements Callable<Integer> {
                 case json -> json(answer.body());
                 case yaml -> out().print(YamlWriter.write(Json.read(answer.body())));
                 case name -> jobs.forEach(job -> out().println(Safe.text(Fields.text(job, "name"))));
-                case table -> table(answer.object(), jobs);
+                case table ->
+                    table(
+                            answer.object(),
+                            jobs,
+                            new JobZoneReader(api, surroundings().clock()));
             }
             out().flush();
             return OK;
         }
 
-        private void table(Map<String, Object> run, List<Map<String, Object>> jobs) {
+        private void table(Map<String, Object> run, List<Map<String, Object>> jobs, JobZoneReader zones) {
             out().println(Safe.text("chain run " + id + ": " + Fields.text(run, "state") + ", for "
-                    + Fields.time(run, "at").map(when()::zoned).orElse("-")));
+                    + Fields.time(run, "at")
+                            .map(zones.of(Fields.text(run, "root"))::zoned)
+                            .orElse("-")));
             List<List<String>> rows = new ArrayList<>();
             rows.add(row("JOB", "STATE", "DURATION", "WHY"));
             jobs.forEach(job -> rows.add(row(
@@ -177,6 +197,96 @@ public final class ChainCommand implements Callable<Integer> {
             }
             String state = new ChainRunFollower(api, surroundings(), out()).follow(id, Optional.empty());
             return state.equals("success") ? OK : FAILED;
+        }
+    }
+
+    /** {@code dkron chain cancel}. */
+    @Command(
+            name = "cancel",
+            description = "Cancel the running and queued jobs of a chain run. No job below them starts.")
+    static final class Cancel extends ApiCommand {
+        @Parameters(paramLabel = "<id>")
+        private String id;
+
+        Cancel(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        protected int run(ApiClient api) {
+            List<String> active = ChainRunFollower.jobs(
+                            api.ask(Call.get(ChainRunFollower.path(id))).object())
+                    .stream()
+                    .filter(job -> Set.of("running", "queued").contains(Fields.text(job, "state")))
+                    .map(job -> Safe.text(Fields.text(job, "name")))
+                    .toList();
+            if (!active.isEmpty()
+                    && surroundings().terminal().person()
+                    && !agrees("Cancel " + String.join(", ", active) + "?")) {
+                return FAILED;
+            }
+            api.ask(Call.post(ChainRunFollower.path(id) + "/cancel"));
+            out().println("chain run " + Safe.text(id) + " is being cancelled");
+            return OK;
+        }
+    }
+
+    /** {@code dkron chain mark}. */
+    @Command(
+            name = "mark",
+            description = {
+                "Mark a failed step as done, so that the jobs which it blocked run, and wait for the chain run's end.",
+                "Exits with 0 if it then succeeds, with 1 otherwise."
+            })
+    static final class Mark extends ApiCommand {
+        @Parameters(index = "0", paramLabel = "<id>")
+        private String id;
+
+        @Parameters(index = "1", paramLabel = "<job>")
+        private String job;
+
+        @Option(
+                names = "--reason",
+                required = true,
+                paramLabel = "<text>",
+                description = "why; shown with the step, and audited")
+        private String reason;
+
+        @Option(names = "--no-wait", description = "return once the mark is recorded")
+        private boolean noWait;
+
+        Mark(Surroundings surroundings) {
+            super(surroundings);
+        }
+
+        @Override
+        protected int run(ApiClient api) {
+            if (surroundings().terminal().person()
+                    && !agrees("Mark " + Safe.text(job) + " as done, and start " + blocked(api) + "?")) {
+                return FAILED;
+            }
+            api.ask(Call.post(
+                    ChainRunFollower.path(id) + "/steps/" + Call.encoded(job) + "/mark",
+                    Json.write(Map.of("reason", reason))));
+            out().println(Safe.text(job) + " marked as done");
+            return noWait
+                            || new ChainRunFollower(api, surroundings(), out())
+                                    .follow(id, Optional.empty())
+                                    .equals("success")
+                    ? OK
+                    : FAILED;
+        }
+
+        private String blocked(ApiClient api) {
+            String names = ChainRunFollower.jobs(
+                            api.ask(Call.get(ChainRunFollower.path(id))).object())
+                    .stream()
+                    .filter(step -> Set.of("not_reached", "deferred").contains(Fields.text(step, "state")))
+                    .filter(step -> Fields.objects(Fields.list(step, "needs")).stream()
+                            .anyMatch(need -> Fields.text(need, "job").equals(job)))
+                    .map(step -> Safe.text(Fields.text(step, "name")))
+                    .collect(Collectors.joining(", "));
+            return names.isEmpty() ? "nothing" : names + " and what follows";
         }
     }
 }

@@ -75,6 +75,12 @@ final class JobBackfillCommand extends ApiCommand {
             description = "repeat the failed instants of this backfill, with its options")
     private Optional<String> retry = Optional.empty();
 
+    @Option(
+            names = "--continue",
+            paramLabel = "<id>",
+            description = "run the instants that this stopped backfill has not started")
+    private Optional<String> stopped = Optional.empty();
+
     JobBackfillCommand(Surroundings surroundings) {
         super(surroundings);
     }
@@ -84,25 +90,24 @@ final class JobBackfillCommand extends ApiCommand {
         if (from.isPresent() != to.isPresent()) {
             throw wrong("give both --from and --to");
         }
-        if (stop.isPresent() && (from.isPresent() || dryRun || retry.isPresent())) {
+        if (stop.isPresent() && (from.isPresent() || dryRun || retry.isPresent() || stopped.isPresent())) {
             throw wrong("--stop takes no other option");
         }
-        if (retry.isPresent()
-                && (from.isPresent() || parallel.isPresent() || !only.isEmpty() || chain || !params.isEmpty())) {
-            throw wrong("--retry uses the options of that backfill; it takes only --dry-run and --no-wait");
+        boolean hasOptions = from.isPresent() || parallel.isPresent() || !only.isEmpty() || chain || !params.isEmpty();
+        if ((retry.isPresent() && hasOptions) || (stopped.isPresent() && (hasOptions || retry.isPresent()))) {
+            throw wrong((stopped.isPresent() ? "--continue" : "--retry")
+                    + " uses the options of that backfill; it takes only --dry-run and --no-wait");
         }
         if (stop.isPresent()) {
             out().println(summary(api.ask(Call.delete(path(stop.get()))).object()));
             return OK;
         }
-        if (from.isEmpty() && retry.isEmpty()) {
+        if (from.isEmpty() && retry.isEmpty() && stopped.isEmpty()) {
             api.ask(Call.get(Call.job(name, "/backfills"))).objects().forEach(each -> out().println(summary(each)));
             return OK;
         }
-        byte[] body = Json.write(retry.isPresent() ? retryRequest(api, retry.get()) : request());
-        Map<String, Object> answer = api.ask(
-                        Call.post(Call.job(name, dryRun ? "/backfills?dry_run" : "/backfills"), body))
-                .object();
+        Map<String, Object> answer =
+                api.ask(start(api, dryRun ? "?dry_run" : "")).object();
         Fields.strings(answer, "warnings").forEach(warning -> err().println("warning: " + Safe.text(warning)));
         if (dryRun) {
             Fields.strings(answer, "instants").forEach(at -> out().println(Safe.text(at)));
@@ -110,6 +115,15 @@ final class JobBackfillCommand extends ApiCommand {
         }
         out().println(summary(answer));
         return wait ? follow(api, answer) : OK;
+    }
+
+    private Call start(ApiClient api, String query) {
+        if (stopped.isPresent()) {
+            return Call.post(path(stopped.get()) + "/continue" + query);
+        }
+        return Call.post(
+                Call.job(name, "/backfills" + query),
+                Json.write(retry.isPresent() ? retryRequest(api, retry.get()) : request()));
     }
 
     private Map<String, Object> request() {

@@ -53,7 +53,8 @@ final class JobHistoryCommand extends ApiCommand {
             case json -> json(answer.body());
             case yaml -> out().print(YamlWriter.write(Json.read(answer.body())));
             case name -> answer.objects().forEach(run -> out().println(Runs.id(run)));
-            case table -> table(answer.objects());
+            case table ->
+                table(answer.objects(), new JobZoneReader(api, surroundings().clock()));
         }
         out().flush();
         return OK;
@@ -74,7 +75,7 @@ final class JobHistoryCommand extends ApiCommand {
         return OK;
     }
 
-    private void table(List<Map<String, Object>> runs) {
+    private void table(List<Map<String, Object>> runs, JobZoneReader zones) {
         if (runs.isEmpty()) {
             err().println("no executions");
             return;
@@ -89,7 +90,7 @@ final class JobHistoryCommand extends ApiCommand {
                     Runs.took(run, surroundings().clock().instant()),
                     Fields.number(run, "attempt"),
                     Safe.text(RunText.trigger(run)),
-                    RunText.worksFor(run, when()),
+                    RunText.worksFor(run, zones.of(name)),
                     Safe.text(Runs.id(run))));
         }
         out().println(TextTable.of(rows));

@@ -5,6 +5,7 @@ import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.TextTable;
+import io.dkron.cli.print.When;
 import io.dkron.core.json.Json;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,6 +28,7 @@ public final class RunsCommand extends ApiCommand {
             "failed, running, waiting, success, cancelled, lost, queued, not_reached, missed, suspended, skipped";
     private static final String TRIGGERS = "schedule, manual, dependent, retry, create, backfill, hook, task";
     private static final String EXECUTIONS = "executions";
+    private static final int STATE_COLUMN = 2;
     private static final int MAX_ROWS = 10_000;
     private static final int QUEUED_ROWS = 10; // a long queue would push all other runs out of the list
 
@@ -106,7 +109,7 @@ public final class RunsCommand extends ApiCommand {
         if (found.isEmpty() && !job.isEmpty()) {
             api.ask(Call.get(Call.job(job, ""))); // fails for a mistyped name, which must not read as "nothing failed"
         }
-        print(found.subList(0, Math.min(limit, found.size())));
+        print(api, found.subList(0, Math.min(limit, found.size())));
         out().flush();
         if (found.size() > limit) {
             err().println("more runs match; raise --limit, or add a filter");
@@ -171,7 +174,7 @@ public final class RunsCommand extends ApiCommand {
                 .toList();
     }
 
-    private void print(List<Row> rows) {
+    private void print(ApiClient api, List<Row> rows) {
         if (form == Form.json) {
             Map<String, List<Object>> lists = new LinkedHashMap<>();
             Stream.of(RunSearch.QUEUED, EXECUTIONS, RunSearch.MISSED, RunSearch.NOT_REACHED)
@@ -183,17 +186,31 @@ public final class RunsCommand extends ApiCommand {
         } else {
             List<List<String>> table = new ArrayList<>();
             table.add(List.of("TIME", "JOB", "STATE", "DURATION", "NODE", "TRIGGER", "FOR", "ID"));
-            rows.forEach(row ->
-                    table.add(Stream.concat(Stream.of(when().zoned(row.time())), cells(row.kind(), row.run()))
-                            .map(Safe::text)
-                            .toList()));
+            List<Map<String, Object>> repaired = new RepairedRunFinder(api)
+                    .among(rows.stream()
+                            .filter(row -> row.kind().equals(EXECUTIONS))
+                            .map(Row::run)
+                            .toList());
+            JobZoneReader zones = new JobZoneReader(api, surroundings().clock());
+            for (Row row : rows) {
+                List<String> cells = Stream.concat(
+                                Stream.of(when().zoned(row.time())), cells(row.kind(), row.run(), zones))
+                        .map(Safe::text)
+                        .collect(Collectors.toCollection(ArrayList::new));
+                if (repaired.contains(row.run())
+                        || Fields.text(row.run(), "verdict").equals("success")) {
+                    cells.set(STATE_COLUMN, cells.get(STATE_COLUMN) + ", repaired");
+                }
+                table.add(cells);
+            }
             TextTable.print(table, out());
         }
     }
 
-    private Stream<String> cells(String kind, Map<String, Object> run) {
+    private Stream<String> cells(String kind, Map<String, Object> run, JobZoneReader zones) {
+        When inJobZone = zones.of(Fields.text(run, kind.equals(RunSearch.QUEUED) ? "job" : "job_name"));
         if (kind.equals(RunSearch.MISSED)) {
-            String first = Fields.time(run, "first").map(when()::zoned).orElse("-");
+            String first = Fields.time(run, "first").map(inJobZone::zoned).orElse("-");
             long more = Long.parseLong(Fields.number(run, "count")) - 1;
             return Stream.of(
                     Fields.text(run, "job_name"),
@@ -211,7 +228,7 @@ public final class RunsCommand extends ApiCommand {
                     "-",
                     "-",
                     "-",
-                    RunText.worksFor(run, when())
+                    RunText.worksFor(run, inJobZone)
                             + (Fields.number(run, "count").matches("1?")
                                     ? ""
                                     : " and " + (Long.parseLong(Fields.number(run, "count")) - 1) + " before"),
@@ -224,7 +241,7 @@ public final class RunsCommand extends ApiCommand {
                 Runs.took(run, surroundings().clock().instant()),
                 queued ? "-" : Runs.node(run),
                 RunText.trigger(run),
-                RunText.worksFor(run, when()),
+                RunText.worksFor(run, inJobZone),
                 Runs.id(run));
     }
 }

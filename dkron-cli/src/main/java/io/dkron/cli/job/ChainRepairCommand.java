@@ -1,0 +1,154 @@
+package io.dkron.cli.job;
+
+import io.dkron.cli.client.ApiClient;
+import io.dkron.cli.client.Call;
+import io.dkron.cli.client.Fields;
+import io.dkron.cli.print.Safe;
+import io.dkron.core.json.Json;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dkron chain repair}. */
+@Command(
+        name = "repair",
+        description = {
+            "Run what failed, was missed, was not reached or is stale in a pipeline for a past time, and wait for the end.",
+            "Exits with 0 if nothing of that kind is left then, with 1 otherwise."
+        })
+final class ChainRepairCommand extends ApiCommand {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Set<String> BROKEN = Set.of("failed", "missed", "not_reached", "stale");
+
+    @Parameters(paramLabel = "<job>", description = "any job of the pipeline")
+    private String job;
+
+    @Option(
+            names = "--from",
+            required = true,
+            paramLabel = "<time>",
+            description = "a date in the jobs' zone, or an RFC 3339 time")
+    private String from;
+
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "<time>",
+            description = "likewise; that day or time is included")
+    private String to;
+
+    @Option(
+            names = "--include",
+            split = ",",
+            paramLabel = "unknown|cancelled",
+            description = "run these instants too, although their work may be done or unwanted")
+    private List<String> include = new ArrayList<>();
+
+    @Option(names = "--dry-run", description = "show the plan, and run nothing")
+    private boolean dryRun;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "do not ask; without a terminal it never does")
+    private boolean yes;
+
+    @Option(names = "--no-wait", description = "return once the repair has started")
+    private boolean noWait;
+
+    ChainRepairCommand(Surroundings surroundings) {
+        super(surroundings);
+    }
+
+    @Override
+    protected int run(ApiClient api) {
+        boolean asks = !yes && surroundings().terminal().person();
+        if (dryRun || asks) {
+            Map<String, Object> plan = send(api, "/repairs?dry_run");
+            print(plan, "would start");
+            if (dryRun) {
+                return OK;
+            } else if (rows(plan, "starts").isEmpty()) {
+                return result(api);
+            } else if (!agrees("Start this repair?")) {
+                return FAILED;
+            }
+        }
+        Map<String, Object> repair = send(api, "/repairs");
+        print(repair, "started");
+        if (noWait) {
+            return rows(repair, "refused").isEmpty() ? OK : FAILED;
+        }
+        rows(repair, "starts").stream().map(ChainRepairCommand::path).distinct().forEach(path -> await(api, path));
+        int result = result(api);
+        return rows(repair, "refused").isEmpty() ? result : FAILED;
+    }
+
+    private Map<String, Object> send(ApiClient api, String route) {
+        return api.ask(Call.post(Call.job(job, route), Json.write(Map.of("from", from, "to", to, "include", include))))
+                .object();
+    }
+
+    private static List<Map<String, Object>> rows(Map<String, Object> repair, String list) {
+        return Fields.objects(Fields.list(repair, list));
+    }
+
+    private void print(Map<String, Object> repair, String verb) {
+        Fields.strings(repair, "warnings").forEach(warning -> err().println("warning: " + Safe.text(warning)));
+        rows(repair, "starts").forEach(row -> print(verb, row, ", by a " + Fields.text(row, "by")));
+        rows(repair, "follows").forEach(row -> print("follows", row, ""));
+        Stream.of("left", "refused")
+                .forEach(list ->
+                        rows(repair, list).forEach(row -> print(list, row, ": " + Fields.text(row, "message"))));
+        if (rows(repair, "starts").isEmpty()) {
+            out().println("nothing to start");
+        }
+        out().flush();
+    }
+
+    private void print(String verb, Map<String, Object> row, String end) {
+        out().println(Safe.text(verb + ": " + describe(Fields.text(row, "job"), row) + end));
+    }
+
+    private static String describe(String name, Map<String, Object> verdict) {
+        return name + " for " + Fields.text(verdict, "day") + " (" + Fields.text(verdict, "at") + ", "
+                + Fields.text(verdict, "state") + ")";
+    }
+
+    private static String path(Map<String, Object> start) {
+        return start.containsKey("backfill")
+                ? Call.job(Fields.text(start, "job"), "/backfills/" + Call.encoded(Fields.text(start, "backfill")))
+                : ChainRunFollower.path(Fields.text(start, "chain_run"));
+    }
+
+    /** A chain run that has ended may be deleted at any time. */
+    private void await(ApiClient api, String path) {
+        while (api.askOrSkip(Call.get(path))
+                .filter(answer -> Set.of("running", "stopping").contains(Fields.text(answer.object(), "state")))
+                .isPresent()) {
+            surroundings().pause().sleep(POLL_INTERVAL);
+        }
+    }
+
+    private int result(ApiClient api) {
+        List<String> broken =
+                ChainGridCommand.jobs(api.ask(ChainGridCommand.request(job, Optional.of(from), Optional.of(to))))
+                        .stream()
+                        .flatMap(each -> ChainGridCommand.instants(each).stream()
+                                .filter(verdict -> BROKEN.contains(Fields.text(verdict, "state"))
+                                        || include.contains(Fields.text(verdict, "state")))
+                                .map(verdict -> describe(Fields.text(each, "name"), verdict)))
+                        .toList();
+        broken.forEach(line -> out().println(surroundings().terminal().red("not done: " + Safe.text(line))));
+        if (broken.isEmpty()) {
+            out().println("nothing is left to repair");
+        }
+        return broken.isEmpty() ? OK : FAILED;
+    }
+}
