@@ -33,6 +33,7 @@ function newKey() {
 }
 
 class Editor extends Page {
+    #zoneChosen = false;
     #saving = false;
     #leaving = false;
     #attempt = { text: null, key: null }; // a save without an answer is repeated with the same idempotency key
@@ -188,7 +189,19 @@ class Editor extends Page {
         return !this.json.hidden;
     }
 
-    #changed({ by }) {
+    /** A new follower takes its days from its parents, unless the user has chosen a zone. */
+    #adjustZone(path) {
+        const { parent_job: parent, needs, timezone } = this.draft.job;
+        this.#zoneChosen ||= path === 'timezone' || (path === '' && timezone !== NEW_JOB.timezone);
+        const wanted = parent || needs?.length ? undefined : NEW_JOB.timezone;
+        if (this.name === null && this.copied === null && !this.#zoneChosen && timezone !== wanted) {
+            this.draft.set(['timezone'], wanted);
+            this.#zoneChosen = false;
+        }
+    }
+
+    #changed({ by, path }) {
+        this.#adjustZone(path);
         if (by !== 'json') {
             this.#writeJson();
         }
