@@ -46,8 +46,9 @@ export async function runJob(job, button, initial) {
     };
     const { confirmRun } = await import(`./run-confirmation.js`); // backticks: not preloaded
     if (job.params || initial) {
-        const { runForm } = await import(`./run-form.js`);
-        await confirmRun([job], 0, runForm(job.params ?? {}, initial ?? {}, start));
+        const [{ runForm }, { readZone }] = await Promise.all([import(`./run-form.js`), import(`./job-zones.js`)]);
+        const { zone } = await readZone(name).catch(() => ({ zone: 'UTC' })); // the form names it
+        await confirmRun([job], 0, runForm(job.params ?? {}, initial ?? {}, start, zone));
     } else if (await confirmRun([job])) {
         await doing(button, 'run.failed', name, start);
     }

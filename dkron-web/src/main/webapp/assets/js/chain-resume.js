@@ -1,10 +1,11 @@
-// Reads a chain run, and resumes it after a confirmation.
+// Reads a chain run, and resumes, cancels or marks it after a confirmation.
 
 import { may } from './account.js';
 import { about, doing } from './actions.js';
 import { jobApi } from './address.js';
 import { get, request } from './api.js';
 import { warningsIn } from './definition.js';
+import { confirmAction } from './dialog.js';
 import { bdi, el } from './dom.js';
 import { formDialog } from './form-dialog.js';
 import { roleRefusal } from './job-permissions.js';
@@ -63,18 +64,53 @@ export function repeatStep(id, job, button, resumed) {
             return;
         }
         formDialog(el('span', {}, about('chain.again.title', job)), [el('p', {}, say('chain.again.effect')),
-            run.repeated ? el('p', { class: 'strong' }, say('chain.repeated')) : null], say('action.runAgain'),
+            warningsOf(id, job)], say('action.runAgain'),
             () => resume(id, job).then(resumed));
     });
 }
 
+/** @param {string[]} names */
+function jobList(names) {
+    return el('ul', {}, names.slice(0, MAX_NAMED).map((name) => el('li', {}, bdi(name, { class: 'mono' }))),
+        names.length > MAX_NAMED ? el('li', { class: 'muted' }, sayCount('names.more', names.length - MAX_NAMED)) : null);
+}
+
+/**
+ * The warnings of a resume, which fill in when the server has answered. A refusal shows once the resume is sent.
+ * @param {string} id
+ * @param {string} [from]
+ */
+function warningsOf(id, from) {
+    const node = el('div', { role: 'status' });
+    request(`${chainRunApi(id)}/resume?dry_run`, { method: 'POST', body: from && JSON.stringify({ from }) }).then(
+        ({ data }) => node.append(...data.warnings.map((/** @type {string} */ text) => el('p', { class: 'banner' }, bdi(text)))),
+        () => node.append(el('p', { class: 'muted' }, say('chain.resume.unchecked'))));
+    return node;
+}
+
 /** @param {ChainRun} run @param {() => void} resumed */
 export function confirmResume({ id, jobs, restarts = [] }, resumed) {
-    const atRoot = !jobs.some((step) => restarts.includes(step.name) && isBroken(step));
-    formDialog(say('chain.resume.title'), [el('p', {}, say(atRoot ? 'chain.resume.atRoot' : 'chain.resume.effect')),
-        el('ul', {}, restarts.slice(0, MAX_NAMED).map((name) => el('li', {}, bdi(name, { class: 'mono' }))),
-            restarts.length > MAX_NAMED ? el('li', { class: 'muted' }, sayCount('names.more', restarts.length - MAX_NAMED)) : null),
-    ], say('chain.resume'), () => resume(id).then(resumed));
+    const atRoot = !jobs.some((step) => restarts.includes(step.name) && (isBroken(step) || !step.group));
+    formDialog(say('chain.resume.title'), [el('p', {}, say(atRoot ? 'chain.resume.atRoot' : 'chain.resume.effect')), jobList(restarts), warningsOf(id)],
+        say('chain.resume'), () => resume(id).then(resumed));
+}
+
+/** @param {ChainRun} run @param {HTMLElement} button @param {() => void} cancelled */
+export async function confirmCancel({ id, jobs }, button, cancelled) {
+    const active = jobs.filter(({ state }) => ['running', 'queued'].includes(state ?? '')).map(({ name }) => name);
+    if (await confirmAction({ title: say('chain.cancel.title'), effect: [el('p', {}, say('chain.cancel.effect')), jobList(active)], go: say('chain.cancel') })) {
+        await doing(button, 'chain.cancel.failed', jobs[0].name, () => request(`${chainRunApi(id)}/cancel`, { method: 'POST' }));
+        cancelled();
+    }
+}
+
+/** @param {ChainRun} run @param {string} job whose step failed @param {() => void} marked */
+export function confirmMark({ id, jobs }, job, marked) {
+    const reason = el('input', { type: 'text', required: true, maxlength: '500', autocomplete: 'off' });
+    const blocked = jobs.filter(({ needs, state }) => ['not_reached', 'deferred'].includes(state ?? '') && needs.some((need) => need.job === job)).map(({ name }) => name);
+    formDialog(el('span', {}, about('chain.mark.title', job)),
+        [el('p', {}, say(blocked.length > 0 ? 'chain.mark.effect' : 'chain.mark.nothing')), jobList(blocked), [say('chain.mark.reason'), reason, say('chain.mark.help')]],
+        say('chain.mark'), () => request(`${chainRunApi(id)}/steps/${encodeURIComponent(job)}/mark`, { method: 'POST', body: JSON.stringify({ reason: reason.value }) }).then(marked));
 }
 
 /** A grant can select jobs by metadata, which a chain run does not show. @param {string} name */

@@ -33,9 +33,10 @@ import { number, say, sayCount } from './words.js';
  * @property {string} created_at
  * @property {string} created_by
  * @property {number} total
+ * @property {number} started
  * @property {number} succeeded
  * @property {string[]} failed
- * @property {string[]} [made_up] those of them that a later backfill has run
+ * @property {string[]} [made_up] those of them that have been repaired since
  */
 /** @typedef {{name: string, timezone?: string, dependent_jobs?: string[], params?: Record<string, import('./run-form.js').Parameter>}} Job */
 /** @typedef {Backfill & {instants: import('./backfill-calendar.js').Instant[], zone: string}} Opened the backfill whose calendar is shown */
@@ -128,6 +129,7 @@ function row(job, backfill, opened, changed) {
             failed.length === 0 ? null : el('div', { class: 'muted' }, sayCount('backfills.failed', failed.length), madeUp > 0 ? `, ${say('backfills.madeUp', number(madeUp))}` : null)),
         el('td', {}, timeNode(Date.parse(backfill.created_at)), ' ', bdi(backfill.created_by, { class: 'muted' })),
         el('td', {}, state === 'running' ? button(job, say('backfills.stop'), (pressed) => stop(job, backfill, pressed).then(changed)) : null, ' ',
+            state === 'stopped' && backfill.started < total ? button(job, say('backfills.continue'), (pressed) => continueStopped(job, backfill, pressed).then(changed)) : null, ' ',
             failed.length > madeUp ? button(job, say('backfills.repeat'), (pressed) => repeatFailed(job, backfill, pressed).then(changed)) : null));
 }
 
@@ -147,6 +149,21 @@ function instants(job, times) {
 async function stop({ name }, { id }, pressed) {
     if (await confirmAction({ title: say('backfills.stop.title'), effect: say('backfills.stop.effect'), go: say('backfills.stop') })) {
         await doing(pressed, 'backfills.stop.failed', name, () => request(jobApi(name, 'backfills', id), { method: 'DELETE' }));
+    }
+}
+
+/**
+ * @param {Job} job
+ * @param {Backfill} backfill
+ * @param {HTMLElement} pressed
+ */
+async function continueStopped(job, { id, reason = '' }, pressed) {
+    const send = (/** @type {string} */ query) => doing(pressed, 'run.failed', job.name, () => request(jobApi(job.name, 'backfills', id, 'continue') + query, { method: 'POST' }));
+    const plan = (await send('?dry_run'))?.data;
+    const effect = () => el('div', { class: 'backfill-preview' }, el('p', {}, sayCount('backfills.failed.effect', plan.instants.length), ' ', instants(job, plan.instants)),
+        el('p', { class: 'muted' }, say('backfills.continue.why'), ' ', bdi(reason)), warningNodes(plan));
+    if (plan && await confirmAction({ title: say('backfills.continue.title'), effect: effect(), go: say('backfills.continue'), look: 'primary' }) && await send('')) {
+        note('done', about('backfills.started', job.name));
     }
 }
 

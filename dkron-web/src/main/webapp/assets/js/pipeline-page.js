@@ -1,9 +1,10 @@
-// One pipeline: a chain run as graph and timeline, the selected step, and the recent chain runs.
+// One pipeline: a chain run as graph and timeline, the selected step, and the grid of its days.
 
+import { may } from './account.js';
 import { actionButton } from './actions.js';
 import { jobPage, pipelinePage } from './address.js';
 import { get } from './api.js';
-import { confirmResume, findChainRun, nullIfDeleted } from './chain-resume.js';
+import { confirmCancel, confirmResume, findChainRun, nullIfDeleted } from './chain-resume.js';
 import { el, instantNode, setChildren } from './dom.js';
 import { keepFocus } from './focus.js';
 import { readZone } from './job-zones.js';
@@ -11,8 +12,9 @@ import { emptyState } from './list-page.js';
 import { note } from './news.js';
 import { Page } from './page.js';
 import { PipelineGraph, loadDagre } from './pipeline-graph.js';
+import { PipelineGrid, gridPlace, readGrid } from './pipeline-grid.js';
 import { isResumable, notableRun, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
-import { pipelineName, readRuns, runGrid, runStrip, took } from './pipeline-runs.js';
+import { pipelineName, readRuns, runStrip, took } from './pipeline-runs.js';
 import { StepPanel, readDetails } from './pipeline-step.js';
 import { timeline } from './pipeline-timeline.js';
 import { prefixed } from './prefix.js';
@@ -24,7 +26,7 @@ import { say, sayCount } from './words.js';
  * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
  * @typedef {import('./pipeline-model.js').Step} Step
  * @typedef {{roots: string[], runs: ChainRun[], run: ChainRun|null, steps: Step[], details: import('./pipeline-step.js').Details,
- *     zone: string, dagre: unknown}} Data
+ *     grid: import('./grid-model.js').Row[], zone: string, dagre: unknown}} Data
  */
 
 const RUNS = 20;
@@ -38,8 +40,8 @@ export class PipelinePage extends Page {
     #head = el('div', { class: 'chain-run' });
     #split = el('div', { class: 'pipeline-split' });
     #timeline = el('div');
-    #grid = el('div');
-    #view = el('div', { class: 'stack' }, this.#head, this.#split, this.#timeline, this.#grid);
+    #grid = new PipelineGrid(() => this.reload());
+    #view = el('div', { class: 'stack' }, this.#head, this.#split, this.#timeline, this.#grid.node);
 
     prepare() {
         this.prepend(el('p', { class: 'crumbs' }, el('a', { href: '/ui/pipelines' }, say('pipelines.title'))));
@@ -52,7 +54,7 @@ export class PipelinePage extends Page {
         const link = /** @type {Element} */ (event.target).closest('a');
         if (link?.pathname === prefixed('/ui/pipelines') && link.dataset.focus && !event.ctrlKey && !event.metaKey && !event.shiftKey) {
             event.preventDefault();
-            history.pushState(null, '', location.pathname + link.search);
+            history.pushState(null, '', prefixed(pipelinePage({ ...Object.fromEntries(new URLSearchParams(link.search)), ...gridPlace() })));
             await this.reload();
             if (new URLSearchParams(link.search).has('step')) {
                 this.#step.node.scrollIntoView({ block: 'nearest' });
@@ -69,15 +71,16 @@ export class PipelinePage extends Page {
         if (!job) {
             return null;
         }
-        const [found, recent, dagre] = await Promise.all([
-            get(`/v1/pipelines?job=${encodeURIComponent(job)}`, { signal }).catch(nullIfDeleted), readRuns(job, RUNS, signal).catch(nullIfDeleted), loadDagre()]);
+        const [found, recent, grid, dagre] = await Promise.all([
+            get(`/v1/pipelines?job=${encodeURIComponent(job)}`, { signal }).catch(nullIfDeleted), readRuns(job, RUNS, signal).catch(nullIfDeleted),
+            readGrid(job, signal).catch(nullIfDeleted), loadDagre()]);
         const pipeline = found?.[0] ?? { jobs: [] };
         const runs = recent ?? [];
         const run = named ?? runs.find(({ jobs }) => jobs.some(({ name, state }) => name === given.step && state !== 'deferred')) ?? notableRun(pipeline, runs) ?? null;
         const steps = stepsOf(pipeline, run);
         const step = [given.step, run && notableStep(run)?.name, run?.jobs[0].name, job].flatMap((name) => steps.find((each) => each.name === name) ?? [])[0];
         return step ? {
-            roots: found ? rootsOf(pipeline) : [job], runs, run, steps, dagre,
+            roots: found ? rootsOf(pipeline) : [job], runs, run, steps, grid: grid ?? [], dagre,
             details: await readDetails(run, step, signal), zone: (await readZone(run?.root ?? steps[0].name, signal)).zone,
         } : null;
     }
@@ -111,9 +114,7 @@ export class PipelinePage extends Page {
         this.#graph.show(steps, selected, (step) => prefixed(pipelinePage(run ? { run: run.id, step } : { job: step, step })));
         this.#step.show(run, details, () => this.reload());
         setChildren(this.#timeline, JSON.stringify([run, selected, run?.state === 'running' && Date.now()]), () => (run ? timeline(run, steps, selected) : []));
-        const scrolled = this.#grid.querySelector('.chain-grid')?.scrollLeft ?? 0;
-        setChildren(this.#grid, JSON.stringify([runs, names, run?.id]), () => (runs.length > 1 ? runGrid(runs, names, zone, run?.id) : []));
-        this.#grid.querySelector('.chain-grid')?.scrollTo(scrolled, 0);
+        this.#grid.show(data.grid, run?.id);
         if ([run, ...runs].some((each) => each?.state === 'running')) {
             this.reloadSoon(); // no event tells of a job that is skipped or leaves the queue
         }
@@ -125,12 +126,15 @@ export class PipelinePage extends Page {
         const resume = actionButton('run', say('chain.resume'), () => confirmResume(run, () => this.reload()));
         resume.classList.add('primary');
         resume.dataset.focus = 'resume';
+        const cancel = actionButton('stop', say('chain.cancel'), (/** @type {HTMLElement} */ button) => confirmCancel(run, button, () => this.reload()));
+        cancel.dataset.focus = 'cancel';
         const notes = [took(run), run.resumes > 0 && sayCount('chain.run.resumes', run.resumes),
             run.backfill && el('a', { href: `${jobPage(run.root)}?backfill=${encodeURIComponent(run.backfill)}` }, say('trigger.backfill'))];
         return [chip(run.state),
             el('span', {}, say('chain.run'), ' ', say('chain.run.for'), ' ', instantNode(Number(instant(run.at)), zone),
                 el('span', { class: 'muted' }, notes.filter(Boolean).map((each) => [' \u00b7 ', each]))),
-            isResumable(run) ? resume : [], el('div', { class: 'recent-runs muted' }, say('chain.grid'), runStrip(runs, zone, run.id)),
+            isResumable(run) ? resume : [], run.state === 'running' && may('run') ? cancel : [],
+            el('div', { class: 'recent-runs muted' }, say('chain.grid'), runStrip(runs, zone, run.id)),
             run.state === 'incomplete' ? el('p', { class: 'muted' }, say('pipelines.incomplete')) : [],
             run.repeated ? el('p', { class: 'muted' }, say('chain.repeated')) : []];
     }

@@ -1,18 +1,15 @@
-// A pipeline's recent chain runs: as a strip, and as a grid of jobs by chain runs.
+// A pipeline's recent chain runs, as a strip.
 
 import { pipelinePage } from './address.js';
 import { get } from './api.js';
 import { bdi, el } from './dom.js';
-import { panel } from './panels.js';
 import { withStepStates } from './pipeline-model.js';
 import { lookOf, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
-import { instant, instantWords, span, stamp } from './time.js';
-import { number, say, sayCount } from './words.js';
+import { instant, instantWords, span } from './time.js';
+import { number, say } from './words.js';
 
 /** @typedef {import('./pipeline-model.js').ChainRun} ChainRun */
-
-const MAX_ROWS = 200;
 
 /**
  * @param {string} job any of the pipeline
@@ -45,21 +42,4 @@ export function runStrip(runs, zone, shown) {
     return el('div', { class: 'run-strip', role: 'group', 'aria-label': say('chain.grid') }, [...runs].reverse().map(({ id, at, state, root = '' }) => square(
         state, `${plain(root)} ${instantWords(Number(instant(at)), Date.now(), zone)}: ${statusWord(state)}`, pipelinePage({ run: id }),
         { 'data-focus': `run ${id}`, 'aria-current': id === shown ? 'true' : null })));
-}
-
-/** @param {ChainRun[]} runs @param {string[]} names of the jobs @param {string} zone @param {string} [shown] */
-export function runGrid(runs, names, zone, shown) {
-    const chosen = (/** @type {ChainRun} */ run) => (run.id === shown ? 'chosen' : null);
-    const cell = (/** @type {ChainRun} */ { id, jobs }, /** @type {string} */ name) => {
-        const step = jobs.find((each) => each.name === name);
-        return step && square(step.state, [statusWord(step.state), plain(step.message ?? took(step))].filter(Boolean).join(': '),
-            pipelinePage({ run: id, step: name }), { 'data-focus': `cell ${id} ${name}` });
-    };
-    return panel('h-chain-grid', say('chain.grid'), el('span', { class: 'muted count' }, say('chain.grid.order', zone)),
-        el('div', { class: 'chain-grid' }, el('table', {},
-            el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, say('chain.grid.job')),
-                runs.map((run) => el('th', { scope: 'col', class: chosen(run) }, stamp(instant(run.at), Date.now(), zone))))),
-            el('tbody', {}, names.slice(0, MAX_ROWS).map((name) => el('tr', {}, el('th', { scope: 'row' }, bdi(name)),
-                runs.map((run) => el('td', { class: chosen(run) }, cell(run, name)))))))),
-        names.length > MAX_ROWS ? el('p', { class: 'muted small-print' }, sayCount('chain.more', names.length - MAX_ROWS)) : null);
 }

@@ -1,12 +1,14 @@
 // The selected step of a chain run: its state, inputs, result and output.
 
-import { actionButton } from './actions.js';
-import { jobApi, jobPage, runPage } from './address.js';
-import { mayRun, readStep, repeatStep } from './chain-resume.js';
+import { actionButton, doing, runJob } from './actions.js';
+import { jobApi, jobPage, pipelinePage, runPage } from './address.js';
+import { get } from './api.js';
+import { confirmMark, mayRun, readStep, repeatStep } from './chain-resume.js';
 import { bdi, el, longText, setChildren, timeNode } from './dom.js';
 import { LogView } from './log-view.js';
 import { wasReached } from './pipeline-model.js';
 import { took } from './pipeline-runs.js';
+import { prefixed } from './prefix.js';
 import { settleRuns } from './settle.js';
 import { chip, statusWord } from './status.js';
 import { plain } from './text.js';
@@ -18,7 +20,7 @@ import { number, say } from './words.js';
  * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
  * @typedef {Record<string, string>} Values
  * @typedef {{id: string, state: string, node_name: string, attempt: number, params?: Values, result?: Values}} Execution
- * @typedef {{step: Step, executions: Execution[], inputs: Record<string, Values>, repeatable: boolean, maySettle: boolean}} Details
+ * @typedef {{step: Step, executions: Execution[], inputs: Record<string, Values>, repeatable: boolean, startable: boolean, maySettle: boolean}} Details
  */
 
 const LONG_VALUE = 200;
@@ -27,7 +29,8 @@ const LONG_VALUE = 200;
 export async function readDetails(run, step, signal) {
     const found = run && step.group ? await readStep(run.id, step.name, signal) : null;
     const maySettle = Boolean(found?.executions.some((/** @type {Execution} */ { state }) => state === 'lost')) && await mayRun(step.name);
-    return { step, executions: [], inputs: {}, ...found, maySettle, repeatable: run?.state !== 'running' && wasReached(step) && await mayRun(step.name) };
+    return { step, executions: [], inputs: {}, ...found, maySettle, startable: step.needs.length === 0 && await mayRun(step.name),
+        repeatable: run?.state !== 'running' && wasReached(step) && await mayRun(step.name) };
 }
 
 export class StepPanel {
@@ -40,7 +43,7 @@ export class StepPanel {
 
     /** @param {ChainRun|null} run @param {Details} details @param {() => void} changed */
     show(run, details, changed) {
-        const { step, executions, inputs, repeatable, maySettle } = details;
+        const { step, executions, inputs, repeatable, startable, maySettle } = details;
         const execution = executions.find(({ id }) => id === this.#chosen) ?? executions.findLast(({ state }) => state === step.state) ?? executions.at(-1);
         const choose = (/** @type {string} */ id) => {
             this.#chosen = id;
@@ -51,6 +54,8 @@ export class StepPanel {
             el('div', { class: 'step-facts' }, summary(run, step, execution),
                 el('div', { class: 'step-actions' },
                     run && repeatable && actionButton('run', say('chain.again'), (/** @type {HTMLElement} */ button) => repeatStep(run.id, step.name, button, changed)),
+                    run && repeatable && step.state === 'failed' && actionButton('success', say('chain.mark'), () => confirmMark(run, step.name, changed)),
+                    startable && actionButton('clock', say('chain.forDate'), (/** @type {HTMLElement} */ button) => runForDate(step.name, run, button).then(changed)),
                     maySettle && execution?.state === 'lost' && actionButton('stop', say('settle.go'), () => settleRuns({ job: step.name, execution: execution.id })),
                     execution && el('a', { class: 'button', href: runPage(step.name, execution.id) }, say('pipelines.execution')),
                     executions.length > 1 && executionChoice(executions, execution, choose)),
@@ -62,6 +67,14 @@ export class StepPanel {
             this.#log = execution ? new LogView({ url: jobApi(step.name, 'executions', execution.id, 'output'), file: `${step.name}-${execution.id}.log`, state: execution.state }) : null;
             return this.#log?.node ?? [];
         });
+    }
+}
+
+/** Opens the form of a manual run, with the instant of the chain run. @param {string} name @param {ChainRun|null} run @param {HTMLElement} button */
+async function runForDate(name, run, button) {
+    const job = await doing(button, 'run.failed', name, () => get(jobApi(name)));
+    if (job && await runJob(job, button, { at: run?.at })) {
+        history.pushState(null, '', prefixed(pipelinePage({ job: name, step: name }))); // shows the newest chain run
     }
 }
 

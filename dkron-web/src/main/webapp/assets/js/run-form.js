@@ -1,8 +1,8 @@
 // The part of the dialog "Run now" that asks for the values of a job's parameters and for the run's instant.
 
 import { ApiError } from './api.js';
-import { utcField, utcTime } from './definition.js';
 import { bdi, el, setText } from './dom.js';
+import { fromWallClock, wallClock } from './wall-clock.js';
 import { say } from './words.js';
 
 /**
@@ -25,12 +25,13 @@ let count = 0;
  * @param {Record<string, Parameter>} declared
  * @param {RunInput} initial of an earlier run, if it is repeated
  * @param {(input: RunInput) => Promise<unknown>} start
+ * @param {string} zone of the job, whose day the instant means
  * @returns {{node: HTMLElement, send: () => Promise<boolean>}}
  */
-export function runForm(declared, initial, start) {
+export function runForm(declared, initial, start, zone) {
     const earlier = new Map(Object.entries(initial.params ?? {}));
     const params = Object.entries(declared).map(([name, parameter]) => ({ name, ...parameterRow(name, parameter, earlier.get(name)) }));
-    const at = instantRow(initial.at);
+    const at = instantRow(initial.at, zone);
     const rows = [...params, at];
     const refusal = el('p', { class: 'fault', role: 'alert' });
     const send = async () => {
@@ -125,13 +126,15 @@ function rules({ type, pattern, min, max }) {
 }
 
 /**
- * @param {string} [earlier]
+ * @param {string|undefined} earlier
+ * @param {string} zone
  * @returns {Row}
  */
-function instantRow(earlier) {
-    const control = el('input', { type: 'datetime-local', step: '1', prop: { value: utcField(earlier) } });
+function instantRow(earlier, zone) {
+    const control = el('input', { type: 'datetime-local', step: '1', prop: { value: earlier ? wallClock(Date.parse(earlier), zone) : '' } });
     const shown = control.value;
-    return { ...row('at', say('run.form.at'), control, [say('run.form.at.help')]), read: () => (control.value === shown ? earlier : utcTime(control.value) ?? undefined) };
+    const typed = () => (control.value ? new Date(fromWallClock(control.value, zone)).toISOString() : undefined);
+    return { ...row('at', say('run.form.at', zone), control, [say('run.form.at.help')]), read: () => (control.value === shown ? earlier : typed()) };
 }
 
 /**

@@ -32,6 +32,8 @@ const LOOKS = {
     retired: { look: 'never', icon: 'disabled' },
     expired: { look: 'never', icon: 'clock' },
     not_reached: { look: 'missed', icon: 'never' },
+    stale: { look: 'partial', icon: 'clock' },
+    marked: { look: 'success', icon: 'edit' },
     not_needed: { look: 'never', icon: 'never' },
     excluded: { look: 'never', icon: 'clock' },
     backfilled: { look: 'never', icon: 'clock' },

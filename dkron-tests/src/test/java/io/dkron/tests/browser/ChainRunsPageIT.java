@@ -1,6 +1,7 @@
 package io.dkron.tests.browser;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,6 +11,7 @@ import io.dkron.tests.support.Node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
@@ -133,6 +135,8 @@ class ChainRunsPageIT {
         visitor.findsItAccessible();
 
         Files.createFile(files.resolve("mended"));
+        long failedAt = Instant.now().getEpochSecond(); // runs of the same second share their instant
+        await().until(() -> Instant.now().getEpochSecond() > failedAt);
         jobs.run("flow-root");
         assertThat(visitor.at(".chain-grid .state-square.is-success")).hasCount(6);
         visitor.at(".run-strip a.is-failed").click();

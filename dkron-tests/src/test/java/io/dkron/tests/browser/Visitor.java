@@ -145,7 +145,7 @@ final class Visitor implements AutoCloseable {
         page.screenshot(new Page.ScreenshotOptions().setPath(kept(name)).setFullPage(true));
     }
 
-    private static Path kept(String name) {
+    static Path kept(String name) {
         return Distribution.root().resolve("dkron-tests/target/screenshots").resolve(name + ".png");
     }
 
