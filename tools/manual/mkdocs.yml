@@ -60,6 +60,7 @@ nav:
       - Starting and ordering runs:
           - Pipelines: docs/pipelines.md
           - Backfills: docs/backfills.md
+          - Verdicts and repairs: docs/repairs.md
           - Tasks: docs/tasks.md
           - Webhooks: docs/webhooks.md
           - Queues and pools: docs/queues.md
