@@ -59,6 +59,9 @@ class RunsCommandTest extends CommandTest {
         server.refuseNext(404, "not-found", "No such route.").refuseNext(404, "not-found", "No such route.");
 
         assertThat(dkron("runs").ends(0).out()).hasLineCount(5);
+        assertThat(server.asked().get(4)).contains("/instants");
+
+        server.refuseNext(404, "not-found", "No such route.");
         assertThat(dkron("runs", "--state=not_reached").ends(1).err()).contains("upgrade");
     }
 
