@@ -2,19 +2,15 @@ package io.dkron.spring;
 
 import io.dkron.worker.internal.OutboxInsert;
 import io.dkron.worker.internal.OutboxTransactions;
+import java.lang.StackWalker.StackFrame;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Optional;
-import javax.sql.DataSource;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.core.Ordered;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.ClassUtils;
@@ -22,6 +18,7 @@ import org.springframework.util.ClassUtils;
 /** Runs actions after the commit of a Spring transaction. Loaded only if the application has {@code spring-tx}. */
 final class SpringTransactions implements OutboxTransactions {
     private static final System.Logger LOG = System.getLogger(SpringTransactions.class.getName());
+    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private final ListableBeanFactory beans;
 
@@ -45,7 +42,10 @@ final class SpringTransactions implements OutboxTransactions {
 
     @Override
     public boolean afterCommit(Runnable action) {
-        return isActive() && pending().actions.add(action);
+        if (isActive()) {
+            PendingActions.current().runAfterCommit(action);
+        }
+        return isActive();
     }
 
     @Override
@@ -54,16 +54,15 @@ final class SpringTransactions implements OutboxTransactions {
         OutboxInsert unbound = insert.through(OutboxDataSource.unbound(insert.database()));
         if (isActive() && !bound && usesJta() && isUsable(insert, connection -> !connection.getAutoCommit())) {
             join(insert);
-        } else if (isInCallbackAfterEnd()) {
-            boolean reusable = bound
-                    && OutboxDataSource.isOnlyResource(insert.database())
-                    && !usesJta()
-                    && isUsable(insert, connection -> !connection.isReadOnly());
-            storeAfterEnd(reusable ? insert : unbound, reusable);
+            return;
+        }
+        Optional<Callback> callback = callbackAfterEnd();
+        if (callback.isPresent()) {
+            storeInCallback(insert, bound && isReusable(insert), callback.get());
         } else if (!isActive()) {
             unbound.storeAlone();
         } else if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
-            pending().actions.add(new DeferredInsert(unbound));
+            PendingActions.current().storeAfterCommit(unbound);
         } else if (bound) {
             join(insert);
         } else {
@@ -75,33 +74,62 @@ final class SpringTransactions implements OutboxTransactions {
         try (Connection connection = insert.database().getConnection()) {
             insert.writer().write(connection);
         }
-        pending().actions.add(insert.wakeRelay());
+        PendingActions.current().runAfterCommit(insert.wakeRelay());
+    }
+
+    /** Whether no other transaction can own the thread's connection, so that it may be written and committed. */
+    private boolean isReusable(OutboxInsert insert) throws SQLException {
+        return OutboxDataSource.isOnlyResource(insert.database())
+                && !usesJta()
+                && isUsable(insert, connection -> !connection.isReadOnly());
     }
 
     /**
      * The thread's connection may be that of the transaction which has ended, so nobody would commit the row. It may also be
      * that of a new transaction in the callback.
      *
-     * @param onBound no other transaction can own that connection, so it may be committed. Taking a second one from the pool
-     *     while each thread holds its first could exhaust the pool
+     * @param reusable taking a second connection from the pool while each thread holds its first could exhaust the pool
      */
-    private static void storeAfterEnd(OutboxInsert insert, boolean onBound) throws SQLException {
-        if (!isActive()) {
-            insert.storeAlone();
-        } else if (onBound && isUsable(insert, connection -> !connection.getAutoCommit())) {
-            pending().unfinished = Optional.of(insert.database());
+    private static void storeInCallback(OutboxInsert insert, boolean reusable, Callback callback) throws SQLException {
+        OutboxInsert unbound = insert.through(OutboxDataSource.unbound(insert.database()));
+        if (!isActive()
+                || PendingActions.find().filter(PendingActions::isCommitted).isPresent()) {
+            (reusable ? insert : unbound).storeAlone();
+        } else if (PendingActions.find().isEmpty() && callback.isOfCurrentTransaction()) {
+            unbound.storeAlone(); // only a guess, which must not commit the application's own changes
+        } else if (reusable && isUsable(insert, connection -> !connection.getAutoCommit())) {
+            PendingActions.current().alsoComplete(insert.database());
             join(insert);
         } else {
-            pending().actions.add(new DeferredInsert(insert));
+            PendingActions.current().storeAfterCommit(reusable ? insert : unbound);
         }
     }
 
-    /** In these callbacks, Spring still shows the transaction as active and keeps its connection bound. Only the stack tells. */
-    private static boolean isInCallbackAfterEnd() {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(
-                        frame -> frame.getClassName().equals(TransactionSynchronizationUtils.class.getName())
-                                && frame.getMethodName().startsWith("invokeAfter")));
+    /** A running {@code afterCommit} or {@code afterCompletion} of a synchronization. */
+    private record Callback(Class<?> type, boolean isAfterCommit) {
+        /** For a transaction that no {@link TransactionObserver} saw begin. Before afterCompletion, Spring clears this list. */
+        boolean isOfCurrentTransaction() {
+            return isAfterCommit
+                    && TransactionSynchronizationManager.getSynchronizations().stream()
+                            .anyMatch(type::isInstance);
+        }
+    }
+
+    /** The innermost one. Spring keeps the ended transaction's connection bound meanwhile, so only the stack tells. */
+    private static Optional<Callback> callbackAfterEnd() {
+        return STACK.walk(frames -> {
+            Class<?> callee = SpringTransactions.class;
+            for (Iterator<StackFrame> outwards = frames.iterator(); outwards.hasNext(); ) {
+                StackFrame frame = outwards.next();
+                if (frame.getDeclaringClass() == TransactionSynchronizationUtils.class
+                        && frame.getMethodName().startsWith("invokeAfter")) {
+                    return Optional.of(
+                            new Callback(callee, frame.getMethodName().equals("invokeAfterCommit")));
+                }
+                callee = frame.getDeclaringClass();
+            }
+            return Optional.empty();
+        });
     }
 
     private interface ConnectionTest {
@@ -118,102 +146,5 @@ final class SpringTransactions implements OutboxTransactions {
     private boolean usesJta() {
         return ClassUtils.isPresent("jakarta.transaction.UserTransaction", SpringTransactions.class.getClassLoader())
                 && beans.getBeanNamesForType(JtaTransactionManager.class, true, false).length > 0;
-    }
-
-    /** Spring suspends synchronizations with their transaction, so one with {@code REQUIRES_NEW} gets its own. */
-    private static PendingActions pending() {
-        for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
-            if (registered instanceof PendingActions pending) {
-                return pending;
-            }
-        }
-        PendingActions pending = new PendingActions();
-        TransactionSynchronizationManager.registerSynchronization(pending);
-        return pending;
-    }
-
-    /** Stores the row in a transaction of its own. The caller has gone on by then, so only the log can tell of a failure. */
-    private record DeferredInsert(OutboxInsert insert) implements Runnable {
-        @Override
-        public void run() {
-            try {
-                insert.storeAlone();
-            } catch (SQLException e) {
-                LOG.log(
-                        Level.ERROR,
-                        "task change lost, since dkron_outbox could not be written after the commit " + this,
-                        e);
-            }
-        }
-
-        @Override
-        public String toString() {
-            return insert.change().toString();
-        }
-    }
-
-    private static final class PendingActions implements TransactionSynchronization {
-        private final List<Runnable> actions = new ArrayList<>();
-        private final IdentityHashMap<Object, Integer> countAtSavepoint = new IdentityHashMap<>();
-        private boolean reachedAfterCommit;
-
-        /** The outbox's database, if it has a row that the transaction's own end may not cover. */
-        private Optional<DataSource> unfinished = Optional.empty();
-
-        /** Before transactional event listeners, whose own changes are sent at once and must not overtake these. */
-        @Override
-        public int getOrder() {
-            return Ordered.HIGHEST_PRECEDENCE;
-        }
-
-        @Override
-        public void savepoint(Object savepoint) {
-            countAtSavepoint.put(savepoint, actions.size());
-        }
-
-        /** An unknown savepoint is older than the first action. */
-        @Override
-        public void savepointRollback(Object savepoint) {
-            int kept = Math.min(countAtSavepoint.getOrDefault(savepoint, 0), actions.size());
-            actions.subList(kept, actions.size()).clear();
-        }
-
-        @Override
-        public void afterCommit() {
-            reachedAfterCommit = true;
-        }
-
-        /**
-         * Not {@code afterCommit}, which Spring skips if another synchronization throws. A transactional method that a listener
-         * calls joins the transaction that has ended, and Spring reports its outcome as unknown.
-         */
-        @Override
-        public void afterCompletion(int status) {
-            boolean committed = status == STATUS_COMMITTED || (status == STATUS_UNKNOWN && reachedAfterCommit);
-            unfinished.ifPresent(database -> finish(database, committed));
-            if (committed) {
-                actions.forEach(Runnable::run);
-            } else if (status == STATUS_UNKNOWN) {
-                LOG.log(Level.ERROR, "task changes not sent, since their transaction's outcome is unknown: " + actions);
-            }
-        }
-
-        private static void finish(DataSource database, boolean commit) {
-            try (Connection connection = database.getConnection()) {
-                if (connection.getAutoCommit()) {
-                    return; // JPA has ended the transaction, with the row
-                }
-                if (commit) {
-                    connection.commit();
-                } else {
-                    connection.rollback();
-                }
-            } catch (SQLException e) {
-                LOG.log(
-                        Level.ERROR,
-                        "task changes may be lost, since dkron_outbox could not be written after the commit",
-                        e);
-            }
-        }
     }
 }

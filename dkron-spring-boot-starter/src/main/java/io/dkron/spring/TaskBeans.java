@@ -8,7 +8,7 @@ import io.dkron.worker.internal.LazyConverter;
 import java.util.List;
 import java.util.Optional;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** Makes the converter and the {@link DkronTasks} from the beans and libraries that the application has. */
@@ -36,7 +36,7 @@ final class TaskBeans {
         return Optional.ofNullable(beans.getBeanProvider(type).getIfAvailable());
     }
 
-    static DkronTasks tasks(ListableBeanFactory beans, SpringSettings settings, JobRegistry jobs) {
+    static DkronTasks tasks(ConfigurableListableBeanFactory beans, SpringSettings settings, JobRegistry jobs) {
         DkronTasks.Builder tasks =
                 builder(beans, settings, jobs).converter(converter(beans)).payloadTypes(jobs);
         if (hasClass("org.springframework.transaction.support.TransactionSynchronizationManager")) {
@@ -49,6 +49,9 @@ final class TaskBeans {
                 throw new IllegalStateException("dkron.outbox needs a database; add spring-boot-starter-jdbc");
             }
             tasks.outbox(OutboxDataSource.of(beans, settings.get("dkron.outbox-data-source")));
+            if (hasClass("org.springframework.transaction.TransactionExecutionListener")) {
+                TransactionObserver.install(beans);
+            }
         }
         return tasks.build();
     }

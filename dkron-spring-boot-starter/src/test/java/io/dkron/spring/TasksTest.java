@@ -19,9 +19,12 @@ import io.dkron.worker.test.TestWorker;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
@@ -35,6 +38,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -48,6 +52,7 @@ class TasksTest {
 
     private DataSource database = database();
     private DataSourceTransactionManager transactions = new DataSourceTransactionManager(database);
+    private boolean managerIsBean = true;
 
     record Reminder(int orderNumber) {}
 
@@ -73,6 +78,9 @@ class TasksTest {
         new JdbcTemplate(database).execute("RUNSCRIPT FROM 'classpath:io/dkron/worker/outbox/h2.sql'");
         app.settings.put("dkron.outbox", outbox);
         app.singletons.put("dataSource", database);
+        if (managerIsBean) {
+            app.singletons.put("transactionManager", transactions);
+        }
         app.start();
         return app.context.getBean(DkronTasks.class);
     }
@@ -231,6 +239,132 @@ class TasksTest {
         }
 
         assertSent(tasks, "PUT kept-" + PROPAGATION_REQUIRED, "PUT kept-" + PROPAGATION_REQUIRES_NEW);
+    }
+
+    /** Its connections fail to commit while {@code failing} is set, and it counts those that are open on the test's thread. */
+    private static final class FaultyDatabase extends DelegatingDataSource {
+        private final Thread owner = Thread.currentThread();
+        private boolean failing;
+        private int open;
+        private int mostOpen;
+
+        FaultyDatabase() {
+            super(new DriverManagerDataSource(
+                    "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;AUTOCOMMIT=false"));
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            Connection real = super.getConnection();
+            if (!Thread.currentThread().equals(owner)) {
+                return real;
+            }
+            open++;
+            mostOpen = Math.max(mostOpen, open);
+            return (Connection) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                        if (failing && method.getName().equals("commit")) {
+                            real.rollback();
+                            throw new SQLException("connection reset");
+                        }
+                        open -= method.getName().equals("close") ? 1 : 0;
+                        return method.invoke(real, arguments);
+                    });
+        }
+    }
+
+    private FaultyDatabase faultyDatabase() {
+        FaultyDatabase faulty = new FaultyDatabase();
+        database = faulty;
+        transactions = new DataSourceTransactionManager(faulty);
+        return faulty;
+    }
+
+    @Test
+    void theCallerOfAReadOnlyTransactionLearnsThatItsTaskWasNotStored() {
+        FaultyDatabase faulty = faultyDatabase();
+        transactions = new DataSourceTransactionManager(faulty) {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            protected void doCommit(DefaultTransactionStatus status) {}
+        };
+        DkronTasks tasks = start(true);
+        TransactionTemplate readOnly = new TransactionTemplate(transactions);
+        readOnly.setReadOnly(true);
+
+        faulty.failing = true;
+        assertThatIllegalStateException()
+                .isThrownBy(() -> readOnly.executeWithoutResult(status -> tasks.schedule("remind", "lost", null)))
+                .withMessageContaining("key=lost: connection reset");
+        faulty.failing = false;
+        readOnly.executeWithoutResult(status -> tasks.schedule("remind", "kept", null));
+        readOnly.executeWithoutResult(status -> {
+            tasks.schedule("remind", "dropped", null);
+            status.setRollbackOnly();
+        });
+
+        assertSent(tasks, "PUT kept");
+    }
+
+    /** @param propagation of a transactional method that the callback calls; -1 for none */
+    @ParameterizedTest
+    @CsvSource({
+        "true,false,-1", "true,false,0", "true,true,-1", "true,true,0",
+        "false,false,-1", "false,false,0", "false,true,-1", "false,true,0"
+    })
+    void aCallbackLearnsThatItsTaskWasNotStored(boolean isBean, boolean asListener, int propagation) {
+        FaultyDatabase faulty = faultyDatabase();
+        managerIsBean = isBean;
+        DkronTasks tasks = start(true);
+        List<String> errors = new ArrayList<>();
+
+        for (boolean failing : List.of(true, false)) {
+            Runnable schedule = () -> tasks.schedule("remind", "failing-" + failing, null);
+            commit(
+                    PROPAGATION_REQUIRED,
+                    () -> afterCommit(asListener, () -> {
+                        faulty.failing = failing;
+                        try {
+                            if (propagation < 0) {
+                                schedule.run();
+                            } else {
+                                commit(propagation, schedule);
+                            }
+                        } catch (IllegalStateException e) {
+                            errors.add(e.getMessage());
+                        }
+                        faulty.failing = false;
+                    }));
+        }
+
+        assertThat(errors).singleElement().asString().contains("dkron_outbox", "connection reset");
+        assertThat(faulty.mostOpen).isEqualTo(isBean || asListener ? 1 : 2);
+        assertSent(tasks, "PUT failing-false");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewTransactionInACallbackIsNotMistakenForTheOneThatHasEnded(boolean isBean) {
+        managerIsBean = isBean;
+        DkronTasks tasks = startWith(true, true);
+        JdbcTemplate sql = new JdbcTemplate(database);
+        sql.execute("CREATE TABLE orders (id INT)");
+
+        commit(
+                PROPAGATION_REQUIRED,
+                () -> afterCommit(
+                        false,
+                        () -> rollBack(PROPAGATION_REQUIRES_NEW, () -> {
+                            sql.execute("INSERT INTO orders VALUES (1)");
+                            if (isBean) {
+                                afterCommit(false, () -> {}); // of the same class as the running callback
+                            }
+                            tasks.schedule("remind", "dropped", null);
+                        })));
+
+        assertThat(sql.queryForList("SELECT id FROM orders")).isEmpty();
+        assertSent(tasks);
     }
 
     private static void scheduleInCallbacks(DkronTasks tasks, String outcome) {
