@@ -160,7 +160,7 @@ public final class TaskCommand {
                                     .orElse(""),
                             Fields.number(task, "attempts"),
                             Fields.text(task, "partition"),
-                            Fields.text(task, "error"))
+                            Fields.text(task, "error").lines().findFirst().orElse(""))
                     .map(cell -> cell.isEmpty() ? "-" : Safe.text(cell))
                     .toList();
         }

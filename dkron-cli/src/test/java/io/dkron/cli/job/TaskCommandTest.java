@@ -77,6 +77,12 @@ class TaskCommandTest extends CommandTest {
     }
 
     @Test
+    void listPrintsOnlyTheFirstLineOfAnError() {
+        answers("{'counts':{},'tasks':[{'key':'k','state':'failed','error':'java.io.IOException: full\\n\\tat A'}]}");
+        assertThat(dkron("task", "list", "a", "--state=failed").ends(0).out()).endsWith("java.io.IOException: full\n");
+    }
+
+    @Test
     void runMakesATaskDue() {
         answers(CONTROLS, "{" + SCHEDULED + "}");
         assertThat(dkron("task", "run", "a", "k").ends(0).out()).startsWith("task k: scheduled, due");
