@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Parameters;
         name = "repair",
         description = {
             "Run what failed, was missed, was not reached or is stale in a pipeline for a past time, and wait for the end.",
-            "Exits with 0 if nothing of that kind is left then, with 1 otherwise."
+            "Exits with 0 if nothing of that kind is left or under way then, with 1 otherwise."
         })
 final class ChainRepairCommand extends ApiCommand {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -137,18 +138,37 @@ final class ChainRepairCommand extends ApiCommand {
     }
 
     private int result(ApiClient api) {
-        List<String> broken =
-                ChainGridCommand.jobs(api.ask(ChainGridCommand.request(job, Optional.of(from), Optional.of(to))))
-                        .stream()
-                        .flatMap(each -> ChainGridCommand.instants(each).stream()
-                                .filter(verdict -> BROKEN.contains(Fields.text(verdict, "state"))
-                                        || include.contains(Fields.text(verdict, "state")))
-                                .map(verdict -> describe(Fields.text(each, "name"), verdict)))
-                        .toList();
-        broken.forEach(line -> out().println(surroundings().terminal().red("not done: " + Safe.text(line))));
-        if (broken.isEmpty()) {
+        List<Map<String, Object>> jobs =
+                ChainGridCommand.jobs(api.ask(ChainGridCommand.request(job, Optional.of(from), Optional.of(to))));
+        Set<String> notDue = jobs.stream()
+                .flatMap(each -> ChainGridCommand.instants(each).stream())
+                .filter(verdict -> waitsFor(verdict, "schedule"))
+                .map(verdict -> Fields.text(verdict, "day"))
+                .collect(Collectors.toSet());
+        List<String> open = jobs.stream()
+                .flatMap(each -> ChainGridCommand.instants(each).stream()
+                        .filter(verdict -> isOpen(verdict, notDue))
+                        .map(verdict -> describe(Fields.text(each, "name"), verdict)))
+                .toList();
+        open.forEach(line -> out().println(surroundings().terminal().red("not done: " + Safe.text(line))));
+        if (open.isEmpty()) {
             out().println("nothing is left to repair");
         }
-        return broken.isEmpty() ? OK : FAILED;
+        return open.isEmpty() ? OK : FAILED;
+    }
+
+    /** @param notDue the days on which a first job is yet to be due, so that its followers wait as they should */
+    private boolean isOpen(Map<String, Object> verdict, Set<String> notDue) {
+        String state = Fields.text(verdict, "state");
+        if (state.equals("waiting")) {
+            return !waitsFor(verdict, "schedule")
+                    && !(waitsFor(verdict, "parents") && notDue.contains(Fields.text(verdict, "day")));
+        }
+        return state.equals("running") || BROKEN.contains(state) || include.contains(state);
+    }
+
+    private static boolean waitsFor(Map<String, Object> verdict, String reason) {
+        return Fields.text(verdict, "state").equals("waiting")
+                && Fields.text(verdict, "reason").equals(reason);
     }
 }

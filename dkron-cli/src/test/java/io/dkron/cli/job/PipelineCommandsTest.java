@@ -25,6 +25,26 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
+    void aRepairIsNotDoneWhileAnotherRunIsUnderWayButNeedsNothingThatIsNotDue() {
+        String grid = "{'jobs':[{'name':'load','instants':[{'day':'03-02','state':%s}]},"
+                + "{'name':'mail','instants':[{'day':'03-02','state':'waiting','reason':'parents'}]}]}";
+
+        for (String state : List.of("'running'", "'waiting','reason':'queued'")) {
+            answer("{'starts':[]}", grid.formatted(state));
+            assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b")
+                            .ends(1)
+                            .out())
+                    .contains("not done: load for 03-02", "not done: mail for 03-02")
+                    .doesNotContain("nothing is left");
+        }
+        answer("{'starts':[]}", grid.formatted("'waiting','reason':'schedule'"));
+        assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b")
+                        .ends(0)
+                        .out())
+                .endsWith("nothing is left to repair\n");
+    }
+
+    @Test
     void aBackfillPrintsItsWarnings() {
         answer("{'instants':[],'warnings':['revenue will not run']}");
         assertThat(dkron("job", "backfill", "orders", "--from=a", "--to=b", "--chain", "--dry-run")
