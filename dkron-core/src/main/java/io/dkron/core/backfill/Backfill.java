@@ -35,7 +35,8 @@ public record Backfill(
         SortedMap<String, String> params,
         int total,
         Cursor cursor,
-        Optional<List<JobName>> inactive) {
+        Optional<List<JobName>> inactive,
+        Origin origin) {
     /** After so many failed instants it starts no more: the job is probably broken, and the list stays short. */
     public static final int MAX_FAILURES = 100;
 
@@ -50,6 +51,26 @@ public record Backfill(
         /** The form in JSON. */
         public String text() {
             return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** What has started it. The names are stored. */
+    public enum Origin {
+        REQUEST,
+        /** It runs the rest of a stopped backfill. */
+        CONTINUATION,
+        REPAIR;
+
+        /** The form in JSON. */
+        public String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        public static Origin named(String text) {
+            return Stream.of(values())
+                    .filter(each -> each.text().equals(text))
+                    .findFirst()
+                    .orElse(REQUEST);
         }
     }
 
@@ -89,7 +110,12 @@ public record Backfill(
             SortedMap<String, String> params,
             int total,
             Cursor cursor) {
-        this(id, job, jobUid, createdAt, createdBy, request, params, total, cursor, Optional.empty());
+        this(id, job, jobUid, createdAt, createdBy, request, params, total, cursor, Optional.empty(), Origin.REQUEST);
+    }
+
+    /** Whether it is to run only work that is missing, and not to repeat any. */
+    public boolean isSelective() {
+        return origin != Origin.REQUEST || request.only() != BackfillRequest.Only.ALL;
     }
 
     /** Whether it was started with this follower, so that an instant without it has not succeeded. */
@@ -168,6 +194,19 @@ public record Backfill(
                 : ended(at, false);
     }
 
+    /** Without an instant that it has not started, and which leaves its plan in the same step. */
+    public Backfill without(Instant at) {
+        List<Instant> open =
+                cursor.open().stream().filter(each -> !each.equals(at)).toList();
+        int next = cursor.next() - (cursor.open().size() - open.size());
+        return with(total - 1, new Cursor(next, open, cursor.failed(), cursor.stopped()));
+    }
+
+    /** How many instants of its plan the cursor has passed for certain. A reader's plan can be newer than this record. */
+    public int passed(int planSize) {
+        return cursor.next() - Math.max(0, total - planSize);
+    }
+
     /** Changes nothing unless it is running. */
     public Backfill stopped(String reason) {
         return state() == State.RUNNING
@@ -204,7 +243,11 @@ public record Backfill(
     }
 
     private Backfill with(Cursor moved) {
-        return new Backfill(id, job, jobUid, createdAt, createdBy, request, params, total, moved, inactive);
+        return with(total, moved);
+    }
+
+    private Backfill with(int size, Cursor moved) {
+        return new Backfill(id, job, jobUid, createdAt, createdBy, request, params, size, moved, inactive, origin);
     }
 
     private static List<Instant> plus(List<Instant> instants, Instant at) {

@@ -31,7 +31,8 @@ public final class BackfillJson {
             "running",
             "failed",
             "reason",
-            "inactive");
+            "inactive",
+            "origin");
 
     private BackfillJson() {}
 
@@ -66,6 +67,9 @@ public final class BackfillJson {
     public static byte[] write(Backfill backfill) {
         Map<String, Object> json = shown(backfill);
         json.put("uid", backfill.jobUid());
+        if (backfill.origin() != Backfill.Origin.REQUEST) {
+            json.put("origin", backfill.origin().text());
+        }
         backfill.inactive()
                 .ifPresent(jobs ->
                         json.put("inactive", jobs.stream().map(JobName::value).toList()));
@@ -102,7 +106,8 @@ public final class BackfillJson {
                 in.raw("inactive")
                         .map(any -> in.list("inactive").stream()
                                 .map(job -> new JobName(job.toString()))
-                                .toList()));
+                                .toList()),
+                Backfill.Origin.named(in.text("origin", "")));
         if (!problems.isEmpty()) {
             throw new MalformedInputException(problems.list());
         }

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The instants of a backfill, oldest first. They are fixed when it is requested, so that a later change of schedule or
- * calendar cannot make its cursor skip or repeat one. Immutable.
+ * calendar cannot make its cursor skip or repeat one. A selective backfill drops those that another run takes over.
+ * Immutable.
  */
 public final class BackfillPlan {
     public static final int MAX_INSTANTS = 10_000;

@@ -221,7 +221,9 @@ public final class CommandTypes {
                                     "dry_run",
                                     start.dryRun(),
                                     "continues",
-                                    start.continues()),
+                                    start.continues(),
+                                    "repair",
+                                    start.isRepair()),
                             (now, request, in) -> new Event.StartBackfill(
                                     now,
                                     request,
@@ -230,7 +232,8 @@ public final class CommandTypes {
                                             .orThrow(),
                                     Boolean.TRUE.equals(in.get("dry_run")),
                                     Optional.empty(),
-                                    in.getOrDefault("continues", "").toString())),
+                                    in.getOrDefault("continues", "").toString(),
+                                    Boolean.TRUE.equals(in.get("repair")))),
             repeatable(Event.StopBackfill.class)
                     .needs(Role.RUN)
                     .forJob(Event.StopBackfill::job)

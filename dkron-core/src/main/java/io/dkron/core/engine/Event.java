@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillDraft;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRunRecords;
@@ -325,6 +326,11 @@ public sealed interface Event {
         default Set<Feature> features() {
             return Set.of();
         }
+
+        /** Further features that all servers must have. They end no rollback, so {@code hold-features} does not apply. */
+        default Set<Feature> unrecordedFeatures() {
+            return Set.of();
+        }
     }
 
     /**
@@ -546,6 +552,11 @@ public sealed interface Event {
                     ? Set.of(Feature.PIPELINES, Feature.PIPELINE_PERIODS, Feature.RUN_LIFECYCLE)
                     : Set.of(Feature.PIPELINES);
         }
+
+        @Override
+        public Set<Feature> unrecordedFeatures() {
+            return records.updated().isEmpty() ? Set.of() : Set.of(Feature.REPAIRS);
+        }
     }
 
     /**
@@ -669,14 +680,27 @@ public sealed interface Event {
             BackfillRequest wanted,
             boolean dryRun,
             Optional<BackfillDraft> draft,
-            String continues)
+            String continues,
+            boolean isRepair)
             implements Command {
         public StartBackfill(Instant now, Request request, JobName job, BackfillRequest wanted, boolean dryRun) {
-            this(now, request, job, wanted, dryRun, Optional.empty(), "");
+            this(now, request, job, wanted, dryRun, Optional.empty(), "", false);
         }
 
         public StartBackfill withDraft(Instant later, BackfillDraft computed) {
-            return new StartBackfill(later, request, job, wanted, dryRun, Optional.of(computed), continues);
+            return new StartBackfill(later, request, job, wanted, dryRun, Optional.of(computed), continues, isRepair);
+        }
+
+        public Backfill.Origin origin() {
+            if (isRepair) {
+                return Backfill.Origin.REPAIR;
+            }
+            return continues.isEmpty() ? Backfill.Origin.REQUEST : Backfill.Origin.CONTINUATION;
+        }
+
+        @Override
+        public Set<Feature> unrecordedFeatures() {
+            return origin() == Backfill.Origin.REQUEST ? Set.of() : Set.of(Feature.REPAIRS);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -92,6 +93,18 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
         Instant due = isDue(worksFor) ? worksFor : graph.scheduledFor(roots, worksFor);
         return rounds.flatMap(its -> last(new JoinPeriod.Range(due, its.rule().end(its.opener(), due))))
                 .orElse(due);
+    }
+
+    /**
+     * The instant of a first job's run. Empty for one beside the schedule.
+     *
+     * @param wasChosen a caller named the time, by {@code at} or in a backfill
+     */
+    public Optional<Instant> instantOfFirstRun(Instant worksFor, Trigger trigger, boolean wasChosen) {
+        if (wasChosen || trigger == Trigger.SCHEDULE) {
+            return Optional.of(instantOf(worksFor));
+        }
+        return trigger == Trigger.MANUAL ? instantOfPlainRun(worksFor) : Optional.empty();
     }
 
     /**

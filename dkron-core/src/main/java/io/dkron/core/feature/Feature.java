@@ -39,7 +39,8 @@ public enum Feature {
     SUSPENDED_RESTORE("restoring a backup with all jobs and notifications suspended"),
     FILE_MODES("file_mode in the processor files"),
     LOST_RUNS("on_lost, repeating lost runs on request, and keeping the payloads of cancelled tasks"),
-    TASK_CONTROLS("running a task now, deleting ended tasks, and successors that move to another partition");
+    TASK_CONTROLS("running a task now, deleting ended tasks, and successors that move to another partition"),
+    REPAIRS("repairs, continuing a backfill, and resumes that take over later runs");
 
     private final String description;
 

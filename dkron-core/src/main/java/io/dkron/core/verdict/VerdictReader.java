@@ -1,6 +1,7 @@
 package io.dkron.core.verdict;
 
 import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.job.Job;
@@ -86,7 +87,7 @@ public final class VerdictReader {
         return ofInstant(job, index.of(job).mapper().instantOf(time));
     }
 
-    /** The verdict of the instant that this chain run stands for; empty if it has other parameters, or began below the job. */
+    /** The verdict of the instant that this chain run stands for; empty if it has other parameters, or does not concern the job. */
     public Optional<Verdict> of(Job job, ChainRun chain) {
         return index.of(job).instantOfChain(chain.id()).map(at -> ofInstant(job, at));
     }
@@ -158,7 +159,7 @@ public final class VerdictReader {
         return own.get(at);
     }
 
-    /** Those that began at or above the job, newest first. */
+    /** Newest first. */
     List<ChainRunSteps> chainsOf(Job job, Instant at) {
         return index.of(job).find(at).chains().stream()
                 .sorted(Comparator.comparing(ChainRun::startedAt).reversed())
@@ -264,15 +265,11 @@ public final class VerdictReader {
     /** Empty if the instant is under way, since it then has records of its own. */
     private Optional<VerdictState> stateIn(Backfill backfill, Job job, Instant at) {
         Backfill.Cursor cursor = backfill.cursor();
-        int position = source.backfills()
-                .apply(job)
-                .plans()
-                .apply(backfill.id())
-                .map(plan -> plan.indexOf(at))
-                .orElse(-1);
+        Optional<BackfillPlan> plan = source.backfills().apply(job).plans().apply(backfill.id());
+        int position = plan.map(its -> its.indexOf(at)).orElse(-1);
         if (position < 0 || cursor.open().contains(at)) {
             return Optional.empty();
-        } else if (position >= cursor.next()) {
+        } else if (position >= backfill.passed(plan.orElseThrow().size())) {
             return Optional.of(VerdictState.WAITING)
                     .filter(any -> cursor.stopped().isEmpty());
         }

@@ -19,12 +19,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Compares the runs of backfills with their first stored plans, and with what they count (protocol P32). */
+/** Compares the runs of backfills with their stored plans, and with what they count (protocol P32). */
 final class BackfillChecker implements Checker {
 
     private record Slot(String backfill, Instant at) {}
 
+    long withdrawn;
+
     private final HistoryChecker history;
+    private final Set<Slot> begunByOthers = new HashSet<>();
     private final Map<String, Backfill> backfills = new TreeMap<>();
     private final Map<String, BackfillPlan> plans = new HashMap<>();
     private final Map<Slot, ObservedGroup> groups = new HashMap<>();
@@ -66,7 +69,8 @@ final class BackfillChecker implements Checker {
                         .map(backfills::get)
                         .filter(backfill -> backfill.cursor().stopped().isEmpty())
                         .ifPresent(backfill -> queuedBeforeStop.add(id)));
-        commit.written(StoredKinds.BACKFILL_PLANS).forEach(plans::putIfAbsent);
+        commit.starts().forEach(this::noteOtherRun);
+        commit.written(StoredKinds.BACKFILL_PLANS).forEach(this::checkPlan);
         commit.starts().forEach(first -> backfillOf(first).ifPresent(backfill -> checkStart(backfill, first, commit)));
         for (String id : commit.deleted(StoredKinds.BACKFILLS)) {
             Backfill deleted = backfills.remove(id);
@@ -75,6 +79,32 @@ final class BackfillChecker implements Checker {
             }
             plans.remove(id);
             groups.keySet().removeIf(slot -> slot.backfill().equals(id));
+        }
+    }
+
+    private void noteOtherRun(Execution first) {
+        for (Backfill backfill : active()) {
+            if (backfill.jobUid().equals(first.key().jobUid())
+                    && !first.input().backfill().equals(Optional.of(backfill.id()))
+                    && first.input().params().equals(backfill.params())
+                    && (!first.input().alone() || !backfill.request().chain())) {
+                begunByOthers.add(new Slot(backfill.id(), first.worksFor()));
+            }
+        }
+    }
+
+    private void checkPlan(String id, BackfillPlan plan) {
+        BackfillPlan before = plans.put(id, plan);
+        if (before != null) {
+            Set<Instant> removed = new HashSet<>(before.instants());
+            boolean isPart = removed.containsAll(plan.instants());
+            plan.instants().forEach(removed::remove);
+            withdrawn += removed.size();
+            if (!isPart
+                    || !backfills.get(id).isSelective()
+                    || removed.stream().anyMatch(at -> groups.containsKey(new Slot(id, at)))) {
+                history.violation("P32 the plan of " + backfills.get(id) + " changed to " + plan.instants());
+            }
         }
     }
 
@@ -96,7 +126,8 @@ final class BackfillChecker implements Checker {
     private Optional<ChainRun> chainOf(Execution execution) {
         return Optional.ofNullable(chains.get(execution.input().chain()))
                 .or(() -> Optional.ofNullable(
-                        chains.get(ChainRunIds.late(execution.key().jobUid(), execution.group()))));
+                        chains.get(ChainRunIds.late(execution.key().jobUid(), execution.group()))))
+                .filter(chain -> chain.backfill().isPresent()); // a repair's is not the backfill's
     }
 
     private void checkStart(Backfill backfill, Execution first, ObservedCommit commit) {
@@ -115,6 +146,11 @@ final class BackfillChecker implements Checker {
             if (!onceFailed.contains(backfill.jobUid() + " " + first.worksFor())) {
                 history.violation("P32 repeated an instant that had not failed: " + first);
             }
+        }
+        if (backfill.isSelective()
+                && begunByOthers.contains(new Slot(backfill.id(), first.worksFor()))
+                && !history.queue.isForced(first)) {
+            history.violation("P32 repeated what another run had begun: " + first);
         }
         if (groups.put(new Slot(backfill.id(), first.worksFor()), history.group(first)) != null) {
             history.violation("P32 an instant ran twice: " + first);
@@ -165,7 +201,7 @@ final class BackfillChecker implements Checker {
         if ((group == null || !group.endUnknown)
                 && succeeded == backfill.cursor().failed().contains(at)) {
             history.violation("P32 counts " + (succeeded ? "a success as failed: " : "a failure as succeeded: ") + at
-                    + " of " + backfill);
+                    + " of " + backfill + " in " + Optional.ofNullable(group).flatMap(its -> chainOf(its.first)));
         }
     }
 }

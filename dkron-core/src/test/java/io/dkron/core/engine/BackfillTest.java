@@ -327,9 +327,9 @@ class BackfillTest {
         Timetable atSeven = bench.timetables.of(report("0 0 7 * * *").build(), bench.now);
         Optional<BackfillDraft> draft = Optional.of(BackfillPlanner.draft(job, atSeven, wanted, bench.now));
 
-        bench.step(new Event.StartBackfill(bench.now, bench.request(), REPORT, wanted, false, draft, ""));
+        bench.step(new Event.StartBackfill(bench.now, bench.request(), REPORT, wanted, false, draft, "", false));
         bench.save(daily());
-        bench.step(new Event.StartBackfill(bench.now, bench.request(), REPORT, wanted, false, draft, ""));
+        bench.step(new Event.StartBackfill(bench.now, bench.request(), REPORT, wanted, false, draft, "", false));
 
         assertThat(running()).containsExactly(february(1).plusSeconds(3_600), february(1));
     }

@@ -9,6 +9,7 @@ import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.PendingJoin;
 import io.dkron.core.cluster.Member;
+import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.history.Revision;
 import io.dkron.core.job.Job;
@@ -24,6 +25,8 @@ import io.dkron.core.situation.SituationReader;
 import io.dkron.core.situation.StoredWaitView;
 import io.dkron.core.situation.TaskBacklog;
 import io.dkron.core.situation.TaskSource;
+import io.dkron.core.store.Layout;
+import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.task.TaskNames;
 import io.dkron.core.verdict.VerdictProvider;
@@ -33,14 +36,49 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads the store of a {@link Bench} for the explainers, as a server's services do. Of the audit log it reads nothing. */
-record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive, TaskSource {
+/** Reads the store of a {@link Bench} or a simulation for the explainers, as a server's services do. Of the audit log it reads nothing. */
+record BenchReader(
+        Store store,
+        Supplier<Layout> layouts,
+        Supplier<Instant> now,
+        Supplier<List<Member>> members,
+        ToIntFunction<String> load,
+        Supplier<EngineSettings> settings,
+        ChainRunRepository chains)
+        implements JobArchive, TaskSource {
+    BenchReader(Bench bench, ChainRunRepository chains) {
+        this(
+                bench.store,
+                () -> bench.layout,
+                () -> bench.now,
+                () -> bench.members,
+                bench::load,
+                () -> bench.settings,
+                chains);
+    }
+
+    /** All of its nodes count as present. */
+    BenchReader(SimulatedCluster cluster) {
+        this(
+                cluster.store,
+                () -> cluster.layout,
+                cluster::engineTime,
+                () -> cluster.agents.stream()
+                        .map(agent -> agent.member(MemberStatus.ALIVE))
+                        .toList(),
+                node -> 0,
+                () -> cluster.settings,
+                new ChainRunRepository(cluster.store, cluster.layout.keys()));
+    }
+
     JobFacts facts(Caller caller) {
         return new JobFacts(
-                bench.now,
+                now.get(),
                 caller,
                 this::find,
                 name -> jobs().filter(job -> job.definition().parents().contains(name))
@@ -50,7 +88,7 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
                 all(StoredKinds.CALENDARS),
                 all(StoredKinds.QUARANTINE),
                 this::exclusions,
-                bench.members.stream()
+                members.get().stream()
                         .filter(member -> !member.present())
                         .map(Member::name)
                         .collect(Collectors.toSet()),
@@ -83,16 +121,16 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
     }
 
     private <T> Map<String, T> all(StoredKind<T> kind) {
-        return RecordSet.read(bench.store, bench.layout.keys(), List.of(kind)).of(kind);
+        return RecordSet.read(store, layouts.get().keys(), List.of(kind)).of(kind);
     }
 
     private Optional<Job> find(JobName name) {
-        return bench.find(name.value());
+        return layouts.get().jobs(store).find(name).map(stored -> stored.value());
     }
 
     private Stream<Job> jobs() {
         List<Job> jobs = new ArrayList<>();
-        bench.layout.jobs(bench.store).forEach(stored -> jobs.add(stored.value()));
+        layouts.get().jobs(store).forEach(stored -> jobs.add(stored.value()));
         return jobs.stream();
     }
 
@@ -101,21 +139,21 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
     }
 
     private Map<String, Optional<Exclusion>> exclusions(JobDefinition job) {
-        return bench.members.stream().collect(Collectors.toMap(Member::name, member -> filter().check(member, job)));
+        return members.get().stream().collect(Collectors.toMap(Member::name, member -> filter().check(member, job)));
     }
 
-    private BackfillHistory backfills(String uid) {
+    BackfillHistory backfills(String uid) {
         return new BackfillHistory(
                 all(StoredKinds.BACKFILLS).values().stream()
                         .filter(backfill -> backfill.jobUid().equals(uid))
                         .sorted(Comparator.comparing(Backfill::createdAt).reversed())
                         .toList(),
-                id -> StoredKinds.BACKFILL_PLANS.find(bench.store, bench.layout.keys(), id));
+                id -> StoredKinds.BACKFILL_PLANS.find(store, layouts.get().keys(), id));
     }
 
     @Override
     public List<Execution> executions(JobName job) {
-        return bench.executions(job.value());
+        return layouts.get().executions(store).list(job);
     }
 
     @Override
@@ -131,13 +169,13 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
     @Override
     public Optional<JobName> observedOpener(Job join) {
         return StoredKinds.PENDING_JOINS
-                .find(bench.store, bench.layout.keys(), ChainRunIds.job(join.name()))
+                .find(store, layouts.get().keys(), ChainRunIds.job(join.name()))
                 .flatMap(PendingJoin::opener);
     }
 
     @Override
     public int executionsKept() {
-        return bench.settings.executionsKept();
+        return settings.get().executionsKept();
     }
 
     @Override
@@ -169,7 +207,7 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
     public Optional<TaskBacklog> backlog(Job job) {
         TaskNames names = TaskNames.of(job.state().uid());
         return StoredKinds.TASK_TOTALS
-                .find(bench.store, bench.layout.keys(), names.totals())
+                .find(store, layouts.get().keys(), names.totals())
                 .map(totals -> {
                     List<Instant> due = all(StoredKinds.TASK_INDEX).entrySet().stream()
                             .filter(entry -> entry.getKey().startsWith(names.due(totals.epoch())))
@@ -181,14 +219,14 @@ record BenchReader(Bench bench, ChainRunRepository chains) implements JobArchive
 
     @Override
     public TaskSource.Nodes nodes(JobDefinition job) {
-        List<Member> available = bench.members.stream()
+        List<Member> available = members.get().stream()
                 .filter(member -> filter().check(member, job).isEmpty())
                 .toList();
         if (available.isEmpty()) {
             return TaskSource.Nodes.NONE;
         }
         boolean full = available.stream()
-                .allMatch(member -> member.slots() > 0 && bench.load(member.name()) >= member.slots());
+                .allMatch(member -> member.slots() > 0 && load.applyAsInt(member.name()) >= member.slots());
         return full ? TaskSource.Nodes.FULL : TaskSource.Nodes.READY;
     }
 }

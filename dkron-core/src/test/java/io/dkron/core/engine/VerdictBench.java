@@ -39,6 +39,13 @@ import java.util.stream.Stream;
 /** Days of a pipeline whose processes are recorded, with verdicts and repairs as a server makes them. */
 final class VerdictBench {
     static final List<String> JOBS = List.of("extract", "rates", "left", "right", "join", "publish");
+    static final Map<String, List<String>> PARENTS = Map.of(
+            "extract", List.of(),
+            "rates", List.of(),
+            "left", List.of("extract"),
+            "right", List.of("extract"),
+            "join", List.of("left", "right", "rates"),
+            "publish", List.of("join"));
 
     final PipelineBench days = new PipelineBench();
     final Bench bench = days.bench;
@@ -143,14 +150,18 @@ final class VerdictBench {
     }
 
     List<Instant> backfill(Job job, BackfillRequest wanted, String continues) {
+        return backfill(job, wanted, continues, false);
+    }
+
+    private List<Instant> backfill(Job job, BackfillRequest wanted, String continues, boolean isRepair) {
         Timetable timetable = new ScheduleTimetables(ZoneId.of("UTC"))
                 .of(job.definition(), job.state().anchor());
         BackfillDraft all = BackfillPlanner.draft(job, timetable, wanted, bench.now);
-        BackfillDraft draft = wanted.only() == BackfillRequest.Only.ALL && continues.isEmpty()
+        BackfillDraft draft = wanted.only() == BackfillRequest.Only.ALL && continues.isEmpty() && !isRepair
                 ? all
                 : reader.verdicts().withoutCovered(job, wanted, all, continues);
-        Outcome outcome = days.runs.queue.ask(request ->
-                new Event.StartBackfill(bench.now, request, job.name(), wanted, false, Optional.of(draft), continues));
+        Outcome outcome = days.runs.queue.ask(request -> new Event.StartBackfill(
+                bench.now, request, job.name(), wanted, false, Optional.of(draft), continues, isRepair));
         assertThat(outcome).isInstanceOf(Outcome.BackfillStored.class);
         return StoredKinds.BACKFILL_PLANS
                 .find(
@@ -179,7 +190,7 @@ final class VerdictBench {
                 .toList();
         prepared.forEach(
                 records -> assertThat(resume(records, Optional.empty())).isInstanceOf(Outcome.Done.class));
-        plan.backfills().forEach(range -> backfill(bench.job(range.job().value()), range.request(), ""));
+        plan.backfills().forEach(range -> backfill(bench.job(range.job().value()), range.request(), "", true));
         return plan;
     }
 

@@ -9,6 +9,7 @@ import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.job.Job;
 import io.dkron.core.limit.LimitUsage;
 import io.dkron.core.limit.SharedLimit;
+import io.dkron.core.time.Rfc3339;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -108,6 +109,16 @@ public final class BackfillRegistry {
         plans.put(backfill.id(), plan);
         writes.put(StoredKinds.BACKFILL_PLANS, backfill.id(), plan);
         put(backfill);
+    }
+
+    /** Takes an instant that the backfill has not started out of its plan. */
+    void withdraw(Backfill backfill, Instant at) {
+        BackfillPlan rest = plan(backfill.id()).without(Stream.of(at));
+        plans.put(backfill.id(), rest);
+        writes.put(StoredKinds.BACKFILL_PLANS, backfill.id(), rest);
+        writes.info("backfill left an instant to another run job=" + backfill.job() + " id=" + backfill.id() + " at="
+                + Rfc3339.format(at));
+        put(backfill.without(at));
     }
 
     void put(Backfill backfill) {

@@ -127,9 +127,18 @@ public final class BackfillRunner implements RunListener, LeaderTask {
                 .withParams(backfill.params())
                 .withAlone(!backfill.request().chain())
                 .withBackfill(backfill.id());
-        String cause = "backfill:" + backfill.id() + ":" + Nanos.of(at);
         return new PendingRun(
-                backfill.job(), backfill.jobUid(), Trigger.BACKFILL, cause, now, backfill.createdBy(), input);
+                backfill.job(),
+                backfill.jobUid(),
+                Trigger.BACKFILL,
+                cause(backfill, at),
+                now,
+                backfill.createdBy(),
+                input);
+    }
+
+    static String cause(Backfill backfill, Instant at) {
+        return "backfill:" + backfill.id() + ":" + Nanos.of(at);
     }
 
     /** The ids of the job's backfills that may still start instants. */

@@ -4,6 +4,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
+import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.RemainingWork;
@@ -100,6 +101,17 @@ public final class ChainRunner implements RunListener, LeaderTask {
                 .filter(chain -> chain.run().finishedAt().isEmpty())
                 .map(chain -> List.copyOf(chain.steps()))
                 .orElse(List.of());
+    }
+
+    /** The chain runs of the job with this uid that have been resumed, and now repeat all that they had left undone. */
+    public Stream<ChainRun> beingRepaired(String rootUid) {
+        return chains.ofRoot(rootUid).stream()
+                .filter(chain -> chain.run().resumes() > 0
+                        && chain.run().finishedAt().isEmpty()
+                        && !chain.run().resetting()
+                        && chain.steps().stream()
+                                .noneMatch(step -> ResumePlan.isResumable(step) && step.state() != StepState.READY))
+                .map(OpenChainRun::run);
     }
 
     /** Cancels a step of an open chain run that has no run yet. */

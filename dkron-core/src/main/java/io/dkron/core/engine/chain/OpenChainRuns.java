@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,7 +30,7 @@ final class OpenChainRuns {
     private final Jobs jobs;
     private final Writes writes;
     private final ChainLocks locks;
-    private final Map<String, OpenChainRun> byId = new TreeMap<>();
+    private final NavigableMap<String, OpenChainRun> byId = new TreeMap<>();
 
     /** Not by the executions' input, which a leader without chain runs drops when it writes them. */
     private final Map<GroupKey, OpenChainRun> byRunningGroup = new HashMap<>();
@@ -56,6 +57,12 @@ final class OpenChainRuns {
         stored.steps().forEach(step -> index(chain, step));
         recheck(chain);
         return chain;
+    }
+
+    /** Those that began with the job of this uid. */
+    Collection<OpenChainRun> ofRoot(String uid) {
+        String prefix = ChainRunIds.prefixOf(uid);
+        return byId.subMap(prefix, prefix + Character.MAX_VALUE).values();
     }
 
     /** Some of its runs may be gone without an end that it knows. */

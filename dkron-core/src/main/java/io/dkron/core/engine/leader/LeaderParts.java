@@ -12,6 +12,7 @@ import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.admission.TaskAdmission;
 import io.dkron.core.engine.backfill.BackfillRegistry;
 import io.dkron.core.engine.backfill.BackfillRunner;
+import io.dkron.core.engine.backfill.DuplicateInstantRemover;
 import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.chain.PeriodRegistry;
 import io.dkron.core.engine.commit.CommitQueue;
@@ -108,6 +109,7 @@ final class LeaderParts {
     final ChainRunner chains;
     final PeriodRegistry periods;
     final BackfillRunner backfills;
+    final DuplicateInstantRemover duplicates;
     final TaskCoordinator tasks;
     final Firing firing;
     final QueueDispatcher queue;
@@ -195,6 +197,7 @@ final class LeaderParts {
                 takeover, jobs, commits, sizes, admission, lifecycle, periods, registry::upcoming, feature);
 
         backfills = new BackfillRunner(registry, jobs, commits, admission);
+        duplicates = new DuplicateInstantRemover(registry, jobs, admission, chains::beingRepaired);
 
         tasks = new TaskCoordinator(
                 context,

@@ -71,6 +71,7 @@ final class Leadership {
                                 parts.runs.waves(), // may stop a wave, of which nothing more must start
                                 parts.runs.deferredStarts(),
                                 parts.timers,
+                                parts.duplicates, // before a backfill's run can start or leave the queue
                                 parts.queue, // what waits comes before what falls due
                                 parts.firing,
                                 parts.chains,

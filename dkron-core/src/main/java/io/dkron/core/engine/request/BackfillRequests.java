@@ -89,7 +89,8 @@ public final class BackfillRequests {
                 draft.params().orThrow(),
                 plan.size(),
                 Backfill.Cursor.START,
-                event.wanted().chain() ? inactiveFollowers(entry, event.now()) : Optional.empty());
+                event.wanted().chain() ? inactiveFollowers(entry, event.now()) : Optional.empty(),
+                event.origin());
         return refusal(entry, plan)
                 .or(() -> registry.refusal(backfill, event.request().caller()).map(Outcome.CapacityExceeded::new))
                 .orElseGet(() -> event.dryRun() ? new Outcome.BackfillPlanned(plan) : store(event, backfill, plan));

@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 /** What became of each instant of a backfill. */
 final class BackfillInstantsView {
     private final Backfill.Cursor cursor;
+    private final int passed;
     private final List<Instant> plan;
     private final List<Instant> madeUp;
     private final Map<Instant, Execution> executions = new HashMap<>();
@@ -31,6 +32,7 @@ final class BackfillInstantsView {
             List<Execution> retained,
             List<ChainRun> chains) {
         cursor = backfill.cursor();
+        passed = backfill.passed(plan.size());
         this.plan = plan;
         this.madeUp = madeUp;
         // The last attempt wins; of those on several nodes, one that failed.
@@ -64,7 +66,7 @@ final class BackfillInstantsView {
 
     private String state(int index) {
         Instant at = plan.get(index);
-        if (index >= cursor.next()) {
+        if (index >= passed) {
             return cursor.stopped().isPresent() ? "not_run" : "waiting";
         } else if (cursor.failed().contains(at)) {
             return madeUp.contains(at) ? "made_up" : "failed";

@@ -103,7 +103,14 @@ public record BackfillService(RecordCache cache, Store store, Keys keys, LeaderR
         Request once = request.part("continue/" + stopped.id(), request.until());
         return leader.ask(
                 once,
-                now -> new Event.StartBackfill(now, once, stopped.job(), rest, dryRun, Optional.empty(), stopped.id()));
+                now -> new Event.StartBackfill(
+                        now, once, stopped.job(), rest, dryRun, Optional.empty(), stopped.id(), false));
+    }
+
+    /** Starts a backfill that leaves out the instants which are done meanwhile. */
+    CompletionStage<Outcome> repair(Request request, JobName job, BackfillRequest wanted) {
+        return leader.ask(
+                request, now -> new Event.StartBackfill(now, request, job, wanted, false, Optional.empty(), "", true));
     }
 
     /** See {@link Event.StopBackfill}. */

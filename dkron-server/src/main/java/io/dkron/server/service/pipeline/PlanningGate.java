@@ -1,6 +1,7 @@
 package io.dkron.server.service.pipeline;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillDraft;
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillPlan;
@@ -114,10 +115,10 @@ public final class PlanningGate {
     private CompletionStage<Outcome> plan(LeaderRoute engine, Event.StartBackfill start, Job job) {
 
         BackfillDraft all = BackfillPlanner.draft(job, timetable(job), start.wanted(), clock.instant());
-        BackfillDraft draft = start.wanted().only() == BackfillRequest.Only.ALL
-                        && start.continues().isEmpty()
-                ? all
-                : source.verdicts().get().withoutCovered(job, start.wanted(), all, start.continues());
+        BackfillDraft draft =
+                start.wanted().only() == BackfillRequest.Only.ALL && start.origin() == Backfill.Origin.REQUEST
+                        ? all
+                        : source.verdicts().get().withoutCovered(job, start.wanted(), all, start.continues());
         if (start.dryRun()) {
             List<Problem> problems = BackfillHistory.of(
                             job, source.records().all(StoredKinds.BACKFILLS).values(), source.plans())

@@ -41,7 +41,7 @@ public record RepairService(ChainRunService chains, BackfillService backfills) {
         }
         for (RepairPlan.Range range : plan.backfills()) {
             Request own = request.part(idOf(range), until);
-            starts.add(new Start(range.verdicts(), () -> backfills.start(own, range.job(), range.request(), false)));
+            starts.add(new Start(range.verdicts(), () -> backfills.repair(own, range.job(), range.request())));
         }
         List<Result> results = new ArrayList<>();
         CompletionStage<Void> done = CompletableFuture.completedStage(null);

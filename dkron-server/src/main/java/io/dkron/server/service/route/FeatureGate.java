@@ -30,9 +30,13 @@ public record FeatureGate(Function<Feature, List<String>> serversWithout, Functi
     }
 
     private Optional<Outcome.NeedsUpgrade> refusal(Feature feature) {
+        return unsupported(feature).or(() -> whyHeld.apply(feature).map(Outcome.NeedsUpgrade::new));
+    }
+
+    private Optional<Outcome.NeedsUpgrade> unsupported(Feature feature) {
         List<String> servers = serversWithout.apply(feature);
         return servers.isEmpty()
-                ? whyHeld.apply(feature).map(Outcome.NeedsUpgrade::new)
+                ? Optional.empty()
                 : Optional.of(new Outcome.NeedsUpgrade("These servers do not support " + feature.description() + ": "
                         + String.join(", ", servers)
                         + ". Upgrade them, or remove those that are gone for good. Nothing was changed."));
@@ -46,8 +50,11 @@ public record FeatureGate(Function<Feature, List<String>> serversWithout, Functi
     private CompletionStage<Outcome> ask(
             LeaderRoute route, Request request, Function<Instant, ? extends Event.Command> command) {
         // The engine sets the time later; it does not affect the features.
-        Optional<Outcome.NeedsUpgrade> refusal =
-                refusal(command.apply(Instant.EPOCH).features());
+        Event.Command asked = command.apply(Instant.EPOCH);
+        Optional<Outcome.NeedsUpgrade> refusal = refusal(asked.features())
+                .or(() -> asked.unrecordedFeatures().stream()
+                        .flatMap(feature -> unsupported(feature).stream())
+                        .findFirst());
         return refusal.isPresent() ? CompletableFuture.completedStage(refusal.get()) : route.ask(request, command);
     }
 }
