@@ -218,6 +218,9 @@ public final class ChainRunJson {
         if (!end.params().isEmpty()) {
             json.name("params").map(end.params());
         }
+        if (end.group() != 0) {
+            json.number("run_group", end.group());
+        }
     }
 
     private static ParentEnd end(JsonFields in) {
@@ -229,7 +232,8 @@ public final class ChainRunJson {
                 in.texts("result"),
                 in.bool("oversized", false),
                 in.time("at"),
-                in.texts("params"));
+                in.texts("params"),
+                in.integer("run_group", 0, Long.MAX_VALUE, 0));
     }
 
     private static String constant(JsonFields in) {

@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 /**
  * A chain run with its steps, as they were read from the store.
  *
- * @param updated the jobs whose steps differ from the stored ones, since the reader has taken later runs into account. An older
- *     leader ignores this, so it works with those steps but does not store them
+ * @param updated the jobs whose steps differ from the stored ones, since the reader has taken later runs into account, or
+ *     whose results are to replace those in a period or round
  */
 public record ChainRunRecords(ChainRun run, List<ChainStep> steps, Set<JobName> updated) {
     public ChainRunRecords {

@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param oversized its result was too large to keep beside those of other parents, so no run may start without it
  * @param at the instant of its chain run, if it is kept for another one; older versions stored none
  * @param params those values of its chain run that the follower, or a job below that, inherits
+ * @param group of its run, if it is kept for another chain run; 0 if that is not known
  */
 public record ParentEnd(
         StepState state,
@@ -25,9 +26,10 @@ public record ParentEnd(
         SortedMap<String, String> result,
         boolean oversized,
         Optional<Instant> at,
-        SortedMap<String, String> params) {
+        SortedMap<String, String> params,
+        long group) {
     public ParentEnd(StepState state, List<Integer> exitCodes, SortedMap<String, String> result, boolean oversized) {
-        this(state, exitCodes, result, oversized, Optional.empty(), Collections.emptySortedMap());
+        this(state, exitCodes, result, oversized, Optional.empty(), Collections.emptySortedMap(), 0);
     }
 
     public ParentEnd {
@@ -73,7 +75,7 @@ public record ParentEnd(
     public ParentEnd withoutResult() {
         return result.isEmpty() && params.isEmpty()
                 ? this
-                : new ParentEnd(state, exitCodes, new TreeMap<>(), true, at, new TreeMap<>());
+                : new ParentEnd(state, exitCodes, new TreeMap<>(), true, at, new TreeMap<>(), group);
     }
 
     /** Whether it was computed for another value of an inherited parameter. */
@@ -85,7 +87,16 @@ public record ParentEnd(
 
     /** With what another chain run needs to know about its own. */
     public ParentEnd from(Instant instant, SortedMap<String, String> values) {
-        return new ParentEnd(state, exitCodes, result, oversized, Optional.of(instant), values);
+        return new ParentEnd(state, exitCodes, result, oversized, Optional.of(instant), values, group);
+    }
+
+    public ParentEnd withGroup(long number) {
+        return new ParentEnd(state, exitCodes, result, oversized, at, params, number);
+    }
+
+    /** Whether the other run did the same work and started later, although it has ended first. */
+    public boolean isOvertakenBy(ParentEnd other) {
+        return group != 0 && other.group > group && params.equals(other.params);
     }
 
     @Override

@@ -46,7 +46,7 @@ public record StepReason(String code, List<JobName> parents, String note) {
     /** The job became a follower after its parents had ended. */
     public static final String ADDED = "added";
 
-    /** The job joins by period, and a parent has another run for that period which has not ended. */
+    /** The job joins by period or round, and a parent has another run for that which has not ended. */
     public static final String RUNS_UNDER_WAY = "runs-under-way";
     /** A resume has taken over a later run of the job for the same instant. */
     public static final String RAN_ELSEWHERE = "ran-elsewhere";
@@ -86,8 +86,8 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case PARAMS_DIFFER ->
                 parents + " ran with another value of an inherited parameter; run all parents with the same";
             case LATER_INSTANT -> "waits for the first job's last instant in this period";
-            case PERIOD_JOINED -> "it has started for this period already; to repeat it, run a parent with at";
-            case RUNS_UNDER_WAY -> "waits for other runs of its parents in this period";
+            case PERIOD_JOINED -> "it has started for this period or round already; to repeat it, run a parent with at";
+            case RUNS_UNDER_WAY -> "waits for other runs of its parents in this period or round";
             case RAN_ELSEWHERE -> "it succeeded in a later run for the same instant";
             case OUTDATED -> "it has not run since its parents ran again; a resume runs it";
             case MARKED -> "it failed, and was marked as done" + (note.isEmpty() ? "" : " " + note);

@@ -50,7 +50,7 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
     }
 
     /** Whether a new success of a parent starts the job again after its own. */
-    boolean repeatsTheJob() {
+    boolean restartsJobOnSuccess() {
         return !needsAny()
                 && job.definition().needs().stream().allMatch(need -> need.on().isMetBySuccess());
     }
@@ -124,13 +124,20 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
                 && job.definition().needs().stream()
                         .anyMatch(need -> need.on() == Need.Outcome.SUCCESS
                                 && last(need.job())
-                                        .filter(parent -> parent.state() == VerdictState.FAILED)
+                                        .filter(ParentVerdicts::hasRunWithoutSuccess)
                                         .isPresent());
+    }
+
+    private static boolean hasRunWithoutSuccess(Verdict parent) {
+        return parent.state() == VerdictState.FAILED
+                || (parent.run().isPresent()
+                        && (parent.state() == VerdictState.CANCELLED
+                                || parent.reason().equals(StepReason.LOST)));
     }
 
     private boolean hasRunAgain(Verdict parent, InstantRun own, Optional<ChainRunSteps> chain) {
         Optional<InstantRun> newest = parent.run().filter(run -> run.state().ended());
-        if (newest.isEmpty()) {
+        if (newest.isEmpty() || gotNewestResult(parent, own)) {
             return false;
         }
         InstantRun run = newest.get();
@@ -138,15 +145,16 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
                 .filter(step -> !step.reason().code().equals(StepReason.RAN_ELSEWHERE))
                 .flatMap(ChainStep::run)
                 .map(ChainStep.Run::group);
+        boolean isRepetition = parent.runs().size() > 1;
         if (used.equals(Optional.of(run.group()))) { // a clean-up can have run before a parent that was reached late
-            return run.group() > own.group()
-                    && !needsAny()
-                    && job.definition().needs().contains(new Need(parent.job(), Need.Outcome.ALWAYS));
+            return (run.group() > own.group()
+                            && !needsAny()
+                            && job.definition().needs().contains(new Need(parent.job(), Need.Outcome.ALWAYS)))
+                    || (isRepetition && gotOtherResult(parent, own));
         }
         if (used.isEmpty() && lacksResult(parent, own, chain)) {
             return true;
         }
-        boolean isRepetition = parent.runs().size() > 1;
         if (used.isPresent() && !joinsChainRuns(chain.orElseThrow())) {
             return used.get() < run.group();
         }
@@ -170,7 +178,7 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
                         .isPresent();
     }
 
-    /** A join that starts later can still get an older result, if the newer run has not reached its period or round. */
+    /** A join that starts later can still get an older result, if the newer run has not reached its period or round, or the older one has ended last. */
     private boolean gotOtherResult(Verdict parent, InstantRun own) {
         SortedMap<String, String> got = own.inputs().get(parent.job().value());
         return got != null
@@ -180,6 +188,16 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
                 && ResumePreparer.success(parent)
                         .filter(run -> !run.end().result().equals(got))
                         .isPresent();
+    }
+
+    /** That is more certain than times and group numbers, since a clock may have been set back in between. */
+    private static boolean gotNewestResult(Verdict parent, InstantRun own) {
+        SortedMap<String, String> got = own.inputs().get(parent.job().value());
+        List<InstantRun> writers = parent.runs().stream()
+                .filter(run -> run.execution().isEmpty() || run.end().result().equals(got))
+                .toList();
+        return writers.equals(parent.runs().subList(0, 1))
+                && writers.get(0).execution().isPresent();
     }
 
     /** Such a job starts with the newest results of its period or round, whichever runs its chain run has. */

@@ -49,7 +49,11 @@ public final class RepairPlanner {
     /** @param selected the instants to repair, in order, for each job after those of its parents */
     public RepairPlan plan(Map<Job, List<Instant>> selected) {
         selected.forEach((job, instants) -> instants.forEach(at -> add(job, verdicts.ofInstant(job, at))));
-        return new RepairPlan(List.copyOf(resumes.values()), backfills, follows, left);
+        // A join waits for the other resumes of its period or round only once they have begun.
+        List<RepairPlan.Resume> inOrder = resumes.values().stream()
+                .sorted(Comparator.comparing(resume -> resume.verdicts().get(0).at()))
+                .toList();
+        return new RepairPlan(inOrder, backfills, follows, left);
     }
 
     private boolean isWanted(Verdict verdict) {
@@ -63,7 +67,8 @@ public final class RepairPlanner {
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.at());
         boolean isSuccess = verdict.state() == VerdictState.SUCCESS;
         // A run above it starts it whatever its state, so a success is repeated too.
-        boolean isFollowing = parents.all().anyMatch(reached::contains) && (!isSuccess || parents.repeatsTheJob());
+        boolean isFollowing =
+                parents.all().anyMatch(reached::contains) && (!isSuccess || parents.restartsJobOnSuccess());
         if (isSuccess && !isFollowing) {
             return;
         }

@@ -77,6 +77,12 @@ public record ResumePreparer(VerdictReader verdicts) {
             if (!step.equals(stored)) {
                 updated.add(step.job());
             }
+            if (restarts) { // its period or round has the result that came last, which may be an older run's
+                step.needs().stream()
+                        .flatMap(need -> Stream.ofNullable(steps.get(need.job())))
+                        .filter(parent -> isNewestSuccess(parent, verdictOf.apply(parent)))
+                        .forEach(parent -> updated.add(parent.job()));
+            }
         }
         return new ChainRunRecords(chain.run(), prepared, updated);
     }
@@ -103,6 +109,13 @@ public record ResumePreparer(VerdictReader verdicts) {
                 .orElse(step);
     }
 
+    private static boolean isNewestSuccess(ChainStep step, Optional<Verdict> verdict) {
+        return verdict.flatMap(ResumePreparer::success)
+                .filter(run ->
+                        step.run().filter(own -> own.group() == run.group()).isPresent())
+                .isPresent();
+    }
+
     /** Only executions have the results. */
     static Optional<InstantRun> success(Verdict verdict) {
         return verdict.run()
@@ -123,6 +136,7 @@ public record ResumePreparer(VerdictReader verdicts) {
                                 .ifPresent(run -> joined.put(
                                         need.job(),
                                         run.end()
+                                                .withGroup(run.group())
                                                 .from(
                                                         before.flatMap(ParentEnd::at)
                                                                 .orElse(parent.at()),

@@ -24,7 +24,11 @@ record EndCollector(PendingJoins pending, PeriodRegistry periods, InputResolver 
                         end -> end.at().filter(before.range().from()::isAfter).isPresent()));
         pending.set(arrival.job(), left);
         ends.putAll(before.ends());
-        return before.withEnds(merged(arrival.job(), ends, arrival.own()));
+        Map<JobName, ParentEnd> own = new TreeMap<>(arrival.own());
+        own.entrySet()
+                .removeIf(
+                        end -> ends.containsKey(end.getKey()) && end.getValue().isOvertakenBy(ends.get(end.getKey())));
+        return before.withEnds(merged(arrival.job(), ends, own));
     }
 
     Map<JobName, ParentEnd> merged(JobEntry job, Map<JobName, ParentEnd> earlier, Map<JobName, ParentEnd> later) {

@@ -1,6 +1,7 @@
 package io.dkron.core.engine.chain;
 
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -43,7 +44,11 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
                 inherited(chain, entry.name(), Lineage.reachable(List.of(entry.name()), jobs::childrenOf));
         Map<JobName, ParentEnd> ends =
                 ParentLocator.ended(chain, entry.definition().needs());
-        ends.replaceAll((parent, end) -> end.from(chain.run().at(), values));
+        ends.replaceAll((parent, end) -> end.from(chain.run().at(), values)
+                .withGroup(chain.step(parent)
+                        .flatMap(ChainStep::run)
+                        .map(ChainStep.Run::group)
+                        .orElse(0L)));
         return ends;
     }
 

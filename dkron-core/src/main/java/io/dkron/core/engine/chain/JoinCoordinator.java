@@ -32,6 +32,7 @@ final class JoinCoordinator {
     private final PeriodRegistry periods;
     private final InputResolver inputs;
     private final EndCollector collector;
+    private final JoinStarter starter;
     private final PeriodJoiner byPeriod;
 
     /** @param upcoming by the id of a backfill, its instants that are under way and the next one */
@@ -47,6 +48,7 @@ final class JoinCoordinator {
         this.periods = periods;
         this.inputs = inputs;
         collector = new EndCollector(pending, periods, inputs);
+        starter = new JoinStarter(jobs, periods, chains);
         byPeriod = new PeriodJoiner(jobs, periods, collector, chains, upcoming);
     }
 
@@ -80,7 +82,7 @@ final class JoinCoordinator {
 
     private Optional<RoundJoiner> byRound(JobEntry job, RoundRule rounds) {
         return rounds.opener(pending.opener(job))
-                .map(opener -> new RoundJoiner(jobs, periods, collector, rounds, opener));
+                .map(opener -> new RoundJoiner(jobs, periods, collector, starter, rounds, opener));
     }
 
     /** The record of the period or round in which the job joins this chain run with others. */

@@ -9,7 +9,6 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.Trigger;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
@@ -52,14 +51,14 @@ record PeriodJoiner(
         if (stored.isPresent() && arrival.chain().held().contains(arrival.job().name())) {
             // Its own ends are stored already, and may have been replaced by newer ones.
             return stored.get().joined()
-                    ? alreadyJoined()
-                    : start(arrival, byStoredEnds(arrival, stored.get()), stored.get());
+                    ? JoinStarter.alreadyJoined()
+                    : start(arrival, JoinStarter.byStoredEnds(arrival, stored.get()), stored.get());
         }
         PeriodJoin before = stored.orElseGet(() -> empty.withDeadline(deadline(arrival, range)));
         if (!jobs.graph().completes(run.root(), run.at(), range)) {
             periods.put(before); // so that it is missed if the last instant never ends
             return before.joined() && corrects(arrival, range)
-                    ? start(arrival, byStoredEnds(arrival, before), before)
+                    ? start(arrival, JoinStarter.byStoredEnds(arrival, before), before)
                     : new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
         }
         PeriodJoin added = collector.add(
@@ -67,59 +66,16 @@ record PeriodJoiner(
         PeriodJoin after = isFiring(run) ? withoutEarlyRuns(arrival, added) : added;
         periods.put(after);
         return after.joined() && !run.isRerun()
-                ? alreadyJoined()
+                ? JoinStarter.alreadyJoined()
                 : start(
                         arrival,
                         arrival.verdict(arrival.rule().borrowing(after.ends().keySet()), after),
                         after);
     }
 
-    private static JoinDecision alreadyJoined() {
-        return new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.PERIOD_JOINED));
-    }
-
-    private static JoinRule.Verdict byStoredEnds(JoinArrival arrival, PeriodJoin join) {
-        return arrival.verdict(JoinRule.elsewhere(arrival.job().definition().needs(), join.ends()), join);
-    }
-
     private JoinDecision start(JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join) {
-        if (verdict.state() != StepState.READY) {
-            return new JoinDecision(verdict);
-        }
-        if (chains.all().stream().anyMatch(other -> isAwaited(other, arrival, join.range()))) {
-            periods.put(join.reopened()); // so that only one of the chain runs starts the job
-            return new JoinDecision(StepState.WAITING, StepReason.of(StepReason.RUNS_UNDER_WAY));
-        }
-        periods.put(join.asJoined());
-        return new JoinDecision(
-                verdict, () -> periods.put(join.withDeadline(Optional.empty()))); // the skip is its miss
-    }
-
-    /** Whether a parent has yet to end in the other chain run. Not if that waits for the {@code overlap_scope} of this one. */
-    private boolean isAwaited(OpenChainRun other, JoinArrival arrival, JoinPeriod.Range range) {
-        ChainRun run = other.run();
-        return range.contains(run.at())
-                && run.finishedAt().isEmpty()
-                && !run.id().equals(arrival.run().id())
-                && !(isScoped(arrival.chain().firstJob())
-                        && waitsForScope(other, arrival.chain().firstJob()))
-                && !new ParentLocator(jobs)
-                        .rule(other, arrival.job().definition().needs(), false)
-                        .at(JoinRule.Position.PENDING)
-                        .isEmpty();
-    }
-
-    private boolean isScoped(JobName job) {
-        return jobs.find(job)
-                .filter(entry -> entry.definition().isSet(JobFields.OVERLAP_SCOPE))
-                .isPresent();
-    }
-
-    private static boolean waitsForScope(OpenChainRun chain, JobName holder) {
-        return chain.run().resume().waiting()
-                || chain.step(holder)
-                        .filter(step -> step.state() == StepState.QUEUED)
-                        .isPresent();
+        return new JoinStarter(jobs, periods, chains)
+                .start(arrival, verdict, join, other -> join.range().contains(other.at()));
     }
 
     /** Whether an earlier instant of the period was run again with success. Of a backfill's, only the last to end counts. */

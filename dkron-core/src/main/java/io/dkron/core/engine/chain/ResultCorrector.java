@@ -41,7 +41,7 @@ final class ResultCorrector {
                         parent,
                         run.group().worksFor(),
                         run.group().input().params(),
-                        GroupEnds.of(run)));
+                        GroupEnds.of(run).withGroup(run.group().number())));
             }
         }
     }
@@ -62,6 +62,7 @@ final class ResultCorrector {
             ParentEnd old = join.ends().get(correction.parent());
             if (old != null
                     && old.state() == StepState.SUCCESS
+                    && old.group() <= correction.end().group()
                     && !old.contradicts(correction.params())
                     && old.at()
                             .filter(at -> jobs.graph()

@@ -3,7 +3,6 @@ package io.dkron.core.engine.chain;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.PeriodJoin;
-import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.RoundRule;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -13,11 +12,18 @@ import java.time.Instant;
 import java.util.Optional;
 
 /** Joins the runs of independent parents whose schedules have equal intervals, by the rounds that this root opens. */
-record RoundJoiner(Jobs jobs, PeriodRegistry periods, EndCollector collector, RoundRule rounds, Job opener) {
+record RoundJoiner(
+        Jobs jobs, PeriodRegistry periods, EndCollector collector, JoinStarter starter, RoundRule rounds, Job opener) {
     JoinDecision judge(JoinArrival arrival) {
         ChainRun run = arrival.run();
         JoinPeriod.Range range = rangeOf(run);
         Optional<PeriodJoin> stored = find(arrival.job(), run);
+        if (stored.isPresent() && arrival.chain().held().contains(arrival.job().name())) {
+            // Its own ends are stored already, and may have been replaced by newer ones.
+            return stored.get().joined()
+                    ? JoinStarter.alreadyJoined()
+                    : start(arrival, JoinStarter.byStoredEnds(arrival, stored.get()), stored.get());
+        }
         PeriodJoin before = stored.filter(join ->
                         !join.joined() || run.resumes() > 0) // a resume repeats the join, whichever parent ended last
                 .orElseGet(() -> PeriodJoin.empty(arrival.job().job(), range)
@@ -29,10 +35,20 @@ record RoundJoiner(Jobs jobs, PeriodRegistry periods, EndCollector collector, Ro
                         || end.at()
                                 .map(its -> rounds.end(opener, its).equals(range.until()))
                                 .orElseGet(() -> range.until().isAfter(arrival.now())));
-        JoinRule.Verdict verdict = arrival.verdict(arrival.rule(), after);
-        periods.put(verdict.state() == StepState.READY ? after.asJoined() : after);
-        return new JoinDecision(
-                verdict, () -> periods.put(after.withDeadline(Optional.empty()))); // the skip is its miss
+        periods.put(after);
+        return start(arrival, arrival.verdict(arrival.rule(), after), after);
+    }
+
+    /** Each resume would repeat the join, so one waits for the others of its round. A repair starts them together. */
+    private JoinDecision start(JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join) {
+        Instant end = rangeOf(arrival.run()).until();
+        return starter.start(
+                arrival,
+                verdict,
+                join,
+                other -> arrival.run().resumes() > 0
+                        && other.resumes() > 0
+                        && rangeOf(other).until().equals(end));
     }
 
     /** The record of the job's round that the chain run belongs to. */
