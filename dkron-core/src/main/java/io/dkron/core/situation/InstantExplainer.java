@@ -182,6 +182,18 @@ final class InstantExplainer {
                     .withAdvice("To run it with the newer results: dkron chain repair " + job.name() + " --from "
                             + Rfc3339.format(verdict.at()) + " --to " + Rfc3339.format(verdict.at())));
         }
+        if (verdict.state() == VerdictState.UNKNOWN
+                && verdict.run().filter(run -> run.state().ended()).isPresent()) {
+            return Optional.of(
+                    verdict.isForgotten()
+                            ? new SituationReason(
+                                    UNKNOWN,
+                                    "no-record",
+                                    "The records no longer tell whether the work for " + times.format(job, verdict.at())
+                                            + " is done. The newest one follows.")
+                            : new SituationReason(
+                                    UNKNOWN, "lost", subject + " has an unknown outcome, and may have done its work."));
+        }
         return mark.map(note -> new SituationReason(
                 SituationState.SUCCESS, StepReason.MARKED, subject + " failed, and was marked as done " + note + "."));
     }

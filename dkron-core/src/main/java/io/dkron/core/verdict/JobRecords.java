@@ -27,7 +27,7 @@ final class JobRecords {
     private final Map<Long, Instant> ofGroup = new HashMap<>();
     private final List<Covering> backfills = new ArrayList<>();
 
-    /** @param chains those that began at or above the job */
+    /** @param chains those that began at or above the job, or that it has run in */
     record OfInstant(List<InstantRun> runs, List<ChainRun> chains, List<PendingRun> queued) {}
 
     /** A backfill with the first and last moment of its request. */

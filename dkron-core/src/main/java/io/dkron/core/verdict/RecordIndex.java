@@ -54,14 +54,13 @@ final class RecordIndex {
         WorkFilter filter =
                 new WorkFilter(source.graph(), params, records.mapper().isScheduled() ? Map.of() : ownParams(lineage));
         Set<String> otherWork = new HashSet<>();
-        for (Job root : lineage) {
-            for (ChainRun chain : chainRuns(root)) {
-                ChainRun.Origin origin = chain.origin();
-                if (filter.accepts(root, origin.at(), origin.trigger(), origin.params())) {
-                    records.add(records.place(origin.at(), origin.trigger(), chain.isForChosenInstant()), chain);
-                } else {
-                    otherWork.add(chain.id());
-                }
+        for (ChainRun chain : chainRunsOf(job, lineage)) {
+            ChainRun.Origin origin = chain.origin();
+            Job root = source.graph().jobs().apply(chain.root()).orElse(job);
+            if (filter.accepts(root, origin.at(), origin.trigger(), origin.params())) {
+                records.add(records.place(origin.at(), origin.trigger(), chain.isForChosenInstant()), chain);
+            } else {
+                otherWork.add(chain.id());
             }
         }
         for (List<Execution> group : groups(job)) {
@@ -88,6 +87,35 @@ final class RecordIndex {
             }
         }
         return records;
+    }
+
+    /**
+     * Those that began at or above the job, and others that it has run in: the resume of a single branch starts at the common
+     * first job.
+     */
+    private List<ChainRun> chainRunsOf(Job job, List<Job> lineage) {
+        List<ChainRun> chains = new ArrayList<>();
+        lineage.forEach(root -> chains.addAll(chainRuns(root)));
+        Set<String> others = executions(job).stream()
+                .map(each -> each.input().chain())
+                .filter(id -> !id.isEmpty())
+                .collect(Collectors.toCollection(HashSet::new));
+        chains.forEach(chain -> others.remove(chain.id()));
+        if (!others.isEmpty()) {
+            lineage.stream()
+                    .filter(root -> !root.definition().hasParents())
+                    .flatMap(root -> source.withDescendants(root.name()).stream())
+                    .filter(root -> hasRunInChainOf(job, root))
+                    .flatMap(root -> chainRuns(root).stream())
+                    .filter(chain -> others.remove(chain.id()))
+                    .forEachOrdered(chains::add);
+        }
+        return chains;
+    }
+
+    private boolean hasRunInChainOf(Job job, Job root) {
+        String prefix = ChainRunIds.prefixOf(root.state().uid());
+        return executions(job).stream().anyMatch(each -> each.input().chain().startsWith(prefix));
     }
 
     private Collection<List<Execution>> groups(Job job) {
@@ -144,10 +172,8 @@ final class RecordIndex {
     /** A follower begins a chain run only if it is started by itself, which spares two reads of the store for most. */
     private List<ChainRun> chainRuns(Job root) {
         return chainRuns.computeIfAbsent(root.name(), name -> {
-            String prefix = ChainRunIds.prefixOf(root.state().uid());
             boolean leads = root.definition().hasParents()
-                    ? executions(root).stream()
-                            .anyMatch(each -> each.input().chain().startsWith(prefix))
+                    ? hasRunInChainOf(root, root)
                     : !source.dependents().apply(name).isEmpty();
             return leads ? source.archive().chainRuns(root).toList() : List.of();
         });

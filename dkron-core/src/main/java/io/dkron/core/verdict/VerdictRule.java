@@ -27,7 +27,7 @@ final class VerdictRule {
     private final Instant now;
     private final Facts facts;
     private final List<InstantRun> runs;
-    private final Optional<Note> note;
+    private final Optional<UnstartedStep> unstarted;
 
     /**
      * @param chains newest first
@@ -48,7 +48,7 @@ final class VerdictRule {
     record Backfilled(Backfill backfill, VerdictState state) {}
 
     /** A step of the job that has no run. */
-    private record Note(ChainRunSteps chain, ChainStep step) {
+    private record UnstartedStep(ChainRunSteps chain, ChainStep step) {
         Instant time() {
             return chain.run().finishedAt().orElse(Instant.MAX);
         }
@@ -61,7 +61,7 @@ final class VerdictRule {
         this.facts = facts;
         Map<Long, InstantRun> byGroup = new TreeMap<>(Comparator.reverseOrder());
         facts.records().runs().forEach(run -> byGroup.put(run.group(), run));
-        List<Note> notes = new ArrayList<>();
+        List<UnstartedStep> unstartedSteps = new ArrayList<>();
         for (ChainRunSteps chain : facts.chains()) {
             chain.stepOf(job)
                     .ifPresent(step -> step.run()
@@ -71,13 +71,13 @@ final class VerdictRule {
                                             (group, executed) -> executed == null || step.isMarked()
                                                     ? InstantRun.of(chain.run(), step, Optional.ofNullable(executed))
                                                     : executed),
-                                    () -> notes.add(new Note(chain, step))));
+                                    () -> unstartedSteps.add(new UnstartedStep(chain, step))));
         }
         runs = List.copyOf(byGroup.values());
         // Of the chain runs of independent parents, the one that decided counts.
-        note = notes.stream()
-                .max(Comparator.comparing((Note each) -> each.step().state() != StepState.DEFERRED)
-                        .thenComparing(Note::time));
+        unstarted = unstartedSteps.stream()
+                .max(Comparator.comparing((UnstartedStep each) -> each.step().state() != StepState.DEFERRED)
+                        .thenComparing(UnstartedStep::time));
     }
 
     Verdict decide() {
@@ -96,7 +96,7 @@ final class VerdictRule {
                 state,
                 reason,
                 runs,
-                own.or(() -> note.map(its -> its.chain().run().id())));
+                own.or(() -> unstarted.map(its -> its.chain().run().id())));
     }
 
     private Optional<ChainRunSteps> chainOf(InstantRun run) {
@@ -167,7 +167,8 @@ final class VerdictRule {
 
     /** A handler has failed, and what it handled has been repaired since. */
     private boolean isNoLongerNeeded(Instant since) {
-        return note.filter(its -> its.step().state() == StepState.NOT_REACHED
+        return unstarted
+                        .filter(its -> its.step().state() == StepState.NOT_REACHED
                                 && its.time().isAfter(since))
                         .isPresent()
                 && job.definition().hasParents()
@@ -189,7 +190,7 @@ final class VerdictRule {
     private Verdict withoutRun() {
         return ofBackfill()
                 .or(() -> facts.miss().filter(MissedFirings::madeUp).map(any -> verdict(VerdictState.SUCCESS, "")))
-                .or(() -> note.flatMap(this::ofNote))
+                .or(() -> unstarted.flatMap(this::ofUnstarted))
                 .or(() -> facts.miss().flatMap(this::ofMiss))
                 .orElseGet(() -> job.definition().hasParents() ? byParents() : bySchedule());
     }
@@ -206,10 +207,10 @@ final class VerdictRule {
                             ? verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD)
                             : unlessExpired(its.backfill().createdAt(), VerdictState.MISSED, "");
                 })
-                .filter(found -> found.state() == VerdictState.SUCCESS || note.isEmpty());
+                .filter(found -> found.state() == VerdictState.SUCCESS || unstarted.isEmpty());
     }
 
-    private Optional<Verdict> ofNote(Note found) {
+    private Optional<Verdict> ofUnstarted(UnstartedStep found) {
         String reason = found.step().reason().code();
         boolean outdated = reason.equals(StepReason.OUTDATED);
         return switch (found.step().state()) {
@@ -269,14 +270,15 @@ final class VerdictRule {
                         .map(time -> unlessExpired(
                                 time,
                                 VerdictState.NOT_REACHED,
-                                note.map(its -> its.step().reason().code()).orElse("")))
+                                unstarted.map(its -> its.step().reason().code()).orElse("")))
                         .orElseGet(() -> verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD));
         };
     }
 
     /** A time at which the job is known not to have run for the instant: its step says so, or a parent did not start it. */
     private Optional<Instant> lastChance(ParentVerdicts.Fulfilment fulfilment) {
-        return note.map(Note::time)
+        return unstarted
+                .map(UnstartedStep::time)
                 .or(() -> facts.parents()
                         .all()
                         .filter(parent -> fulfilment == ParentVerdicts.Fulfilment.MET)

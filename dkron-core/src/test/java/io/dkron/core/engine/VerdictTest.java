@@ -503,6 +503,53 @@ class VerdictTest {
     }
 
     @Test
+    void aFailureInTheResumeOfASingleBranchIsKnownAboveAndBesideIt() {
+        pipeline.diamond(BY_ROUND);
+        pipeline.until(2, 9);
+        pipeline.rerun("right", 2, false);
+        days.failing.add("left 03-02");
+
+        List<String> ran = pipeline.during(() -> pipeline.resume(days.chain("right", march(2, 12))));
+
+        assertThat(ran).contains("extract 03-02", "left 03-02");
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.FAILED);
+        assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02", "join 03-02", "publish 03-02");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BY_DAY, BY_ROUND})
+    void aJoinTakesTheResultOfTheNewerRunEvenIfAnOlderOneEndsLast(String join) {
+        pipeline.diamond(join);
+        pipeline.outageUntil(2, 9);
+        days.start("rates", march(2, 12));
+        bench.pass(Duration.ofSeconds(1));
+        days.start("rates", march(2, 12));
+        RunOrder older = bench.orders.remove(0);
+        pipeline.work();
+        int newer = pipeline.last("rates", 2).orElseThrow().number();
+        pipeline.end(older);
+        days.runs.restart();
+
+        pipeline.rerun("extract", 2, false);
+
+        assertThat(pipeline.last("join", 2).orElseThrow().inputs()).containsEntry("rates", Integer.toString(newer));
+        assertThat(pipeline.states(2)).isEqualTo(GREEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BY_DAY, BY_ROUND})
+    void aRepairOfTwoIndependentParentsRunsTheirJoinOnce(String join) {
+        pipeline.diamond(join);
+        days.failing.add("rates 03-02");
+        pipeline.until(2, 9);
+        pipeline.rerun("extract", 2, true);
+
+        assertThat(pipeline.repair(2, 2))
+                .containsExactlyInAnyOrder("rates 03-02", "left 03-02", "right 03-02", "join 03-02", "publish 03-02");
+        assertThat(pipeline.states(2)).isEqualTo(GREEN);
+    }
+
+    @Test
     void aContinuedBackfillLeavesOutOnlyWhatWasDoneSinceItBegan() {
         days.runs.save("extract", daily(2));
         pipeline.until(5, 9);
