@@ -1,6 +1,7 @@
 package io.dkron.core.engine;
 
 import io.dkron.core.execution.RunKey;
+import io.dkron.core.execution.RunOrder;
 
 /** Judges a simulation by its commits and answers, and reports to {@link HistoryChecker#violation}. */
 interface Checker {
@@ -14,6 +15,12 @@ interface Checker {
 
     /** An agent or a worker starts a run. @param payload what it was given; empty for none */
     default void processStarted(RunKey key, String payload) {}
+
+    /** A process on an agent has ended by itself. */
+    default void processEnded(RunOrder order, boolean success) {}
+
+    /** The machine of this run was lost before a leader had acknowledged its result. */
+    default void resultForgotten(RunKey key) {}
 
     default void answered(Answer answer) {}
 

@@ -963,6 +963,9 @@ final class HistoryChecker {
         successes.removeIf(group -> group(now.state().uid(), group) // nor a task
                 .flatMap(run -> run.first.input().task())
                 .isPresent());
+        successes.removeIf(group -> group(now.state().uid(), group)
+                .filter(run -> run.first.input().alone())
+                .isPresent());
         // A late success continues its chain run unless a resume has replaced it; JoinChecker judges that.
         successes.removeIf(group ->
                 group(now.state().uid(), group).filter(ObservedGroup::wasLost).isPresent());

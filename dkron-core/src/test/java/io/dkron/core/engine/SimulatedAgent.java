@@ -126,6 +126,9 @@ final class SimulatedAgent {
         journal.values().stream()
                 .filter(r -> r.report.isEmpty())
                 .forEach(r -> cluster.history.processEnded(r.order.key()));
+        journal.values().stream()
+                .filter(r -> !r.acknowledged)
+                .forEach(r -> cluster.history.checkers.forEach(checker -> checker.resultForgotten(r.order.key())));
         journal.clear();
         highest = 0;
         ids.clear();
@@ -230,6 +233,8 @@ final class SimulatedAgent {
                 run.cancelled ? ExecutionState.CANCELLED : fails ? ExecutionState.FAILED : ExecutionState.SUCCESS;
         run.report = Optional.of(
                 isAlwaysInterrupted(run) ? interrupted(run) : report(run, state, fails ? "exit status 1" : ""));
+        boolean success = run.report.get().state() == ExecutionState.SUCCESS;
+        cluster.history.checkers.forEach(checker -> checker.processEnded(run.order, success));
         if (node.works()) {
             cluster.report(this, List.of(run.report.get()));
         }
@@ -267,8 +272,11 @@ final class SimulatedAgent {
                         run.started.plus(Duration.ofMillis(500)),
                         error,
                         OutputTail.whole("hello\n".getBytes(StandardCharsets.UTF_8)))
-                .with(ResultValues.of(
-                        Map.of(InputChecker.INSTANT, run.order.variables().run().get(RunVariables.SCHEDULED_AT))));
+                .with(ResultValues.of(Map.of(
+                        InputChecker.INSTANT,
+                        run.order.variables().run().get(RunVariables.SCHEDULED_AT),
+                        VerdictModel.WRITER,
+                        run.order.key().cause())));
     }
 
     /** Repeats what is not acknowledged, for ever. */

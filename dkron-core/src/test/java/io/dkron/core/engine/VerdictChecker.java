@@ -64,11 +64,10 @@ final class VerdictChecker implements Checker, RunArchive {
         }
     }
 
-    /** The model cannot tell what a rollback or a foreign write has taken out of the store. */
+    /** A foreign writer erases the uid by which runs belong to a job. */
     @Override
     public void finish() {
-        if (cluster.history.situations.containsKey(Situation.ROLLBACK)
-                || cluster.scenario.has(Scenario.Option.FOREIGN_WRITES)) {
+        if (cluster.scenario.has(Scenario.Option.FOREIGN_WRITES)) {
             return;
         }
         Collection<Job> jobs = cluster.history.jobs().values();

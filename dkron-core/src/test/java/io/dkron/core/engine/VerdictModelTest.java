@@ -12,7 +12,6 @@ import io.dkron.core.verdict.VerdictState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -24,13 +23,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class VerdictModelTest {
     private static final int FIRST_DAY = 2;
     private static final int LAST_DAY = 7;
-    private static final Map<String, List<String>> PARENTS = Map.of(
-            "extract", List.of(),
-            "rates", List.of(),
-            "left", List.of("extract"),
-            "right", List.of("extract"),
-            "join", List.of("left", "right", "rates"),
-            "publish", List.of("join"));
 
     private final VerdictBench pipeline = new VerdictBench();
 
@@ -43,18 +35,21 @@ class VerdictModelTest {
     private VerdictState model(String job, int day) {
         Optional<VerdictBench.Process> last = pipeline.last(job, day);
         if (last.isEmpty()) {
-            return PARENTS.get(job).isEmpty() ? VerdictState.MISSED : VerdictState.NOT_REACHED;
+            return VerdictBench.PARENTS.get(job).isEmpty() ? VerdictState.MISSED : VerdictState.NOT_REACHED;
         } else if (!last.get().success()) {
             return VerdictState.FAILED;
         }
-        boolean outdated = PARENTS.get(job).stream()
+        boolean outdated = VerdictBench.PARENTS.get(job).stream()
                 .anyMatch(parent -> model(parent, day) == VerdictState.STALE
                         || pipeline.last(parent, day)
                                 .filter(its -> last.get().inputs().isEmpty()
                                         ? its.success()
                                                 || its.number() > last.get().number()
-                                        : !Integer.toString(its.number())
-                                                .equals(last.get().inputs().get(parent)))
+                                        : !its.success()
+                                                || !Integer.toString(its.number())
+                                                        .equals(last.get()
+                                                                .inputs()
+                                                                .get(parent)))
                                 .isPresent());
         return outdated ? VerdictState.STALE : VerdictState.SUCCESS;
     }
@@ -157,7 +152,7 @@ class VerdictModelTest {
 
     private boolean isDoneWithAllAbove(String job, int day) {
         return model(job, day) == VerdictState.SUCCESS
-                && PARENTS.get(job).stream().allMatch(parent -> isDoneWithAllAbove(parent, day));
+                && VerdictBench.PARENTS.get(job).stream().allMatch(parent -> isDoneWithAllAbove(parent, day));
     }
 
     private List<VerdictBench.Process> processesOf(int day) {
