@@ -67,8 +67,8 @@ public interface LocalStore extends Store {
     void sync();
 
     /**
-     * Forces applied batches to the disk if they have waited long enough. Call it about twice a second, on a thread that
-     * no request waits for.
+     * Forces applied batches to the disk if they have waited long enough, and gives unused space back. Call it about
+     * twice a second, on a thread that no request waits for.
      *
      * @throws StoreException as {@link #sync} does
      */
@@ -85,6 +85,11 @@ public interface LocalStore extends Store {
 
     /** The size on disk, in bytes. */
     long size();
+
+    /** An estimate of how much of that is in use, in bytes. */
+    default long liveSize() {
+        return size();
+    }
 
     /**
      * Writes a consistent image of all entries. Commits can continue meanwhile.

@@ -41,6 +41,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
     private static final long PAGE_BYTES = 4 << 20;
 
     private static final long FORCE_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long SHRINK_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
 
     /** The size at which deferred changes are committed. More would outgrow the buffer that MVStore reuses. */
     private static final long MAX_DEFERRED_BYTES = 2 << 20;
@@ -55,6 +56,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
     private long toldAt;
     private long lastForce = System.nanoTime();
     private boolean needsForce;
+    private long shrinkAfter = System.nanoTime();
 
     private EmbeddedStore(StoreDirectory directory, boolean fsync, Duration longestWait, long maxDeferredBytes) {
         this.directory = directory;
@@ -194,6 +196,23 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
                 sync();
                 compact(file.usable(), true);
             }
+            if (System.nanoTime() - shrinkAfter >= 0 && file.usable().needsShrinking()) {
+                shrink();
+            }
+        }
+    }
+
+    private void shrink() {
+        if (needsForce) {
+            sync();
+        }
+        StoreFile current = file.usable();
+        try {
+            current.shrinkSome();
+        } catch (RuntimeException e) { // the batches are safe; the next use opens the file again, which reads all of it
+            shrinkAfter = System.nanoTime() + SHRINK_PAUSE_NANOS;
+            LOG.log(System.Logger.Level.WARNING, "store compaction failed file=" + directory.file(), e);
+            current.abandon();
         }
     }
 
@@ -251,6 +270,11 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
     @Override
     public long size() {
         return file.reading(StoreFile::size);
+    }
+
+    @Override
+    public long liveSize() {
+        return file.reading(StoreFile::liveBytes);
     }
 
     @Override

@@ -81,15 +81,15 @@ final class NewestCommit {
     }
 
     static MVStore openStore(Path file, FileOverlay view) {
-        MVStore store = UninterruptibleFileScheme.viewing(
-                file,
-                view,
-                name -> new MVStore.Builder()
-                        .fileName(name)
-                        .autoCommitDisabled()
-                        .autoCommitBufferSize(0)
-                        .cacheSize(CACHE_MB)
-                        .open());
+        MVStore store = UninterruptibleFileScheme.viewing(file, view, name -> {
+            ShrinkingFileStore opened = new ShrinkingFileStore(CACHE_MB);
+            opened.open(name, false, null);
+            return new MVStore.Builder()
+                    .adoptFileStore(opened)
+                    .autoCommitDisabled()
+                    .autoCommitBufferSize(0)
+                    .open();
+        });
         view.opened();
         return store;
     }

@@ -14,7 +14,6 @@ import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.Page;
-import org.h2.mvstore.RandomAccessStore;
 import org.h2.mvstore.RootReference;
 import org.h2.mvstore.type.ByteArrayDataType;
 import org.h2.mvstore.type.StringDataType;
@@ -46,7 +45,14 @@ final class StoreFile implements AutoCloseable {
     /** Chunks with less live data than this are rewritten, in percent. At 50 the file outgrows three times its content. */
     private static final int MIN_FILL = 75;
 
+    /** Bytes that one step of shrinking moves. Batches wait meanwhile. */
+    private static final int SHRINK_STEP = 2 << 20;
+    /** With more written between two checkpoints, the file would soon grow again. */
+    private static final long QUIET_BYTES = 1L << 20;
+
     private final MVStore store;
+    private final ShrinkingFileStore file;
+    private final ShrinkPolicy shrinking = new ShrinkPolicy();
     private final MVMap<byte[], StoredValue> data;
     private final MVMap<String, byte[]> state;
     private volatile Published published;
@@ -54,6 +60,7 @@ final class StoreFile implements AutoCloseable {
     private MVStore.TxCounter unforced;
 
     private long writtenSinceCompaction;
+    private long writtenSinceCheckpoint;
 
     private volatile Optional<RedoFile> redo = Optional.empty();
     private boolean changed;
@@ -92,6 +99,7 @@ final class StoreFile implements AutoCloseable {
 
     private StoreFile(MVStore store) {
         this.store = store;
+        file = (ShrinkingFileStore) store.getFileStore();
         store.setRetentionTime(0);
         data = store.openMap(
                 "data",
@@ -191,10 +199,12 @@ final class StoreFile implements AutoCloseable {
     void put(String key, StoredValue value) {
         data.put(KeyType.bytes(key), value);
         writtenSinceCompaction += PAGE + value.bytes().length;
+        writtenSinceCheckpoint += PAGE + value.bytes().length;
     }
 
     void delete(String key) {
         data.remove(KeyType.bytes(key));
+        writtenSinceCheckpoint += PAGE;
     }
 
     /** Commits all puts and deletes since the last commit, together with the index that the store then has. */
@@ -315,7 +325,6 @@ final class StoreFile implements AutoCloseable {
      * uncommitted.
      */
     void compactSome(boolean force) {
-        RandomAccessStore file = (RandomAccessStore) store.getFileStore();
         // Between forces no space comes free and the file only looks emptier, so the same pages would move again and
         // again.
         long after = Math.max(force ? COMPACT_AFTER : COMPACT_UNFORCED_AFTER, file.size() / 32);
@@ -332,8 +341,28 @@ final class StoreFile implements AutoCloseable {
         }
     }
 
+    /** Whether much of the file is unused, and little was written since the last call. */
+    boolean needsShrinking() {
+        boolean isQuiet = writtenSinceCheckpoint <= QUIET_BYTES;
+        writtenSinceCheckpoint = 0;
+        return isQuiet && shrinking.wantsStep(file.size(), file.liveBytes());
+    }
+
+    /** Moves some pages by an ordinary commit, and forces that. Call this between batches, when nothing is uncommitted. */
+    void shrinkSome() {
+        shrinking.moved(file.evacuate(SHRINK_STEP));
+        commit(applied());
+        publish(applied());
+        force();
+    }
+
     long size() {
-        return store.getFileStore().size();
+        return file.size();
+    }
+
+    /** An estimate, as of the last commit. */
+    long liveBytes() {
+        return file.liveBytes();
     }
 
     /** Whether the file was closed, by a caller or by a disk error. Then reads fail. */

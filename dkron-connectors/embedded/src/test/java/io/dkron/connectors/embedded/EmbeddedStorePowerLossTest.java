@@ -39,7 +39,9 @@ class EmbeddedStorePowerLossTest {
         ALONE_LARGE(250, 60_000, 1, 3),
         /** Commits come from a log, which is cut after the store was forced, now and then. */
         BEHIND_A_LOG(60, 3_000, 3, 8),
-        BEHIND_A_LOG_LARGE(250, 60_000, 1, 3);
+        BEHIND_A_LOG_LARGE(250, 60_000, 1, 3),
+        /** The same, and then most is deleted and the file shrinks. Only moments from then on are tried. */
+        SHRINKING(250, 60_000, 1, 12);
 
         final int keys;
         final int longest;
@@ -57,6 +59,8 @@ class EmbeddedStorePowerLossTest {
     /** What the store holds after each batch. */
     private final List<Map<String, byte[]>> states = new ArrayList<>();
 
+    private int firstMoment;
+
     @ParameterizedTest
     @EnumSource(Use.class)
     void P9whateverTheDiskLostOfWhatWasNotForcedAllThatWasAcknowledgedIsThere(Use use) throws Exception {
@@ -65,7 +69,7 @@ class EmbeddedStorePowerLossTest {
             Random random = new Random(seed);
             DiskRecorder disk = live(use, random, folder.resolve("live-" + history));
             for (int i = 0; i < use.moments; i++) {
-                int moment = random.nextInt(disk.moments() + 1);
+                int moment = firstMoment + random.nextInt(disk.moments() - firstMoment + 1);
                 boolean kill = random.nextInt(3) == 0;
                 Disk left = kill ? disk.killedAt(moment) : disk.powerLostAt(moment, random);
                 if (left.acknowledged() > 0) {
@@ -145,8 +149,30 @@ class EmbeddedStorePowerLossTest {
                     }
                 }
             }
+            if (use == Use.SHRINKING) {
+                shrink(store, disk);
+            }
             return disk;
         }
+    }
+
+    private void shrink(EmbeddedStore store, DiskRecorder disk) {
+        Map<String, byte[]> state = new TreeMap<>(states.get(states.size() - 1));
+        Batch purge = new Batch();
+        List.copyOf(state.keySet()).stream().filter(key -> !key.endsWith("7")).forEach(key -> {
+            purge.delete(key);
+            state.remove(key);
+        });
+        states.add(state);
+        store.apply(states.size() - 1, List.of(purge));
+        store.sync();
+        disk.acknowledged(states.size() - 1);
+        firstMoment = disk.moments();
+        long before = store.size();
+        for (int i = 0; i < 40; i++) {
+            store.checkpoint();
+        }
+        assertThat(store.size()).isLessThan(before / 2);
     }
 
     private Batch batch(Use use, Random random) {
