@@ -143,13 +143,17 @@ final class Maintenance {
     }
 
     /**
-     * Limits the log to half the size of the store, but at least 16 and at most 512 MiB. Keeps the newer half of the
-     * entries for servers that are a little behind.
+     * Limits the log to half of the store's live data, but at least 16 and at most 512 MiB. A longer log only spares another
+     * server a snapshot, so a lone one keeps the least. Keeps the newer half of the entries for servers that are a little
+     * behind.
      */
     static void bound(RaftMember member, LocalStore store) {
-        long limit = Math.min(MAX_LOG_LIMIT, Math.max(MIN_LOG_LIMIT, store.size() / 2));
         long bytes = member.logBytes();
-        if (bytes <= limit) {
+        if (bytes <= MIN_LOG_LIMIT) {
+            return;
+        }
+        boolean isAlone = member.members().size() == 1 && member.present().size() <= 1;
+        if (!isAlone && bytes <= Math.min(MAX_LOG_LIMIT, store.liveSize() / 2)) {
             return;
         }
         Optional<SnapshotReference> mark = member.mark();
