@@ -1,6 +1,7 @@
 package io.dkron.agent.executor.http;
 
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -11,7 +12,6 @@ import org.apache.hc.client5.http.config.TlsConfig;
 import org.apache.hc.client5.http.impl.nio.PoolingAsyncClientConnectionManagerBuilder;
 import org.apache.hc.client5.http.nio.AsyncClientConnectionManager;
 import org.apache.hc.client5.http.nio.AsyncConnectionEndpoint;
-import org.apache.hc.client5.http.protocol.HttpClientContext;
 import org.apache.hc.client5.http.ssl.DefaultClientTlsStrategy;
 import org.apache.hc.client5.http.ssl.DefaultHostnameVerifier;
 import org.apache.hc.client5.http.ssl.HostnameVerificationPolicy;
@@ -30,10 +30,10 @@ import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
 
 /**
- * The connection of one request, with its own TLS settings. It tracks its socket, since cancelling the client's future
+ * A connection for one request at a time, with its own TLS settings. It tracks its socket, since cancelling the client's future
  * does not close one that is in the TLS handshake, and can miss one that has just connected. Safe for many threads.
  */
-final class SingleUseConnection {
+final class HttpConnection {
     private static final ConnectionConfig NO_TIMEOUT = // the caller's deadline covers the whole request
             ConnectionConfig.custom().setConnectTimeout(Timeout.DISABLED).build();
     private static final TlsConfig HTTP_1 =
@@ -41,10 +41,12 @@ final class SingleUseConnection {
 
     private final AsyncClientConnectionManager pool;
     private final List<Runnable> closers = new ArrayList<>();
+    private final long createdAt = System.nanoTime();
     private boolean closed;
     private volatile boolean tunnelOpen;
+    private volatile boolean released;
 
-    SingleUseConnection(TlsStrategy tls) {
+    HttpConnection(TlsStrategy tls) {
         pool = PoolingAsyncClientConnectionManagerBuilder.create()
                 .setTlsStrategy(tls)
                 .setDefaultConnectionConfig(NO_TIMEOUT)
@@ -64,6 +66,48 @@ final class SingleUseConnection {
     /** Whether a proxy has accepted {@code CONNECT}. */
     boolean isTunnelOpen() {
         return tunnelOpen;
+    }
+
+    /** Whether it has carried a whole exchange, and the next may follow. */
+    boolean isReleased() {
+        return released;
+    }
+
+    Duration age() {
+        return Duration.ofNanos(System.nanoTime() - createdAt);
+    }
+
+    /** If the server has closed the socket meanwhile, the endpoint is not connected, and the client connects it again. */
+    Future<AsyncConnectionEndpoint> lease(
+            String id, HttpRoute route, Timeout timeout, FutureCallback<AsyncConnectionEndpoint> callback) {
+        released = false;
+        return pool.lease(id, route, null, timeout, callback);
+    }
+
+    void release(AsyncConnectionEndpoint endpoint, TimeValue keepAlive) {
+        pool.release(endpoint, null, keepAlive);
+        released = true;
+    }
+
+    Future<AsyncConnectionEndpoint> connect(
+            AsyncConnectionEndpoint endpoint,
+            ConnectionInitiator initiator,
+            Timeout timeout,
+            Object attachment,
+            HttpContext context,
+            FutureCallback<AsyncConnectionEndpoint> callback) {
+        tunnelOpen = false;
+        return pool.connect(endpoint, tracking(initiator), timeout, attachment, context, callback);
+    }
+
+    /** Starts TLS in a proxy's tunnel. */
+    void upgrade(
+            AsyncConnectionEndpoint endpoint,
+            Object attachment,
+            HttpContext context,
+            FutureCallback<AsyncConnectionEndpoint> callback) {
+        tunnelOpen = true;
+        pool.upgrade(endpoint, attachment, context, callback);
     }
 
     void close() {
@@ -109,62 +153,5 @@ final class SingleUseConnection {
             onClose(() -> connecting.cancel(true));
             return connected;
         };
-    }
-
-    /** Lets one client serve all requests: each brings its connection as the user token of its context. */
-    static final class Manager implements AsyncClientConnectionManager {
-        private static SingleUseConnection of(HttpContext context) {
-            return (SingleUseConnection) HttpClientContext.cast(context).getUserToken();
-        }
-
-        @Override
-        public Future<AsyncConnectionEndpoint> lease(
-                String id,
-                HttpRoute route,
-                Object userToken,
-                Timeout timeout,
-                FutureCallback<AsyncConnectionEndpoint> callback) {
-            return ((SingleUseConnection) userToken).pool.lease(id, route, null, timeout, callback);
-        }
-
-        @Override
-        public void release(AsyncConnectionEndpoint endpoint, Object userToken, TimeValue keepAlive) {
-            endpoint.close(CloseMode.GRACEFUL);
-        }
-
-        @Override
-        public Future<AsyncConnectionEndpoint> connect(
-                AsyncConnectionEndpoint endpoint,
-                ConnectionInitiator initiator,
-                Timeout timeout,
-                Object attachment,
-                HttpContext context,
-                FutureCallback<AsyncConnectionEndpoint> callback) {
-            SingleUseConnection connection = of(context);
-            return connection.pool.connect(
-                    endpoint, connection.tracking(initiator), timeout, attachment, context, callback);
-        }
-
-        @Override
-        public void upgrade(AsyncConnectionEndpoint endpoint, Object attachment, HttpContext context) {
-            upgrade(endpoint, attachment, context, null);
-        }
-
-        @Override
-        public void upgrade(
-                AsyncConnectionEndpoint endpoint,
-                Object attachment,
-                HttpContext context,
-                FutureCallback<AsyncConnectionEndpoint> callback) {
-            SingleUseConnection connection = of(context);
-            connection.tunnelOpen = true;
-            connection.pool.upgrade(endpoint, attachment, context, callback);
-        }
-
-        @Override
-        public void close(CloseMode mode) {} // holds no connections
-
-        @Override
-        public void close() {}
     }
 }

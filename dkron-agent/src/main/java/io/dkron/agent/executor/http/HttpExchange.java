@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The requests of one run, one after another. Each ends with its connection closed, whether its response was read, was
+ * The requests of one run, one after another. Each gives up its connection at its end, whether its response was read, was
  * not needed, or did not come in time.
  */
 final class HttpExchange {

@@ -6,6 +6,7 @@ import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.process.DaemonThreads;
 import io.dkron.core.job.HeaderLines.Header;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.apache.hc.client5.http.HttpRoute;
@@ -29,8 +30,8 @@ import org.apache.hc.core5.reactor.IOReactorConfig;
 import org.apache.hc.core5.util.Timeout;
 
 /**
- * Sends HTTP/1.1 requests with Apache HttpClient: one connection each, no retries, redirects, cookies or timeouts. No
- * thread waits for a response. Creating one loads the library and starts threads. Safe for many threads.
+ * Sends HTTP/1.1 requests with Apache HttpClient: no retries, redirects, cookies or timeouts. Each has a connection of its own, unless
+ * it asks for {@code keep-alive}. No thread waits for a response. Creating one loads the library and starts threads. Safe for many threads.
  */
 final class HttpTransport implements AutoCloseable {
     /** For resolving names and for handlers; more would help only where disks or name servers hang. */
@@ -59,6 +60,7 @@ final class HttpTransport implements AutoCloseable {
     private final EnvironmentProxies proxies;
     private final TlsContexts tlsContexts;
     private final ThreadPoolExecutor workers = DaemonThreads.pool(DaemonThreads.numbered("dkron-http"), WORKERS);
+    private final IdleConnectionPool idle;
     private final CloseableHttpAsyncClient client;
 
     HttpTransport(EnvironmentProxies proxies) {
@@ -66,10 +68,15 @@ final class HttpTransport implements AutoCloseable {
     }
 
     HttpTransport(EnvironmentProxies proxies, OutboundTls defaultTls) {
+        this(proxies, defaultTls, IdleConnectionPool.MAX_IDLE);
+    }
+
+    HttpTransport(EnvironmentProxies proxies, OutboundTls defaultTls, Duration maxIdle) {
         this.proxies = proxies;
+        idle = new IdleConnectionPool(maxIdle, workers);
         tlsContexts = new TlsContexts(defaultTls);
         client = HttpAsyncClients.custom()
-                .setConnectionManager(new SingleUseConnection.Manager())
+                .setConnectionManager(new ConnectionLease.Manager())
                 .setRoutePlanner((target, context) -> (HttpRoute) context.getAttribute(ROUTE))
                 .setIOReactorConfig(
                         IOReactorConfig.custom().setIoThreadCount(IO_THREADS).build())
@@ -101,18 +108,16 @@ final class HttpTransport implements AutoCloseable {
         boolean secure = url.getScheme().equals("https");
         HttpHost target = new HttpHost(url.getScheme(), Urls.host(url), Urls.portOrDefault(url));
         Optional<HttpHost> proxy = proxies.proxy(url).map(to -> new HttpHost(Urls.host(to), Urls.portOrDefault(to)));
-        SingleUseConnection connection = new SingleUseConnection(tls(target, tls));
+        HttpRoute route =
+                proxy.map(via -> new HttpRoute(target, null, via, secure)).orElse(new HttpRoute(target, null, secure));
+        Optional<String> configured = proxy.isPresent() ? proxies.authorization(url) : Optional.empty();
+        Optional<String> credentials =
+                proxy.flatMap(any -> step.header(PROXY_AUTHORIZATION)).or(() -> configured);
+        ConnectionLease connection = lease(step, new IdleConnectionPool.Key(route, tls, credentials));
         HttpClientContext context = HttpClientContext.create();
         context.setUserToken(connection);
-        context.setAttribute(
-                ROUTE,
-                proxy.map(via -> new HttpRoute(target, null, via, secure)).orElse(new HttpRoute(target, null, secure)));
-        if (proxy.isPresent()) {
-            Optional<String> configured = proxies.authorization(url);
-            step.header(PROXY_AUTHORIZATION)
-                    .or(() -> configured)
-                    .ifPresent(value -> context.resetAuthExchange(proxy.get(), new FixedCredentials(value)));
-        }
+        context.setAttribute(ROUTE, route);
+        credentials.ifPresent(value -> context.resetAuthExchange(proxy.orElseThrow(), new FixedCredentials(value)));
         return new Call(
                 new BasicRequestProducer(
                         request(step),
@@ -121,10 +126,19 @@ final class HttpTransport implements AutoCloseable {
                 context);
     }
 
+    private ConnectionLease lease(HttpStep step, IdleConnectionPool.Key key) throws BadConfigException {
+        TlsStrategy tls = tls(key.route().getTargetHost(), key.tls());
+        if (step.header("Connection").filter("keep-alive"::equalsIgnoreCase).isEmpty()) {
+            return new ConnectionLease(new HttpConnection(tls), Optional.empty());
+        }
+        return new ConnectionLease(
+                idle.take(key).orElseGet(() -> new HttpConnection(tls)), Optional.of(used -> idle.offer(key, used)));
+    }
+
     private TlsStrategy tls(HttpHost target, CallTls tls) throws BadConfigException {
         return target.getSchemeName().equals("http") && tls.isDefault()
                 ? NO_TLS
-                : SingleUseConnection.tls(tlsContexts.of(tls), target.getHostName(), tls.verify());
+                : HttpConnection.tls(tlsContexts.of(tls), target.getHostName(), tls.verify());
     }
 
     private static HttpRequest request(HttpStep step) {

@@ -26,7 +26,7 @@ final class ResponseConsumer implements AsyncResponseConsumer<Void> {
     }
 
     private final ResponseHandler handler;
-    private final SingleUseConnection connection;
+    private final ConnectionLease connection;
     private final boolean tunnelled;
     private final Executor workers;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
@@ -34,7 +34,7 @@ final class ResponseConsumer implements AsyncResponseConsumer<Void> {
     private int unacknowledged; // by the I/O thread only
 
     /** @param tunnelled whether the request needs a proxy's {@code CONNECT} */
-    ResponseConsumer(ResponseHandler handler, SingleUseConnection connection, boolean tunnelled, Executor workers) {
+    ResponseConsumer(ResponseHandler handler, ConnectionLease connection, boolean tunnelled, Executor workers) {
         this.handler = handler;
         this.connection = connection;
         this.tunnelled = tunnelled;
@@ -91,6 +91,7 @@ final class ResponseConsumer implements AsyncResponseConsumer<Void> {
 
     @Override
     public void streamEnd(List<? extends Header> trailers) {
+        connection.complete();
         enqueue(() -> {
             connection.close();
             handler.onEnd();

@@ -15,7 +15,7 @@ interface ResponseHandler {
     /** The next part of the body, without transfer coding. */
     void onData(byte[] bytes);
 
-    /** The body is complete, and the connection closed. */
+    /** The body is complete, and the connection closed or free for another request. */
     void onEnd();
 
     /** There was no response, it broke off, or another method threw. */

@@ -276,6 +276,25 @@ class HttpSecurityTest {
         }
     }
 
+    @Test
+    void runsWithKeepAliveShareATunnelButNotOneThatWasOpenedWithoutVerification() throws Exception {
+        site = secured(false);
+        String keepAlive = "[\"Connection: keep-alive\"]";
+        try (Tunnel tunnel = new Tunnel(site.port())) {
+            node.close();
+            node = new TestNode(directory, new HttpExecutor(Map.of("https_proxy", "127.0.0.1:" + tunnel.port())));
+            for (int runs = 1; runs == tunnel.heads.size() + 1; runs++) { // until one is quick enough to find it open
+                assertThat(runs).isLessThan(100);
+                assertThat(text(run("https://shop.example/", "tlsNoVerifyPeer", "true", "headers", keepAlive)))
+                        .isEqualTo("secured");
+            }
+            assertThat(site.asked).hasSize(tunnel.heads.size() + 1);
+
+            assertThat(run("https://shop.example/", "headers", keepAlive).error())
+                    .contains("TLS: ");
+        }
+    }
+
     /** A proxy that opens tunnels, all to one port of 127.0.0.1. */
     private static final class Tunnel implements AutoCloseable {
         final List<String> heads = new CopyOnWriteArrayList<>();
