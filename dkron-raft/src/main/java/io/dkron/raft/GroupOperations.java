@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * Operations on the group: removes a server, transfers leadership, lets this server leave. Asks the leader if this
@@ -67,6 +68,14 @@ final class GroupOperations implements RaftOperations {
                         voters.contains(id)))
                 .toList();
         return new Status(member.term(), member.leader(), member.committed(), servers);
+    }
+
+    @Override
+    public List<String> serverIds() {
+        return group.member().stream()
+                .flatMap(member -> Stream.concat(member.members().stream(), member.present().stream()))
+                .distinct()
+                .toList();
     }
 
     @Override

@@ -39,6 +39,7 @@ public final class Membership implements ClusterService.View {
     private final StoreWriter writer;
     private final Supplier<Map<String, Duration>> clocks;
     private final ExecutorService workers;
+    private final FeatureSupportCache support;
 
     /** @param clocks how far the clocks of other servers are ahead, by name */
     public Membership(
@@ -54,6 +55,12 @@ public final class Membership implements ClusterService.View {
         this.writer = writer;
         this.clocks = clocks;
         this.workers = workers;
+        support = new FeatureSupportCache(
+                () -> new FeatureSupportCache.View(
+                        cluster.peers().all(),
+                        cluster.raft().map(RaftOperations::serverIds).orElse(List.of())),
+                feature -> FeatureSupport.serversWithout(
+                        feature.text(), cluster.peers().all(), raftServers()));
     }
 
     @Override
@@ -135,7 +142,7 @@ public final class Membership implements ClusterService.View {
 
     @Override
     public List<String> serversWithout(Feature feature) {
-        return FeatureSupport.serversWithout(feature.text(), cluster.peers().all(), raftServers());
+        return support.serversWithout(feature);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.dkron.core.feature.Feature;
 import io.dkron.core.feature.FeatureSet;
 import io.dkron.raft.RaftOperations;
 import io.dkron.server.service.cluster.FeatureStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,28 @@ class FeatureSupportTest {
                         peer("failed", true, MemberStatus.FAILED, Map.of()),
                         peer("alive", true, MemberStatus.ALIVE, Map.of(Peer.FEATURES, "other,node-limits-2"))))
                 .containsExactly("alive", "failed", "stopped");
+    }
+
+    @Test
+    void anAnswerIsComputedAgainOnlyAfterGossipOrTheRaftGroupHasChanged() {
+        List<Peer> peers = new ArrayList<>(List.of(peer("s1", true, MemberStatus.ALIVE, CURRENT)));
+        List<String> ids = new ArrayList<>(List.of("s1#1"));
+        List<Feature> computed = new ArrayList<>();
+        FeatureSupportCache cache = new FeatureSupportCache(
+                () -> new FeatureSupportCache.View(List.copyOf(peers), List.copyOf(ids)), feature -> {
+                    computed.add(feature);
+                    return FeatureSupport.serversWithout(feature.text(), peers, List.of());
+                });
+
+        assertThat(cache.serversWithout(Feature.TASKS)).isEmpty();
+        assertThat(cache.serversWithout(Feature.TASKS)).isEmpty();
+        assertThat(computed).hasSize(1);
+
+        peers.add(peer("old", true, MemberStatus.ALIVE, Map.of()));
+        assertThat(cache.serversWithout(Feature.TASKS)).containsExactly("old");
+        ids.add("s3#1");
+        cache.serversWithout(Feature.TASKS);
+        assertThat(computed).hasSize(3);
     }
 
     @Test
