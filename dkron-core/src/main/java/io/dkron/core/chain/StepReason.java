@@ -50,6 +50,8 @@ public record StepReason(String code, List<JobName> parents, String note) {
     public static final String RUNS_UNDER_WAY = "runs-under-way";
     /** A resume has taken over a later run of the job for the same instant. */
     public static final String RAN_ELSEWHERE = "ran-elsewhere";
+    /** Another run of the job began for the same instant while this one waited in the queue. */
+    public static final String TAKEN_OVER = "taken-over";
     /** The job has not run since its parents were repaired or ran again. */
     public static final String OUTDATED = "outdated";
     /** The job failed, and somebody has marked it as done. */
@@ -89,6 +91,7 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case PERIOD_JOINED -> "it has started for this period or round already; to repeat it, run a parent with at";
             case RUNS_UNDER_WAY -> "waits for other runs of its parents in this period or round";
             case RAN_ELSEWHERE -> "it succeeded in a later run for the same instant";
+            case TAKEN_OVER -> "another run began for the same instant while it waited";
             case OUTDATED -> "it has not run since its parents ran again; a resume runs it";
             case MARKED -> "it failed, and was marked as done" + (note.isEmpty() ? "" : " " + note);
             case NO_TIMEZONE -> "it has join_period, but its parents share no time zone; set its timezone";

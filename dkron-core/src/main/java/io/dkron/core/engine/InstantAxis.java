@@ -96,15 +96,19 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
     }
 
     /**
-     * The instant of a first job's run. Empty for one beside the schedule.
+     * The instant of any run. Empty for one beside the schedule, which neither does nor spoils the work of a scheduled instant.
      *
      * @param wasChosen a caller named the time, by {@code at} or in a backfill
      */
-    public Optional<Instant> instantOfFirstRun(Instant worksFor, Trigger trigger, boolean wasChosen) {
-        if (wasChosen || trigger == Trigger.SCHEDULE) {
+    public Optional<Instant> instantOf(Instant worksFor, Trigger trigger, boolean wasChosen) {
+        if (wasChosen
+                || trigger == Trigger.SCHEDULE
+                || (trigger == Trigger.DEPENDENT && isDue(worksFor))
+                || !isScheduled()) {
             return Optional.of(instantOf(worksFor));
         }
-        return trigger == Trigger.MANUAL ? instantOfPlainRun(worksFor) : Optional.empty();
+        boolean byHand = trigger == Trigger.MANUAL || trigger == Trigger.DEPENDENT;
+        return byHand || periodic.isPresent() ? instantOfPlainRun(worksFor) : Optional.empty();
     }
 
     /**

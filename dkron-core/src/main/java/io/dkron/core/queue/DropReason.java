@@ -18,6 +18,7 @@ public enum DropReason {
     CANCELLED("it was cancelled while it waited"),
     TIMED_OUT("it waited for longer than the job's queue_timeout"),
     SUPERSEDED("a newer run of the job took its place"),
+    TAKEN_OVER("another run began the same work while its resume waited"),
     JOB_DISABLED("the job was disabled while it waited"),
     JOB_DELETED("the job was deleted while it waited"),
     ROLLBACK("the store went back in time, so it is unknown whether it ran");
@@ -49,10 +50,10 @@ public enum DropReason {
         return this != ROLLBACK && this != SUPERSEDED;
     }
 
-    /** How it is listed with its job; empty if the job expects no runs, or is gone. */
+    /** How it is listed with its job; empty if the job expects no runs, is gone, or has another run for it. */
     public Optional<MissedFirings.Reason> missedAs() {
         return switch (this) {
-            case INACTIVE, JOB_DELETED -> Optional.empty();
+            case INACTIVE, JOB_DELETED, TAKEN_OVER -> Optional.empty();
             case OVERLAP, SUPERSEDED -> Optional.of(MissedFirings.Reason.FORBID);
             case CANCELLED, JOB_DISABLED -> Optional.of(MissedFirings.Reason.CANCELLED);
             case TIMED_OUT -> Optional.of(MissedFirings.Reason.QUEUE_TIMEOUT);

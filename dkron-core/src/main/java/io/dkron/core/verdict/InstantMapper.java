@@ -13,7 +13,7 @@ final class InstantMapper {
     private final InstantAxis axis;
     private final boolean scheduled;
     private final Map<Instant, Instant> chosen = new HashMap<>();
-    private final Map<Instant, Optional<Instant>> plain = new HashMap<>();
+    private final Map<List<Object>, Optional<Instant>> ofRuns = new HashMap<>();
     private final Map<Instant, Boolean> due = new HashMap<>();
     private final Map<List<Object>, List<Instant>> scheduledIn = new HashMap<>();
 
@@ -48,21 +48,9 @@ final class InstantMapper {
         return chosen.computeIfAbsent(worksFor, axis::instantOf);
     }
 
-    /**
-     * Empty for a run beside the schedule, which neither does nor spoils the work of a scheduled instant.
-     *
-     * @param wasChosen a caller named the time, by {@code at} or in a backfill
-     */
+    /** See {@link InstantAxis#instantOf(Instant, Trigger, boolean)}. */
     Optional<Instant> instantOf(Instant worksFor, Trigger trigger, boolean wasChosen) {
-        if (wasChosen
-                || !scheduled
-                || trigger == Trigger.SCHEDULE
-                || (trigger == Trigger.DEPENDENT && isDue(worksFor))) {
-            return Optional.of(instantOf(worksFor));
-        }
-        boolean byHand = trigger == Trigger.MANUAL || trigger == Trigger.DEPENDENT;
-        return byHand || axis.periodic().isPresent()
-                ? plain.computeIfAbsent(worksFor, axis::instantOfPlainRun)
-                : Optional.empty();
+        return ofRuns.computeIfAbsent(
+                List.of(worksFor, trigger, wasChosen), any -> axis.instantOf(worksFor, trigger, wasChosen));
     }
 }

@@ -186,8 +186,13 @@ public final class RunAdmission {
 
     /** Drops the queued run with this id in the present step, if there is one. */
     public void cancel(String id, Instant now) {
+        dropQueued(id, DropReason.CANCELLED, now);
+    }
+
+    /** As {@link #cancel}, for another reason. */
+    public void dropQueued(String id, DropReason reason, Instant now) {
         index.refresh();
-        queue.find(id).ifPresent(run -> index.drop(run, DropReason.CANCELLED, now));
+        queue.find(id).ifPresent(run -> index.drop(run, reason, now));
     }
 
     /** Whether the caller may exceed the limits that {@link #force} would exceed now. */

@@ -82,14 +82,9 @@ public final class DuplicateInstantRemover implements LeaderTask {
                         !group.runClass().isFresh()));
     }
 
-    /** A run without followers leaves them to a second repair. Other backfills can only reach them by repeating the job. */
-    private boolean doesWorkOf(Backfill backfill, RunGroup group) {
-        return group.runClass().servesSchedule()
-                && !group.input().backfill().equals(Optional.of(backfill.id()))
-                && (!group.input().alone()
-                        || !backfill.request().chain()
-                        || backfill.origin() == Backfill.Origin.REPAIR
-                        || jobs.childrenOf(backfill.job()).isEmpty());
+    /** Also a run without followers, since the backfill could only reach those by repeating the job. */
+    private static boolean doesWorkOf(Backfill backfill, RunGroup group) {
+        return group.runClass().servesSchedule() && !group.input().backfill().equals(Optional.of(backfill.id()));
     }
 
     /** A resume that leaves the job itself as it is can only do the work of a backfill that looks for gaps below it. */
@@ -116,7 +111,7 @@ public final class DuplicateInstantRemover implements LeaderTask {
             boolean wasChosen) {
         return jobs.graph().hasParams(entry.job(), params, backfill.params())
                 ? InstantAxis.of(jobs.graph(), entry.job(), join -> Optional.empty())
-                        .instantOfFirstRun(worksFor, trigger, wasChosen)
+                        .instantOf(worksFor, trigger, wasChosen)
                         .stream()
                 : Stream.empty();
     }

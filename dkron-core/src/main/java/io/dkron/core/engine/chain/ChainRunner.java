@@ -55,6 +55,7 @@ public final class ChainRunner implements RunListener, LeaderTask {
     private final ParentLocator parents;
     private final FollowerStarter followers;
     private final ChainResumer resumer;
+    private final DuplicateResumeRemover duplicates;
     private final LateResultHandler lateResults;
     private final RunLifecycle lifecycle;
     private final FeatureSwitch feature;
@@ -89,6 +90,11 @@ public final class ChainRunner implements RunListener, LeaderTask {
         resumer = new ChainResumer(jobs, writes, chains, joins, feature);
         lateResults = new LateResultHandler(jobs, chains);
         takeover.chainRuns().forEach(chains::load);
+        duplicates = new DuplicateResumeRemover(jobs, chains, admission);
+    }
+
+    public LeaderTask duplicateRemover() {
+        return duplicates;
     }
 
     public boolean isOpen(String id) {
@@ -125,6 +131,7 @@ public final class ChainRunner implements RunListener, LeaderTask {
 
     @Override
     public RunInput starting(JobEntry entry, RemainingWork.Start group) {
+        duplicates.review(entry.name());
         RunInput input = entry.definition().hasParents() ? withZone(entry, group.input()) : group.input();
         Optional<OpenChainRun> own = queuedIn(input, entry.name());
         if (own.isPresent()) {
@@ -329,6 +336,7 @@ public final class ChainRunner implements RunListener, LeaderTask {
                     chain,
                     ready.get(),
                     entry -> unlessQuarantined(chain, entry, () -> followers.restart(chain, entry, ready.get(), now)));
+            duplicates.review(ready.get().job());
         } else if (chains.takeHeld(chain)) {
             judgeHeld(chain, now);
         } else if (chain.isActive() || !chain.held().isEmpty()) {

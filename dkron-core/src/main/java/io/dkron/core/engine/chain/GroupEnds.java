@@ -40,6 +40,7 @@ final class GroupEnds {
     static ChainStep notStarted(ChainStep step, DropReason reason) {
         return switch (reason) {
             case CANCELLED -> step.become(StepState.CANCELLED, StepReason.NONE);
+            case TAKEN_OVER -> step.become(StepState.CANCELLED, StepReason.of(StepReason.TAKEN_OVER));
             case JOB_DELETED -> step.become(StepState.CANCELLED, StepReason.of(StepReason.DELETED));
             case JOB_DISABLED, INACTIVE -> step.become(StepState.SKIPPED, StepReason.of(StepReason.INACTIVE));
             case RESULTS_TOO_LARGE -> step.become(StepState.FAILED, StepReason.of(StepReason.RESULTS_TOO_LARGE));

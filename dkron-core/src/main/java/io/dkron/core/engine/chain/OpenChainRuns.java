@@ -36,6 +36,7 @@ final class OpenChainRuns {
     private final Map<GroupKey, OpenChainRun> byRunningGroup = new HashMap<>();
 
     private final Set<OpenChainRun> changed = new LinkedHashSet<>();
+    private final Set<OpenChainRun> resumed = new LinkedHashSet<>();
     private final Set<OpenChainRun> unchecked = new LinkedHashSet<>();
 
     /** Those with a held step that nothing has changed for since it was last judged. */
@@ -56,7 +57,19 @@ final class OpenChainRuns {
         Optional.ofNullable(byId.put(chain.id(), chain)).ifPresent(this::forget);
         stored.steps().forEach(step -> index(chain, step));
         recheck(chain);
+        noteResume(chain);
         return chain;
+    }
+
+    private void noteResume(OpenChainRun chain) {
+        if (chain.run().resumes() > 0) {
+            resumed.add(chain);
+        }
+    }
+
+    /** Those that have been resumed at least once. A live view. */
+    Collection<OpenChainRun> resumed() {
+        return Collections.unmodifiableCollection(resumed);
     }
 
     /** Those that began with the job of this uid. */
@@ -85,6 +98,7 @@ final class OpenChainRuns {
 
     void put(OpenChainRun chain, ChainRun run) {
         chain.set(run);
+        noteResume(chain);
         locks.update(run, chain.firstJob(), chain.active());
         writes.put(StoredKinds.OPEN_CHAIN_RUNS, run.id(), run);
     }
@@ -166,6 +180,7 @@ final class OpenChainRuns {
     private void forget(OpenChainRun chain) {
         changed.remove(chain);
         unchecked.remove(chain);
+        resumed.remove(chain);
         holding.remove(chain);
         wakeHolding();
     }

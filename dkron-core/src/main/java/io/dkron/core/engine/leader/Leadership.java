@@ -71,7 +71,8 @@ final class Leadership {
                                 parts.runs.waves(), // may stop a wave, of which nothing more must start
                                 parts.runs.deferredStarts(),
                                 parts.timers,
-                                parts.duplicates, // before a backfill's run can start or leave the queue
+                                parts.duplicates, // these two before any run can start or leave the queue
+                                parts.chains.duplicateRemover(),
                                 parts.queue, // what waits comes before what falls due
                                 parts.firing,
                                 parts.chains,

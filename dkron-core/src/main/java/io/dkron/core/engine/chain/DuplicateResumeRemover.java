@@ -1,0 +1,114 @@
+package io.dkron.core.engine.chain;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.InstantAxis;
+import io.dkron.core.engine.WorkOwner;
+import io.dkron.core.engine.admission.RunAdmission;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderTask;
+import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.job.JobName;
+import io.dkron.core.queue.DropReason;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Drops the queued run of a resume once another run has begun the same work (protocol P31). A repair resumes all its days at once,
+ * so they can wait for hours. A resume from a named job is meant to repeat work, and stays. It must advance before the tasks that
+ * start runs.
+ */
+final class DuplicateResumeRemover implements LeaderTask {
+    private final Jobs jobs;
+    private final OpenChainRuns chains;
+    private final RunAdmission admission;
+    private final Set<JobName> due = new LinkedHashSet<>();
+
+    /** Call it once the chain runs of an earlier leader are loaded. */
+    DuplicateResumeRemover(Jobs jobs, OpenChainRuns chains, RunAdmission admission) {
+        this.jobs = jobs;
+        this.chains = chains;
+        this.admission = admission;
+        chains.resumed().forEach(chain -> chain.steps().forEach(step -> due.add(step.job())));
+    }
+
+    /** A run of the job has started, or a resume has queued one. */
+    void review(JobName job) {
+        if (!chains.resumed().isEmpty()) {
+            due.add(job);
+        }
+    }
+
+    @Override
+    public boolean advance(Instant now) {
+        while (!due.isEmpty()) {
+            JobName job = due.iterator().next();
+            Optional<JobEntry> entry =
+                    jobs.find(job).filter(any -> !jobs.quarantine().contains(job));
+            if (entry.isPresent() && WorkOwner.of(job).call(() -> removeOne(entry.get(), now))) {
+                return true;
+            }
+            due.remove(job);
+        }
+        return false;
+    }
+
+    private boolean removeOne(JobEntry entry, Instant now) {
+        List<OpenChainRun> waiting = chains.resumed().stream()
+                .filter(chain -> chain.run().resume().from().isEmpty()
+                        && chain.step(entry.name())
+                                .filter(step -> step.state() == StepState.QUEUED)
+                                .isPresent())
+                .toList();
+        Optional<PendingRun> duplicate = entry.groups().values().stream()
+                .takeWhile(any -> !waiting.isEmpty())
+                .filter(group -> !group.executions().isEmpty()
+                        && !group.ended()
+                        && group.runClass().servesSchedule())
+                .flatMap(group -> duplicatesOf(entry, group, waiting))
+                .findFirst();
+        duplicate.ifPresent(run -> admission.dropQueued(run.id(), DropReason.TAKEN_OVER, now));
+        return duplicate.isPresent();
+    }
+
+    private Stream<PendingRun> duplicatesOf(JobEntry entry, RunGroup group, List<OpenChainRun> waiting) {
+        InstantAxis axis = InstantAxis.of(jobs.graph(), entry.job(), join -> Optional.empty());
+        Optional<Instant> at = axis.instantOf(
+                group.worksFor(),
+                group.executions().iterator().next().trigger(),
+                !group.runClass().isFresh());
+        return waiting.stream()
+                .filter(chain -> at.isPresent() && hasNoOlderInputs(entry, group, chain))
+                .filter(chain -> instantOf(axis, chain.run()).equals(at))
+                .flatMap(chain -> admission.queued(entry.name()).stream()
+                        .filter(run -> run.input().chain().equals(chain.id())))
+                .filter(run -> jobs.graph()
+                        .hasParams(
+                                entry.job(), group.input().params(), run.input().params()));
+    }
+
+    private static Optional<Instant> instantOf(InstantAxis axis, ChainRun run) {
+        return axis.instantOf(run.at(), run.origin().trigger(), run.isForChosenInstant());
+    }
+
+    /** Whether the run follows the same runs of the parents as the queued one, or newer ones. One by itself follows none. */
+    private boolean hasNoOlderInputs(JobEntry entry, RunGroup group, OpenChainRun queued) {
+        Optional<OpenChainRun> own = chains.find(group.input().chain());
+        return entry.definition().parents().stream()
+                .allMatch(parent -> groupOf(Optional.of(queued), parent) <= groupOf(own, parent));
+    }
+
+    private static long groupOf(Optional<OpenChainRun> chain, JobName job) {
+        return chain.flatMap(its -> its.step(job))
+                .flatMap(ChainStep::run)
+                .map(ChainStep.Run::group)
+                .orElse(0L);
+    }
+}
