@@ -37,6 +37,7 @@ import { number, say, sayCount } from './words.js';
  * @property {number} succeeded
  * @property {string[]} failed
  * @property {string[]} [made_up] those of them that have been repaired since
+ * @property {number} [taken_over_count] how many instants it has left to other runs
  */
 /** @typedef {{name: string, timezone?: string, dependent_jobs?: string[], params?: Record<string, import('./run-form.js').Parameter>}} Job */
 /** @typedef {Backfill & {instants: import('./backfill-calendar.js').Instant[], zone: string}} Opened the backfill whose calendar is shown */
@@ -126,7 +127,8 @@ function row(job, backfill, opened, changed) {
             el('div', { class: 'muted' }, bdi(backfill.waits_for?.length ? say('backfills.waits', waitWords(backfill.waits_for)) : backfill.reason ?? ''))),
         el('td', {}, el('progress', { max: Math.max(1, total), value: total === 0 ? 1 : succeeded + madeUp, 'aria-label': say('backfills.column.progress') }), ' ',
             say('backfills.counts', number(succeeded), number(total)),
-            failed.length === 0 ? null : el('div', { class: 'muted' }, sayCount('backfills.failed', failed.length), madeUp > 0 ? `, ${say('backfills.madeUp', number(madeUp))}` : null)),
+            failed.length === 0 ? null : el('div', { class: 'muted' }, sayCount('backfills.failed', failed.length), madeUp > 0 ? `, ${say('backfills.madeUp', number(madeUp))}` : null),
+            backfill.taken_over_count ? el('div', { class: 'muted' }, say('backfills.takenOver', number(backfill.taken_over_count))) : null),
         el('td', {}, timeNode(Date.parse(backfill.created_at)), ' ', bdi(backfill.created_by, { class: 'muted' })),
         el('td', {}, state === 'running' ? button(job, say('backfills.stop'), (pressed) => stop(job, backfill, pressed).then(changed)) : null, ' ',
             state === 'stopped' && backfill.started < total ? button(job, say('backfills.continue'), (pressed) => continueStopped(job, backfill, pressed).then(changed)) : null, ' ',

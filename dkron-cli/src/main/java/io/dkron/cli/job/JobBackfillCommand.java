@@ -176,7 +176,24 @@ final class JobBackfillCommand extends ApiCommand {
             out().println(Safe.text(
                     "  repeat with: dkron job backfill " + name + " --retry " + Fields.text(backfill, "id")));
         }
-        return failed.isEmpty() && Fields.text(backfill, "state").equals("finished") ? OK : FAILED;
+        boolean othersDone = reportTakenOver(backfill);
+        return failed.isEmpty() && othersDone && Fields.text(backfill, "state").equals("finished") ? OK : FAILED;
+    }
+
+    /** Returns whether all instants that it left to other runs are known to be done. */
+    private boolean reportTakenOver(Map<String, Object> backfill) {
+        List<String> done = Fields.strings(backfill, "done_by_others");
+        String count = Fields.number(backfill, "taken_over_count");
+        if (count.isEmpty() || Integer.parseInt(count) == done.size()) {
+            return true;
+        }
+        Fields.strings(backfill, "taken_over").stream()
+                .filter(at -> !done.contains(at))
+                .forEach(at -> out().println(
+                                surroundings().terminal().red("left to another run, and not done: " + Safe.text(at))));
+        out().println(Safe.text("  check with: dkron chain grid " + name + " --from " + Fields.text(backfill, "from")
+                + " --to " + Fields.text(backfill, "to")));
+        return false;
     }
 
     /** What its newest chain runs left out. For the older ones, only the warnings can tell. */
@@ -214,12 +231,14 @@ final class JobBackfillCommand extends ApiCommand {
 
     private static String summary(Map<String, Object> backfill) {
         String reason = Fields.text(backfill, "reason");
+        String takenOver = Fields.number(backfill, "taken_over_count");
         int madeUp = Fields.list(backfill, "made_up").size();
         return Safe.text("backfill " + Fields.text(backfill, "id") + " from " + Fields.text(backfill, "from") + " to "
                 + Fields.text(backfill, "to")
                 + ": " + Fields.text(backfill, "state") + (reason.isEmpty() ? "" : " (" + reason + ")") + ", "
                 + Fields.number(backfill, "succeeded") + " of " + Fields.number(backfill, "total") + " succeeded, "
                 + Fields.list(backfill, "failed").size() + " failed"
-                + (madeUp == 0 ? "" : ", " + madeUp + " made up later") + waitsFor(backfill));
+                + (madeUp == 0 ? "" : ", " + madeUp + " made up later")
+                + (takenOver.isEmpty() ? "" : ", " + takenOver + " left to other runs") + waitsFor(backfill));
     }
 }

@@ -36,7 +36,8 @@ public record Backfill(
         int total,
         Cursor cursor,
         Optional<List<JobName>> inactive,
-        Origin origin) {
+        Origin origin,
+        TakenOver takenOver) {
     /** After so many failed instants it starts no more: the job is probably broken, and the list stays short. */
     public static final int MAX_FAILURES = 100;
 
@@ -71,6 +72,23 @@ public record Backfill(
                     .filter(each -> each.text().equals(text))
                     .findFirst()
                     .orElse(REQUEST);
+        }
+    }
+
+    /**
+     * The instants that it has left to other runs.
+     *
+     * @param first at most {@link #MAX_FAILURES} of them, since the record is written with each instant
+     */
+    public record TakenOver(int count, List<Instant> first) {
+        public static final TakenOver NONE = new TakenOver(0, List.of());
+
+        public TakenOver {
+            first = List.copyOf(first);
+        }
+
+        TakenOver and(Instant at) {
+            return new TakenOver(count + 1, first.size() < MAX_FAILURES ? plus(first, at) : first);
         }
     }
 
@@ -110,7 +128,19 @@ public record Backfill(
             SortedMap<String, String> params,
             int total,
             Cursor cursor) {
-        this(id, job, jobUid, createdAt, createdBy, request, params, total, cursor, Optional.empty(), Origin.REQUEST);
+        this(
+                id,
+                job,
+                jobUid,
+                createdAt,
+                createdBy,
+                request,
+                params,
+                total,
+                cursor,
+                Optional.empty(),
+                Origin.REQUEST,
+                TakenOver.NONE);
     }
 
     /** Whether it is to run only work that is missing, and not to repeat any. */
@@ -199,7 +229,7 @@ public record Backfill(
         List<Instant> open =
                 cursor.open().stream().filter(each -> !each.equals(at)).toList();
         int next = cursor.next() - (cursor.open().size() - open.size());
-        return with(total - 1, new Cursor(next, open, cursor.failed(), cursor.stopped()));
+        return with(total - 1, new Cursor(next, open, cursor.failed(), cursor.stopped()), takenOver.and(at));
     }
 
     /** How many instants of its plan the cursor has passed for certain. A reader's plan can be newer than this record. */
@@ -243,11 +273,12 @@ public record Backfill(
     }
 
     private Backfill with(Cursor moved) {
-        return with(total, moved);
+        return with(total, moved, takenOver);
     }
 
-    private Backfill with(int size, Cursor moved) {
-        return new Backfill(id, job, jobUid, createdAt, createdBy, request, params, size, moved, inactive, origin);
+    private Backfill with(int size, Cursor moved, TakenOver left) {
+        return new Backfill(
+                id, job, jobUid, createdAt, createdBy, request, params, size, moved, inactive, origin, left);
     }
 
     private static List<Instant> plus(List<Instant> instants, Instant at) {

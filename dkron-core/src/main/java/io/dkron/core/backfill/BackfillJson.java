@@ -32,7 +32,9 @@ public final class BackfillJson {
             "failed",
             "reason",
             "inactive",
-            "origin");
+            "origin",
+            "taken_over",
+            "taken_over_count");
 
     private BackfillJson() {}
 
@@ -57,6 +59,10 @@ public final class BackfillJson {
         json.put("succeeded", cursor.succeeded());
         json.put("running", texts(cursor.open()));
         json.put("failed", texts(cursor.failed()));
+        if (backfill.takenOver().count() > 0) {
+            json.put("taken_over", texts(backfill.takenOver().first()));
+            json.put("taken_over_count", backfill.takenOver().count());
+        }
         return json;
     }
 
@@ -107,7 +113,10 @@ public final class BackfillJson {
                         .map(any -> in.list("inactive").stream()
                                 .map(job -> new JobName(job.toString()))
                                 .toList()),
-                Backfill.Origin.named(in.text("origin", "")));
+                Backfill.Origin.named(in.text("origin", "")),
+                new Backfill.TakenOver(
+                        (int) in.integer("taken_over_count", 0, BackfillPlan.MAX_INSTANTS, 0),
+                        instants(in, "taken_over")));
         if (!problems.isEmpty()) {
             throw new MalformedInputException(problems.list());
         }

@@ -82,6 +82,18 @@ public final class VerdictProvider {
                         .isPresent();
     }
 
+    /** The instants that the backfill has left to other runs, and whose work is done. */
+    public List<Instant> doneByOthers(Backfill backfill) {
+        return backfill.takenOver().first().stream()
+                .filter(at -> source.graph()
+                        .jobs()
+                        .apply(backfill.job())
+                        .filter(job -> forRun(backfill.job(), backfill.params())
+                                .isDone(job, at, backfill.request().chain()))
+                        .isPresent())
+                .toList();
+    }
+
     /** The failed instants of the backfill that have been repaired since, in any way. Later backfills outlast the runs' records. */
     public List<Instant> madeUp(Backfill backfill) {
         Optional<Job> job = source.graph()

@@ -24,8 +24,6 @@ final class BackfillChecker implements Checker {
 
     private record Slot(String backfill, Instant at) {}
 
-    long withdrawn;
-
     private final HistoryChecker history;
     private final Set<Slot> begunByOthers = new HashSet<>();
     private final Map<String, Backfill> backfills = new TreeMap<>();
@@ -86,8 +84,7 @@ final class BackfillChecker implements Checker {
         for (Backfill backfill : active()) {
             if (backfill.jobUid().equals(first.key().jobUid())
                     && !first.input().backfill().equals(Optional.of(backfill.id()))
-                    && first.input().params().equals(backfill.params())
-                    && (!first.input().alone() || !backfill.request().chain())) {
+                    && first.input().params().equals(backfill.params())) {
                 begunByOthers.add(new Slot(backfill.id(), first.worksFor()));
             }
         }
@@ -99,7 +96,6 @@ final class BackfillChecker implements Checker {
             Set<Instant> removed = new HashSet<>(before.instants());
             boolean isPart = removed.containsAll(plan.instants());
             plan.instants().forEach(removed::remove);
-            withdrawn += removed.size();
             if (!isPart
                     || !backfills.get(id).isSelective()
                     || removed.stream().anyMatch(at -> groups.containsKey(new Slot(id, at)))) {

@@ -90,7 +90,8 @@ public final class BackfillRequests {
                 plan.size(),
                 Backfill.Cursor.START,
                 event.wanted().chain() ? inactiveFollowers(entry, event.now()) : Optional.empty(),
-                event.origin());
+                event.origin(),
+                Backfill.TakenOver.NONE);
         return refusal(entry, plan)
                 .or(() -> registry.refusal(backfill, event.request().caller()).map(Outcome.CapacityExceeded::new))
                 .orElseGet(() -> event.dryRun() ? new Outcome.BackfillPlanned(plan) : store(event, backfill, plan));

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Shows backfills with what they wait for. That is not stored, but derived from this server's copy of the store. */
@@ -62,7 +63,11 @@ public class BackfillRenderer {
                 .map(backfill -> {
                     Map<String, Object> json = BackfillJson.shown(backfill);
                     json.put("waits_for", explainer.waitsFor(backfill, queued.getOrDefault(backfill.id(), List.of())));
-                    madeUp(backfill, verdicts).ifPresent(instants -> json.put("made_up", BackfillJson.texts(instants)));
+                    read(() -> verdicts.madeUp(backfill)).ifPresent(instants -> json.put("made_up", instants));
+                    if (backfill.takenOver().count() > 0) {
+                        read(() -> verdicts.doneByOthers(backfill))
+                                .ifPresent(instants -> json.put("done_by_others", instants));
+                    }
                     return json;
                 })
                 .toList();
@@ -73,11 +78,11 @@ public class BackfillRenderer {
     }
 
     /** Empty while the store is away, since the overview must still get its list. */
-    private static Optional<List<Instant>> madeUp(Backfill backfill, VerdictProvider verdicts) {
+    private static Optional<List<String>> read(Supplier<List<Instant>> instants) {
         try {
-            return Optional.of(verdicts.madeUp(backfill));
+            return Optional.of(BackfillJson.texts(instants.get()));
         } catch (StoreException | BusyException e) {
-            LOG.log(Level.DEBUG, "backfill shown without its instants that were made up", e);
+            LOG.log(Level.DEBUG, "backfill shown without its instants that were done by other runs", e);
             return Optional.empty();
         }
     }

@@ -172,6 +172,12 @@ components:
         succeeded: {type: integer}
         running: {type: array, items: {type: string, format: date-time}}
         failed: {type: array, items: {type: string, format: date-time}}
+        taken_over_count: {type: integer, description: 'how many instants it has left to other runs; absent for none'}
+        taken_over: {type: array, items: {type: string, format: date-time}, description: the first 100 of those}
+        done_by_others:
+          type: array
+          items: {type: string, format: date-time}
+          description: 'only in responses to GET, while the store is available: those of taken_over whose work is done'
         warnings:
           type: array
           items: {type: string}
