@@ -97,7 +97,7 @@ export class PipelineGrid {
         const zone = rows[0] && knownZone(rows[0].timezone) ? rows[0].timezone : 'UTC';
         const moved = columns.at(-1)?.key !== this.#columns.at(-1)?.key || columns.length !== this.#columns.length;
         const scrolled = moved ? Number.MAX_SAFE_INTEGER : this.#frame.scrollLeft;
-        this.#job = rows[0]?.name ?? '';
+        this.#job = new URLSearchParams(location.search).get('job') ?? rows[0]?.name ?? ''; // a repair needs the role run for it
         this.#columns = columns;
         this.#zone.textContent = say('grid.zone', zone);
         this.#repair.hidden = !may('run') || columns.length === 0;

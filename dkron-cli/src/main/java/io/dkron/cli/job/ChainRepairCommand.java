@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -70,8 +71,9 @@ final class ChainRepairCommand extends ApiCommand {
     @Override
     protected int run(ApiClient api) {
         boolean asks = !yes && surroundings().terminal().person();
+        Map<String, Object> body = new TreeMap<>(Map.of("from", from, "to", to, "include", include));
         if (dryRun || asks) {
-            Map<String, Object> plan = send(api, "/repairs?dry_run");
+            Map<String, Object> plan = send(api, "/repairs?dry_run", body);
             print(plan, "would start");
             if (dryRun) {
                 return OK;
@@ -80,8 +82,16 @@ final class ChainRepairCommand extends ApiCommand {
             } else if (!agrees("Start this repair?")) {
                 return FAILED;
             }
+            // What fails while the question waits was not agreed to.
+            body.put(
+                    "instants",
+                    Stream.of("starts", "follows")
+                            .flatMap(list -> rows(plan, list).stream())
+                            .map(row -> Fields.text(row, "at"))
+                            .distinct()
+                            .toList());
         }
-        Map<String, Object> repair = send(api, "/repairs");
+        Map<String, Object> repair = send(api, "/repairs", body);
         print(repair, "started");
         if (noWait) {
             return rows(repair, "refused").isEmpty() ? OK : FAILED;
@@ -91,9 +101,8 @@ final class ChainRepairCommand extends ApiCommand {
         return rows(repair, "refused").isEmpty() ? result : FAILED;
     }
 
-    private Map<String, Object> send(ApiClient api, String route) {
-        return api.ask(Call.post(Call.job(job, route), Json.write(Map.of("from", from, "to", to, "include", include))))
-                .object();
+    private Map<String, Object> send(ApiClient api, String route, Map<String, Object> body) {
+        return api.ask(Call.post(Call.job(job, route), Json.write(body))).object();
     }
 
     private static List<Map<String, Object>> rows(Map<String, Object> repair, String list) {
@@ -152,7 +161,14 @@ final class ChainRepairCommand extends ApiCommand {
                 .toList();
         open.forEach(line -> out().println(surroundings().terminal().red("not done: " + Safe.text(line))));
         if (open.isEmpty()) {
-            out().println("nothing is left to repair");
+            long left = jobs.stream()
+                    .flatMap(each -> ChainGridCommand.instants(each).stream())
+                    .filter(verdict -> Set.of("unknown", "cancelled").contains(Fields.text(verdict, "state")))
+                    .count();
+            out().println(
+                            left == 0
+                                    ? "nothing is left to repair"
+                                    : "not repaired, since unknown or cancelled: " + left + "; see --include");
         }
         return open.isEmpty() ? OK : FAILED;
     }

@@ -45,6 +45,30 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
+    void aBackfillFailsIfAnInstantThatItLeftToAnotherRunIsNotDone() {
+        String running = "{'id':'b','state':'running','total':3,'succeeded':0}";
+        String ended = "{'id':'b','state':'finished','total':1,'succeeded':1,'taken_over_count':2,"
+                + "'taken_over':['day2','day3'],'done_by_others':[%s]}";
+
+        answer(running, ended.formatted("'day2'"));
+        assertThat(dkron("job", "backfill", "a", "--from=a", "--to=b").ends(1).out())
+                .contains("2 left to other runs", "not done: day3")
+                .doesNotContain("day2");
+        answer(running, ended.formatted("'day2','day3'"));
+        dkron("job", "backfill", "a", "--from=a", "--to=b").ends(0);
+    }
+
+    @Test
+    void aRepairSaysThatItLeftUnknownInstants() {
+        answer("{'starts':[]}", "{'jobs':[{'name':'load','instants':[{'day':'03-02','state':'unknown'}]}]}");
+        assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b")
+                        .ends(0)
+                        .out())
+                .contains("not repaired, since unknown or cancelled: 1")
+                .doesNotContain("nothing is left");
+    }
+
+    @Test
     void aBackfillPrintsItsWarnings() {
         answer("{'instants':[],'warnings':['revenue will not run']}");
         assertThat(dkron("job", "backfill", "orders", "--from=a", "--to=b", "--chain", "--dry-run")

@@ -86,7 +86,8 @@ public final class RepairPlanner {
     /** Returns why it is left as it is. */
     private Optional<String> plan(Job job, Verdict verdict, ParentVerdicts parents) {
         if (verdict.reason().equals(StepReason.LOST) && !isWanted(verdict)) {
-            return Optional.of("its run is lost; wait for its result, or settle it and include unknown instants");
+            return Optional.of(
+                    "its outcome is unknown; include unknown instants to run it again, after settling its run if that is still lost");
         } else if (!isWanted(verdict)) {
             return Optional.of(
                     verdict.state() == VerdictState.CANCELLED
