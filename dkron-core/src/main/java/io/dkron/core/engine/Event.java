@@ -555,7 +555,7 @@ public sealed interface Event {
 
         @Override
         public Set<Feature> unrecordedFeatures() {
-            return records.updated().isEmpty() ? Set.of() : Set.of(Feature.REPAIRS);
+            return records.reflectsLaterRuns() ? Set.of(Feature.REPAIRS) : Set.of();
         }
     }
 

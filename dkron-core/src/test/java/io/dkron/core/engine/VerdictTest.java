@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -547,6 +548,23 @@ class VerdictTest {
         assertThat(pipeline.repair(2, 2))
                 .containsExactlyInAnyOrder("rates 03-02", "left 03-02", "right 03-02", "join 03-02", "publish 03-02");
         assertThat(pipeline.states(2)).isEqualTo(GREEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BY_DAY, BY_ROUND})
+    void onlyAResumeThatTakesOverALaterRunNeedsUpgradedServers(String join) {
+        pipeline.diamond(join);
+        days.failing.addAll(List.of("left 03-02", "right 03-02"));
+        pipeline.until(2, 9);
+        Supplier<Boolean> needsUpgrade = () -> pipeline.explainer()
+                .forResume(pipeline.chains.stored.records(days.chain("extract", march(2, 2))), Optional.empty())
+                .reflectsLaterRuns();
+        assertThat(needsUpgrade.get()).isFalse();
+
+        days.failing.add("right 03-02");
+        pipeline.rerun("extract", 2, false);
+
+        assertThat(needsUpgrade.get()).isTrue();
     }
 
     @Test
