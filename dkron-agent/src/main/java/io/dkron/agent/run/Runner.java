@@ -153,6 +153,7 @@ public final class Runner implements Agent {
         }
         return switch (journal.knows(order.key())) {
             case OPEN, UNREPORTED -> Optional.of(RunAnswer.accepted(order.key()));
+            // Leaders recognise this refusal by its first words.
             case OVER -> Optional.of(RunAnswer.refused(order.key(), "it ran already, and its result was acknowledged"));
             case UNKNOWN -> misdirected(order).or(() -> late(order));
         };

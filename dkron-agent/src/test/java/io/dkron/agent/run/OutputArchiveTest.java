@@ -4,6 +4,7 @@ import static io.dkron.agent.run.TestNode.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.cluster.Fence;
+import io.dkron.core.engine.Event;
 import io.dkron.core.execution.LogLimits;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
@@ -101,7 +102,9 @@ class OutputArchiveTest {
             assertThat(slice.size()).isEqualTo(600_004);
             assertThat(slice.ended()).isTrue();
             assertThat(slice.error()).isEqualTo("exit status 3");
-            assertThat(node.accept(order)).as("it ran already").noneMatch(RunAnswer::accepted);
+            assertThat(node.accept(order))
+                    .singleElement()
+                    .matches(answer -> !answer.accepted() && answer.detail().startsWith(Event.Handover.RAN_ALREADY));
         }
     }
 

@@ -175,6 +175,9 @@ public sealed interface Event {
      * @param detail the reason, for the user; empty if the order was accepted
      */
     record Handover(RunKey key, Result result, String detail) {
+        /** How the detail begins if the agent has run that very order, and a leader has stored its result. All releases say so. */
+        public static final String RAN_ALREADY = "it ran already";
+
         /** The possible results (protocol P11). */
         public enum Result {
             /** The order is in the agent's journal, perhaps since an earlier attempt. */

@@ -183,14 +183,15 @@ final class InstantExplainer {
                             + Rfc3339.format(verdict.at()) + " --to " + Rfc3339.format(verdict.at())));
         }
         if (verdict.state() == VerdictState.UNKNOWN
-                && verdict.run().filter(run -> run.state().ended()).isPresent()) {
+                && (verdict.run().filter(run -> run.state().ended()).isPresent()
+                        || verdict.reason().equals(Verdict.EXPIRED))) {
             return Optional.of(
                     verdict.isForgotten()
                             ? new SituationReason(
                                     UNKNOWN,
                                     "no-record",
                                     "The records no longer tell whether the work for " + times.format(job, verdict.at())
-                                            + " is done. The newest one follows.")
+                                            + " is done.")
                             : new SituationReason(
                                     UNKNOWN, "lost", subject + " has an unknown outcome, and may have done its work."));
         }

@@ -37,6 +37,7 @@ final class RecordIndex {
     private final Map<JobName, JobRecords> byJob = new HashMap<>();
     private final Map<JobName, Long> forgottenReruns = new HashMap<>();
     private final List<InstantMapper> mappers = new ArrayList<>();
+    private Optional<Instant> restored = Optional.empty();
 
     /** @param params values in place of the defaults; runs with others are different work */
     RecordIndex(VerdictSource source, Map<String, String> params) {
@@ -44,12 +45,21 @@ final class RecordIndex {
         this.params = params;
     }
 
+    /** When the store last went back in time. A time in the future is that of a clock which was ahead. */
+    Optional<Instant> restored() {
+        if (restored.isEmpty()) {
+            restored = Optional.of(source.archive().restoredAt().orElse(Instant.MIN));
+        }
+        return restored.filter(at -> !at.isAfter(source.now()));
+    }
+
     JobRecords of(Job job) {
         return byJob.computeIfAbsent(job.name(), any -> index(job));
     }
 
     private JobRecords index(Job job) {
-        JobRecords records = new JobRecords(mapperOf(job), RetentionHorizon.of(job, executions(job), source));
+        JobRecords records =
+                new JobRecords(mapperOf(job), RetentionHorizon.of(job, executions(job), restored(), source));
         List<Job> lineage = source.withAncestors(List.of(job.name()));
         WorkFilter filter =
                 new WorkFilter(source.graph(), params, records.mapper().isScheduled() ? Map.of() : ownParams(lineage));

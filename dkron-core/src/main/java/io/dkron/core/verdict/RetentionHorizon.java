@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 
 /**
  * Finds the time since which all runs of a job are known. Failures are kept longer than the successes that repaired them, so
- * an earlier failure does not prove that the work is missing.
+ * an earlier failure does not prove that the work is missing. Nor does one from before the store went back in time.
  */
 final class RetentionHorizon {
     private RetentionHorizon() {}
 
-    static Instant of(Job job, List<Execution> executions, VerdictSource source) {
+    static Instant of(Job job, List<Execution> executions, Optional<Instant> restored, VerdictSource source) {
         RetentionLimits keep = job.definition().get(JobFields.KEEP);
         int limit = keep.runs().orElse(source.archive().executionsKept());
         Stream<Instant> byCount = executions.stream()
@@ -34,7 +34,7 @@ final class RetentionHorizon {
         Stream<Instant> byRollback = job.state().missed().stream()
                 .filter(miss -> miss.reason() == MissedFirings.Reason.ROLLBACK)
                 .map(MissedFirings::last);
-        return Stream.of(byCount, byAge, byRollback)
+        return Stream.of(byCount, byAge, byRollback, restored.stream())
                 .flatMap(Function.identity())
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.MIN);

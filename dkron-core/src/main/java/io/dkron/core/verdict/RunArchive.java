@@ -5,6 +5,7 @@ import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,6 +22,9 @@ public interface RunArchive {
 
     /** The root that came first when the job's parents first joined. */
     Optional<JobName> observedOpener(Job join);
+
+    /** When a backup was last restored, or a rollback accepted. */
+    Optional<Instant> restoredAt();
 
     /** How many executions of each class a job keeps that has no limit of its own. */
     int executionsKept();

@@ -148,6 +148,7 @@ public final class VerdictReader {
                     chainsOf(job, at),
                     parentsOf(job, at),
                     records.horizon(),
+                    index.restored().orElse(Instant.MIN),
                     source.parentsOf(job).stream()
                             .mapToLong(index::forgottenRerun)
                             .max()

@@ -32,6 +32,7 @@ final class VerdictRule {
     /**
      * @param chains newest first
      * @param horizon see {@link RetentionHorizon}
+     * @param restored when the store last went back in time
      * @param forgottenRerun the newest rerun of any parent whose instant is no longer known; 0 for none
      * @param backfilled what the job's backfills say of the instant, newest first
      */
@@ -40,6 +41,7 @@ final class VerdictRule {
             List<ChainRunSteps> chains,
             ParentVerdicts parents,
             Instant horizon,
+            Instant restored,
             long forgottenRerun,
             Optional<MissedFirings> miss,
             List<Backfilled> backfilled) {}
@@ -229,7 +231,7 @@ final class VerdictRule {
         };
     }
 
-    /** Such a record says itself when it was made up. */
+    /** Such a record says itself when it was made up, unless the store has lost that. */
     private Optional<Verdict> ofMiss(MissedFirings miss) {
         String reason = miss.reason().text();
         return switch (miss.reason()) {
@@ -238,7 +240,11 @@ final class VerdictRule {
             case INCOMPLETE_PERIOD ->
                 Optional.of(verdict(VerdictState.MISSED, reason))
                         .filter(any -> byParents().isForgotten());
-            default -> Optional.of(verdict(VerdictState.MISSED, reason));
+            default ->
+                Optional.of(
+                        miss.last().isBefore(facts.restored())
+                                ? verdict(VerdictState.UNKNOWN, Verdict.EXPIRED)
+                                : verdict(VerdictState.MISSED, reason));
         };
     }
 

@@ -174,6 +174,11 @@ record BenchReader(
     }
 
     @Override
+    public Optional<Instant> restoredAt() {
+        return StoredKinds.RESTORED.find(store, layouts.get().keys(), StoredKind.SINGLE);
+    }
+
+    @Override
     public int executionsKept() {
         return settings.get().executionsKept();
     }

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.kind.StoredKind;
+import io.dkron.core.store.Batch;
+import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,12 +45,15 @@ class DuplicateInstantTest {
         pipeline.chains.run("extract", input.withAt(march(day, 12)));
     }
 
-    private String newestBackfill() {
-        Backfill newest = pipeline.reader
+    private Backfill newest() {
+        return pipeline.reader
                 .backfills(bench.job("extract").state().uid())
                 .earlier()
                 .get(0);
-        return days.runs.progress(newest.id()) + " total=" + newest.total();
+    }
+
+    private String newestBackfill() {
+        return days.runs.progress(newest().id()) + " total=" + newest().total();
     }
 
     @ParameterizedTest
@@ -100,7 +107,7 @@ class DuplicateInstantTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"repeats all", "other params", "no followers"})
+    @ValueSource(strings = {"repeats all", "other params"})
     void theInstantStaysIfTheOtherRunDoesNotDoTheBackfillsWork(String why) {
         missDays();
 
@@ -108,26 +115,71 @@ class DuplicateInstantTest {
             start(why.equals("repeats all") ? "" : "missed");
             runByHand(
                     3,
-                    RunInput.NONE
-                            .withAlone(why.equals("no followers"))
-                            .withParams(new TreeMap<>(Map.of("region", why.equals("other params") ? "us" : "eu"))));
+                    RunInput.NONE.withParams(
+                            new TreeMap<>(Map.of("region", why.equals("other params") ? "us" : "eu"))));
         });
 
         assertThat(ran).filteredOn("extract 03-03"::equals).hasSize(2);
         assertThat(newestBackfill()).isEqualTo("finished succeeded=3 failed=0 total=3");
     }
 
+    @ParameterizedTest
+    @CsvSource({"false,false", "true,false", "false,true"})
+    void aQueuedResumeLeavesItsDayToARunThatOvertakesIt(boolean alone, boolean restart) {
+        missDays(",'concurrency':'forbid','overlap':'queue'");
+        days.failing.addAll(List.of("extract 03-02", "extract 03-03", "extract 03-04"));
+        pipeline.during(() -> start(""));
+        long missed = bench.job("extract").state().missedCount();
+
+        List<String> ran = new ArrayList<>(pipeline.during(() -> {
+            pipeline.startRepair(2, 4);
+            runByHand(3, RunInput.NONE.withAlone(alone));
+            if (restart) {
+                days.runs.restart();
+            }
+        }));
+        ran.addAll(pipeline.repair(2, 4));
+
+        assertThat(ran)
+                .containsExactlyInAnyOrder(
+                        "extract 03-02", "left 03-02", "extract 03-03", "left 03-03", "extract 03-04", "left 03-04");
+        assertThat(bench.job("extract").state().missedCount()).isEqualTo(missed);
+    }
+
     @Test
-    void aRepairLeavesTheFollowersOfARunAloneToASecondOne() {
+    void aFailureOrMissFromBeforeARollbackIsNotRepairedUnasked() {
+        missDays();
+        days.failing.add("left 03-02");
+        pipeline.rerun("extract", 2, false);
+        pipeline.rerun("extract", 3, false);
+        bench.store.commit(new Batch()
+                .put(
+                        StoredKinds.RESTORED.key(bench.layout.keys(), StoredKind.SINGLE),
+                        StoredKinds.RESTORED.write(bench.now)));
+
+        assertThat(List.of(pipeline.verdict("left", 2), pipeline.verdict("left", 3), pipeline.verdict("extract", 4)))
+                .extracting(Verdict::state)
+                .containsExactly(VerdictState.UNKNOWN, VerdictState.SUCCESS, VerdictState.UNKNOWN);
+        assertThat(pipeline.repair(2, 4)).isEmpty();
+        assertThat(pipeline.repair(2, 4, VerdictState.UNKNOWN))
+                .containsExactlyInAnyOrder("left 03-02", "extract 03-04", "left 03-04");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"repair", "missed"})
+    void theFollowersOfARunAloneAreLeftToAnotherRepair(String kind) {
         missDays();
 
         List<String> ran = pipeline.during(() -> {
-            start("repair");
+            start(kind);
             runByHand(3, RunInput.NONE.withAlone(true));
         });
 
         assertThat(ran).containsOnlyOnce("extract 03-03");
         assertThat(pipeline.verdict("left", 3).state()).isEqualTo(VerdictState.NOT_REACHED);
+        assertThat(newest().takenOver().first()).containsExactly(march(3, 2));
+        assertThat(pipeline.reader.verdicts().doneByOthers(newest())).isEmpty();
         assertThat(pipeline.repair(2, 4)).containsExactly("left 03-03");
+        assertThat(pipeline.reader.verdicts().doneByOthers(newest())).containsExactly(march(3, 2));
     }
 }

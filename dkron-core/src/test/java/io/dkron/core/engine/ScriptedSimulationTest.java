@@ -8,6 +8,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Expectations;
@@ -118,6 +119,7 @@ class ScriptedSimulationTest {
         assertThat(second.key()).isEqualTo(first.key());
         assertThat(second.state()).isEqualTo(ExecutionState.FAILED);
         assertThat(second.output().bytes()).asString().contains("it ran already");
+        assertThat(second.termination().reason()).contains(Termination.Reason.OUTCOME_UNKNOWN);
     }
 
     /** Leaves an older manual run, from which the next leader takes the job's uid. */

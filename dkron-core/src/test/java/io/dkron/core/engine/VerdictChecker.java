@@ -154,6 +154,11 @@ final class VerdictChecker implements Checker, RunArchive {
     }
 
     @Override
+    public Optional<Instant> restoredAt() {
+        return new BenchReader(cluster).restoredAt();
+    }
+
+    @Override
     public int executionsKept() {
         return cluster.settings.executionsKept();
     }

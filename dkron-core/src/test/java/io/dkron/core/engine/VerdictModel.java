@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /**
  * Computes the verdicts of daily jobs from what the simulated processes did: how each ended, and whose results it was given. Of
@@ -59,9 +60,12 @@ final class VerdictModel implements Checker {
     final List<Run> runs = new ArrayList<>();
 
     private final Map<String, List<String>> parents;
+    private final BooleanSupplier wentBack;
     private final Map<RunKey, Run> byKey = new HashMap<>();
 
-    VerdictModel(Map<String, List<String>> parents) {
+    /** @param wentBack whether a rollback was accepted, so that a later success may be forgotten */
+    VerdictModel(Map<String, List<String>> parents, BooleanSupplier wentBack) {
+        this.wentBack = wentBack;
         this.parents = parents;
     }
 
@@ -104,6 +108,8 @@ final class VerdictModel implements Checker {
         Set<VerdictState> states = run.succeeded() ? ofSuccess(run) : EnumSet.of(FAILED);
         if (run.forgotten || run.success.isEmpty()) {
             states.addAll(Set.of(FAILED, UNKNOWN));
+        } else if (!run.succeeded() && wentBack.getAsBoolean()) {
+            states.add(UNKNOWN);
         }
         return states;
     }
@@ -113,8 +119,9 @@ final class VerdictModel implements Checker {
         if (parents.get(job).isEmpty()) {
             return EnumSet.of(UNKNOWN, MISSED);
         }
-        boolean isCertain = parents.get(job).stream()
-                .noneMatch(parent -> states(parent, day).contains(UNKNOWN));
+        boolean isCertain = !wentBack.getAsBoolean()
+                && parents.get(job).stream()
+                        .noneMatch(parent -> states(parent, day).contains(UNKNOWN));
         return isCertain ? EnumSet.of(NOT_REACHED) : EnumSet.of(NOT_REACHED, UNKNOWN);
     }
 

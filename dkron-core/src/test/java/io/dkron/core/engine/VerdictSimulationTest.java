@@ -57,7 +57,8 @@ class VerdictSimulationTest {
     private Simulation simulation;
     private BenchReader reader;
     private BackfillChecker backfills;
-    private final VerdictModel model = new VerdictModel(VerdictBench.PARENTS);
+    private final VerdictModel model =
+            new VerdictModel(VerdictBench.PARENTS, () -> cluster.history.situations.containsKey(Situation.ROLLBACK));
     private final List<String> actions = new ArrayList<>();
 
     static IntStream seeds() {

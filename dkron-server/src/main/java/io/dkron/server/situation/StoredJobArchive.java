@@ -9,6 +9,7 @@ import io.dkron.core.history.ChangeRepository;
 import io.dkron.core.history.Revision;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.kind.StoredKind;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.situation.JobArchive;
 import io.dkron.core.store.StoreException;
@@ -72,6 +73,11 @@ final class StoredJobArchive implements JobArchive {
     @Override
     public Optional<JobName> observedOpener(Job join) {
         return backfills.observedOpener(join);
+    }
+
+    @Override
+    public Optional<Instant> restoredAt() {
+        return StoredKinds.RESTORED.find(backfills.store(), backfills.keys(), StoredKind.SINGLE);
     }
 
     @Override

@@ -117,7 +117,6 @@ public final class Delivery {
     }
 
     private void handed(OpenOrder sent, Handover handover, Instant now) {
-        String node = handover.key().node();
         switch (handover.result()) {
             case ACCEPTED -> {
                 if (orders.execution(sent).filter(members::journalReplaced).isPresent()) {
@@ -127,7 +126,7 @@ public final class Delivery {
                     orders.arrived(sent.key(), now);
                 }
             }
-            case REFUSED -> giveUp(sent, "node " + node + " refused the run: " + handover.detail(), now);
+            case REFUSED -> refused(sent, handover, now);
             case OTHER_JOURNAL -> orders.ask(sent, now); // an earlier journal may have had it
             case NOT_SENT -> notSent(sent, handover, now);
             case UNKNOWN -> {
@@ -135,6 +134,24 @@ public final class Delivery {
                 orders.ask(sent, now);
             }
         }
+    }
+
+    /** If the agent has run it, the store has lost its result, and neither a retry nor another node may repeat it (protocol P14). */
+    private void refused(OpenOrder sent, Handover handover, Instant now) {
+        String reason = "node " + handover.key().node() + " refused the run: " + handover.detail();
+        if (!handover.detail().startsWith(Handover.RAN_ALREADY)) {
+            giveUp(sent, reason, now);
+            return;
+        }
+        orders.remove(sent.key());
+        orders.execution(sent)
+                .ifPresent(execution -> finisher.end(
+                        execution,
+                        ExecutionState.FAILED,
+                        Reason.OUTCOME_UNKNOWN,
+                        "outcome unknown: the store may have gone back in time; " + reason,
+                        false,
+                        now));
     }
 
     private void notSent(OpenOrder sent, Handover handover, Instant now) {
