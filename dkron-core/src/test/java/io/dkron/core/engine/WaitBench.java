@@ -140,7 +140,6 @@ final class WaitBench {
                 save();
                 runs.save("child", "'schedule':'','parent_job':'job'");
                 fail();
-                bench.pass(Duration.ofMillis(1)); // or the run in its way would be for the same instant
             }
             case BACKFILL -> save(RunBench.DAILY);
             case TASK -> save("'tasks':{}");

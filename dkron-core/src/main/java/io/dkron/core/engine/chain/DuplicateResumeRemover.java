@@ -80,6 +80,15 @@ final class DuplicateResumeRemover implements LeaderTask {
 
     private Stream<PendingRun> duplicatesOf(JobEntry entry, RunGroup group, List<OpenChainRun> waiting) {
         InstantAxis axis = InstantAxis.of(jobs.graph(), entry.job(), join -> Optional.empty());
+        // Without a schedule, runs of the same second share an instant by chance. Only one that names it means that
+        // work.
+        if (!axis.isScheduled()
+                && (group.runClass().isFresh()
+                        || chains.find(group.input().chain())
+                                .filter(own -> !own.run().isForChosenInstant())
+                                .isPresent())) {
+            return Stream.empty();
+        }
         Optional<Instant> at = axis.instantOf(
                 group.worksFor(),
                 group.executions().iterator().next().trigger(),
