@@ -175,7 +175,7 @@ public record ChainRun(
     }
 
     public ChainRun afterReset() {
-        return withResume(new Resume(resumes(), false, Optional.empty(), resume.waiting()));
+        return withResume(new Resume(resumes(), false, resume.from(), resume.waiting()));
     }
 
     /** A run of its resume has started. */

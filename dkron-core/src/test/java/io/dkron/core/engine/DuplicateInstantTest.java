@@ -147,6 +147,19 @@ class DuplicateInstantTest {
     }
 
     @Test
+    void aQueuedResumeFromAJobRepeatsItWhateverElseRuns() {
+        missDays(",'concurrency':'forbid','overlap':'queue'");
+        pipeline.during(() -> start(""));
+
+        List<String> ran = pipeline.during(() -> {
+            runByHand(3, RunInput.NONE);
+            pipeline.resume(days.chain("extract", march(3, 2)), "extract");
+        });
+
+        assertThat(ran).filteredOn("extract 03-03"::equals).hasSize(2);
+    }
+
+    @Test
     void aFailureOrMissFromBeforeARollbackIsNotRepairedUnasked() {
         missDays();
         days.failing.add("left 03-02");

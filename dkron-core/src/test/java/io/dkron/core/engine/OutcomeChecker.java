@@ -1,5 +1,8 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
@@ -52,6 +55,7 @@ final class OutcomeChecker implements Checker {
             QueuedRun left = queue.remove(id);
             if (left != null
                     && left.run().input().backfill().isEmpty()
+                    && !isTakenOver(left.run(), commit)
                     && commit.starts().stream()
                             .noneMatch(first -> first.job().equals(left.run().job())
                                     && first.key().cause().equals(left.run().cause()))) {
@@ -68,6 +72,17 @@ final class OutcomeChecker implements Checker {
                         .filter(job -> commit.newMisses(job) == 0)
                         .isEmpty())
                 .forEach(old -> lastMissIn.put(old.name(), commit.number()));
+    }
+
+    /** Its step is its verdict, and another run of the job must have begun. */
+    private boolean isTakenOver(PendingRun run, ObservedCommit commit) {
+        ChainStep step = commit.written(StoredKinds.CHAIN_STEPS)
+                .get(ChainRunIds.step(run.input().chain(), run.job()));
+        return step != null
+                && step.reason().code().equals(StepReason.TAKEN_OVER)
+                && commit.executions().stream()
+                        .anyMatch(other -> other.job().equals(run.job())
+                                && !other.input().chain().equals(run.input().chain()));
     }
 
     private void accepted(String run) {
