@@ -55,7 +55,7 @@ class TaskCommandTest extends CommandTest {
         Result result = dkron("task", "list", "a", "-n", "1").ends(0);
         assertThat(result.out())
                 .startsWith("7 scheduled, 1 held\nunder way: retry-held\n")
-                .containsPattern("k +held +2026-01-05 04:04:05 CET +2 +- +a.+b");
+                .containsPattern("k +held +2026-01-05 04:04:05 CET +2 +- +a\n");
         assertThat(result.err()).contains("more");
         assertThat(server.asked()).containsExactly("GET /v1/jobs/a/tasks?state=scheduled&limit=1");
     }
