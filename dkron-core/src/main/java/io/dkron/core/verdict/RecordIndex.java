@@ -4,6 +4,7 @@ import io.dkron.core.backfill.Backfill;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.InstantAxis;
 import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.execution.Execution;
@@ -23,8 +24,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Reads each record of a request once, and sorts those of a job by the instant that they stand for. */
@@ -129,10 +132,14 @@ final class RecordIndex {
     }
 
     private Collection<List<Execution>> groups(Job job) {
-        return executions(job).stream()
+        NavigableMap<Long, List<Execution>> groups = executions(job).stream()
                 .filter(each -> each.runClass().servesSchedule())
-                .collect(Collectors.groupingBy(Execution::group))
-                .values();
+                .collect(Collectors.groupingBy(Execution::group, TreeMap::new, Collectors.toList()));
+        return groups.values().stream()
+                .filter(group ->
+                        !RetentionHorizon.mayBeCut(job, groups, group.get(0).group(), source)
+                                || InstantRun.of(group).state() != StepState.SUCCESS)
+                .toList();
     }
 
     /** Empty for other work. Its chain run knows best how a run came about. */

@@ -1,6 +1,7 @@
 package io.dkron.core.verdict;
 
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.MissedFirings;
@@ -9,6 +10,8 @@ import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -38,6 +41,32 @@ final class RetentionHorizon {
                 .flatMap(Function.identity())
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.MIN);
+    }
+
+    /**
+     * Whether the limit may have taken some of this group's executions, so that the rest prove no success. It counts executions,
+     * so it can cut through a run on several nodes, and it keeps no cancelled one for longer.
+     *
+     * @param groups all of the job's, by number
+     */
+    static boolean mayBeCut(Job job, NavigableMap<Long, List<Execution>> groups, long group, VerdictSource source) {
+        List<Execution> own = groups.get(group);
+        RunClass bucket = own.get(0).runClass().retainedWith();
+        Map.Entry<Long, List<Execution>> next = groups.higherEntry(group);
+        if (next == null
+                || nodes(own) >= nodes(next.getValue())
+                || job.definition().get(JobFields.KEEP).runs().isPresent()) {
+            return false;
+        }
+        return groups.tailMap(group, true).values().stream()
+                        .flatMap(List::stream)
+                        .filter(each -> each.runClass().retainedWith().equals(bucket))
+                        .count()
+                >= source.archive().executionsKept();
+    }
+
+    private static long nodes(List<Execution> group) {
+        return group.stream().map(Execution::origin).distinct().count();
     }
 
     /** The start of the oldest run that the limit keeps; empty if it is not reached. */

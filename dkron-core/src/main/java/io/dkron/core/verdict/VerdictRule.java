@@ -70,7 +70,9 @@ final class VerdictRule {
                             .ifPresentOrElse(
                                     run -> byGroup.compute(
                                             run.group(),
-                                            (group, executed) -> executed == null || step.isMarked()
+                                            (group, executed) -> executed == null
+                                                            || step.isMarked()
+                                                            || isPartlyDeleted(executed, step)
                                                     ? InstantRun.of(chain.run(), step, Optional.ofNullable(executed))
                                                     : executed),
                                     () -> unstartedSteps.add(new UnstartedStep(chain, step))));
@@ -80,6 +82,11 @@ final class VerdictRule {
         unstarted = unstartedSteps.stream()
                 .max(Comparator.comparing((UnstartedStep each) -> each.step().state() != StepState.DEFERRED)
                         .thenComparing(UnstartedStep::time));
+    }
+
+    /** Retention can take the cancelled execution of one node, and leave the success of another. It keeps failures longer. */
+    private static boolean isPartlyDeleted(InstantRun executed, ChainStep step) {
+        return executed.state() == StepState.SUCCESS && step.state() == StepState.CANCELLED;
     }
 
     Verdict decide() {

@@ -129,7 +129,11 @@ final class VerdictChecker implements Checker, RunArchive {
         cluster.history.saw(
                 Situation.VERDICT_OF_REPEATED_INSTANT, verdict.runs().size() > 1);
         if (wrong) {
-            cluster.history.violation("verdict " + verdict + ", but its runs succeeded: " + succeeded);
+            cluster.history.violation(
+                    "verdict " + verdict + ", but its runs succeeded: " + succeeded + "; the last has "
+                            + groups.get(groups.size() - 1).stream()
+                                    .map(run -> run.id() + " " + run.state() + " attempt " + run.attempt())
+                                    .toList());
         }
     }
 

@@ -568,6 +568,18 @@ class VerdictTest {
     }
 
     @Test
+    void whatRetentionLeavesOfARunOnSeveralNodesProvesNoSuccess() {
+        bench.settings = bench.settings.keeping(3);
+        days.runs.restart();
+        days.runs.save("extract", daily(2), "'tags':{}");
+        pipeline.until(3, 9);
+
+        assertThat(bench.executions("extract")).hasSize(3);
+        assertThat(pipeline.verdict("extract", 2).state()).isEqualTo(VerdictState.UNKNOWN);
+        assertThat(pipeline.verdict("extract", 3).state()).isEqualTo(VerdictState.SUCCESS);
+    }
+
+    @Test
     void aContinuedBackfillLeavesOutOnlyWhatWasDoneSinceItBegan() {
         days.runs.save("extract", daily(2));
         pipeline.until(5, 9);
