@@ -35,9 +35,9 @@ public final class ClusterBench {
 
     /** See the class. */
     public static void main(String[] args) throws Exception {
-        if (args.length < 1 || (args[0].equals("http") && args.length != 4)) {
+        if (args.length < 1 || (args[0].equals("http") && args.length < 4)) {
             System.err.println("usage: ClusterBench all|failover ROUNDS|writes|dispatch|idle|noop SECONDS|agents N"
-                    + "|growth|http JOBS SERVERS SECONDS");
+                    + "|growth|http JOBS SERVERS SECONDS [https] [keep-alive]");
             System.exit(2);
         }
         ClusterBench bench = new ClusterBench(Files.createTempDirectory("dkron-bench"));
@@ -59,7 +59,8 @@ public final class ClusterBench {
             case "agents" -> bench.agents(number == 0 ? 100 : number);
             case "growth" -> GrowthBench.run(bench.base);
             case "http" ->
-                new HttpJobsBench(number, Integer.parseInt(args[3])).run(bench.base, Integer.parseInt(args[2]));
+                new HttpJobsBench(number, Integer.parseInt(args[3]), List.of(args))
+                        .run(bench.base, Integer.parseInt(args[2]));
             default -> throw new IllegalArgumentException("unknown benchmark " + args[0]);
         }
         System.exit(0); // clients of the JDK keep threads

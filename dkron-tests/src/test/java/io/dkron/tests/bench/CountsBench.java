@@ -15,18 +15,22 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * What one save or run costs a single server, in counts that depend little on the machine: {@code CountsBench [NAME...]}.
  * Runs do nothing. Each load is run twice to warm up, once to count, and once under {@code strace}.
  */
 public final class CountsBench {
-    private static final List<String> ALL =
-            List.of("save", "manual", "worker", "scheduled", "large", "workers", "tasks", "worker-tasks", "idle");
+    private static final List<String> ALL = List.of(
+            "save", "manual", "worker", "scheduled", "history", "large", "workers", "tasks", "worker-tasks", "idle");
     private static final int ALONE = 1_000;
     private static final int TOGETHER = 5_000;
     private static final int PARALLEL = 400;
     private static final int IDLE_SECONDS = 10;
+    private static final int HISTORY = 20;
+    private static final int STEADY_JOBS = 150;
+    private static final int STEADY_SECONDS = 10;
 
     private final Node server;
     private final WorkMeter meter;
@@ -79,6 +83,7 @@ public final class CountsBench {
                 case "manual" -> row("manual run, alone", ALONE, () -> manualRuns(job));
                 case "worker" -> row("a worker's manual run, alone", ALONE, () -> manualRuns(job));
                 case "scheduled" -> row("scheduled run, 5,000 at once", TOGETHER, () -> firings(job));
+                case "history" -> withHistory(job);
                 case "large" ->
                     row(
                             "the same, with a definition of 4 kB",
@@ -154,6 +159,22 @@ public final class CountsBench {
                 .pollDelay(Duration.ofSeconds(1))
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> succeeded() >= expected);
+    }
+
+    /** A job's record has its last 20 runs, and its oldest execution is deleted for each new one. */
+    private void withHistory(ObjectNode job) throws Exception {
+        String prefix = newName();
+        ObjectNode often = job.deepCopy().put("schedule", "* * * * * *");
+        often.putObject("keep").put("runs", HISTORY);
+        long full = succeeded() + (long) HISTORY * STEADY_JOBS;
+        ManyJobs.stored(server.url(), prefix, STEADY_JOBS, often);
+        await("full histories").atMost(Duration.ofMinutes(2)).until(() -> succeeded() >= full);
+        row("scheduled run with a full history, 150 a second", STEADY_JOBS * STEADY_SECONDS, () -> {
+            Instant from = Instant.now().truncatedTo(SECONDS).plusMillis(1_500);
+            Clock.sleepUntil(from);
+            return () -> Clock.sleepUntil(from.plusSeconds(STEADY_SECONDS));
+        });
+        IntStream.range(0, STEADY_JOBS).forEach(n -> server.api().delete("/v1/jobs/" + prefix + "-" + n));
     }
 
     private long succeeded() {

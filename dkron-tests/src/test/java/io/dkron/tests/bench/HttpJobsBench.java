@@ -3,6 +3,8 @@ package io.dkron.tests.bench;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
 import io.dkron.tests.support.ManyJobs;
@@ -11,7 +13,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,17 +25,25 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 
 /** Many jobs that call a web server every five seconds, all at once. That web server counts and times the calls. */
 final class HttpJobsBench {
     private static final int PERIOD = 5; // seconds
+    private static final String PASSWORD = "benchmark";
     private static final byte[] ANSWER = "{\"ok\":true}".getBytes(StandardCharsets.UTF_8);
 
     private final int jobs;
     private final int rounds;
+    private final boolean secure;
+    private final boolean keepAlive;
     private final Queue<Long> calls = new ConcurrentLinkedQueue<>(); // milliseconds since 1970, ascending
 
-    HttpJobsBench(int jobs, int seconds) {
+    HttpJobsBench(int jobs, int seconds, List<String> options) {
+        secure = options.contains("https");
+        keepAlive = options.contains("keep-alive");
         this.jobs = jobs;
         this.rounds = Math.max(1, seconds / PERIOD);
     }
@@ -38,11 +51,14 @@ final class HttpJobsBench {
     void run(Path base, int servers) throws IOException {
         System.setProperty("sun.net.httpserver.nodelay", "true");
         System.setProperty("sun.net.httpserver.maxIdleConnections", Integer.toString(2 * jobs));
-        HttpServer site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), jobs);
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        HttpServer site = secure ? secured(address, base) : HttpServer.create(address, jobs);
         site.createContext("/", call -> {
             try (call) {
                 calls.add(System.currentTimeMillis());
-                call.getResponseHeaders().set("Connection", "close"); // as it was asked to, and as web servers say
+                if (!keepAlive) {
+                    call.getResponseHeaders().set("Connection", "close"); // as it was asked to, and as web servers say
+                }
                 call.sendResponseHeaders(200, ANSWER.length);
                 call.getResponseBody().write(ANSWER);
             }
@@ -52,10 +68,51 @@ final class HttpJobsBench {
             Instant from = Instant.ofEpochSecond((Instant.now().getEpochSecond() / PERIOD + 3) * PERIOD);
             ManyJobs.stored(
                     cluster.leader().url(), "call", jobs, job(site.getAddress().getPort(), from));
+            Clock.sleepUntil(from.minusMillis(100));
+            List<Long> pids = cluster.servers().stream().map(Node::pid).toList();
+            double before = ProcessorTime.of(pids);
             watch(cluster.leader(), from);
+            System.out.printf(
+                    Locale.ROOT,
+                    "processor time of the servers for each call: %.2f ms%n",
+                    (ProcessorTime.of(pids) - before) * 1e3 / calls.size());
             account(cluster.leader().api(), from);
         } finally {
             site.stop(0);
+        }
+    }
+
+    private HttpServer secured(InetSocketAddress address, Path base) throws IOException {
+        Path store = Files.createDirectories(base).resolve("site.p12");
+        String keytool =
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+        new ProcessBuilder(
+                        keytool,
+                        "-genkeypair",
+                        "-keyalg",
+                        "EC",
+                        "-dname",
+                        "CN=site",
+                        "-storepass",
+                        PASSWORD,
+                        "-keystore",
+                        store.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .onExit()
+                .join();
+        try {
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray()), PASSWORD.toCharArray());
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys.getKeyManagers(), null, null);
+            HttpsServer site = HttpsServer.create(address, jobs);
+            site.setExecutor(Executors.newCachedThreadPool()); // or one handshake keeps all other connections waiting
+            site.setHttpsConfigurator(new HttpsConfigurator(context));
+            return site;
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
         }
     }
 
@@ -67,7 +124,15 @@ final class HttpJobsBench {
                 .put("starts_at", from.minusSeconds(1).toString())
                 .put("expires_at", from.plusSeconds((long) rounds * PERIOD - 1).toString());
         job.putObject("tags").put("dkron_server", "true:1");
-        job.putObject("executor_config").put("method", "GET").put("url", "http://127.0.0.1:" + port + "/");
+        ObjectNode config = job.putObject("executor_config")
+                .put("method", "GET")
+                .put("url", (secure ? "https" : "http") + "://127.0.0.1:" + port + "/");
+        if (secure) {
+            config.put("tlsNoVerifyPeer", "true");
+        }
+        if (keepAlive) {
+            config.put("headers", "[\"Connection: keep-alive\"]");
+        }
         return job;
     }
 

@@ -7,16 +7,19 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Node;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The tasks of one job that does nothing. Each has a key and a small payload. One thread uses it. */
+/** The tasks of one job that does nothing. Each has a random key and a small payload. One thread uses it. */
 final class NoopTasks {
     private static final int BATCH = 1_000;
     private static final int CONNECTIONS = 4;
@@ -43,8 +46,14 @@ final class NoopTasks {
         return "/v1/jobs/" + job + "/tasks";
     }
 
+    /** As scattered as the UUIDs that applications use, which costs a store more than keys in order. */
+    private static String key(int number) {
+        return UUID.nameUUIDFromBytes(Integer.toString(number).getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
     private static String task(int number, Instant due, String partition) {
-        return "{\"key\":\"order-" + number + "\",\"at\":\"" + due + "\",\"partition\":\"" + partition
+        return "{\"key\":\"" + key(number) + "\",\"at\":\"" + due + "\",\"partition\":\"" + partition
                 + "\",\"payload\":{\"order\":" + number + ",\"customer\":\"customer-" + number + "@example.com\"}}";
     }
 
@@ -70,7 +79,7 @@ final class NoopTasks {
     /** Adds each with a request of its own, and returns how many a second. */
     double put(Node server, int connections, int count, Instant due) {
         int first = added;
-        Load.Request request = (wire, n) -> wire.send("PUT", path() + "/order-" + (first + n), task(first + n, due, ""))
+        Load.Request request = (wire, n) -> wire.send("PUT", path() + "/" + key(first + n), task(first + n, due, ""))
                         .status()
                 == 201;
         return load(server, connections, count, count, request).perSecond();
@@ -134,6 +143,16 @@ final class NoopTasks {
             }
         }
         return new Samples(late);
+    }
+
+    /** With all its tasks, which the server removes in the background. */
+    void delete(Node server) {
+        server.api().post("/v1/jobs/" + job + "/task-changes", "{\"change\":\"cancel-scheduled\"}");
+        await("the deletion of " + job) // refused until none is scheduled
+                .pollInterval(Duration.ofSeconds(1))
+                .atMost(Duration.ofHours(1))
+                .until(() -> Set.of(200, 404)
+                        .contains(server.api().delete("/v1/jobs/" + job).status()));
     }
 
     /** Lets the tasks wait, or run again. */

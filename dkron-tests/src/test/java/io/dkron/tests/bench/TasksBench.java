@@ -10,6 +10,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +28,7 @@ public final class TasksBench {
     private static final int PARTITIONED = 2_000;
     private static final int STEADY = 500;
     private static final Duration STEADY_INTERVAL = Duration.ofMillis(10);
+    private static final Duration AT_REST = Duration.ofSeconds(15);
 
     private final Cluster cluster;
     private final Optional<OwnPostgres> postgres;
@@ -62,6 +64,7 @@ public final class TasksBench {
             for (String size : List.of(args).subList(2, args.length)) {
                 bench.measure(Integer.parseInt(size));
             }
+            bench.purge();
         } finally {
             postgres.ifPresent(OwnPostgres::close);
         }
@@ -86,6 +89,29 @@ public final class TasksBench {
         if (left != size) {
             throw new IllegalStateException(left + " tasks are scheduled, not " + size);
         }
+    }
+
+    /** Waits until the leader has stopped committing, and its disk has not shrunk for a while. */
+    private void purge() throws IOException {
+        Node leader = cluster.leader();
+        long start = System.nanoTime();
+        long changed = start;
+        long least = disk(leader);
+        double commits = 0;
+        tasks.delete(leader);
+        while (System.nanoTime() - changed < AT_REST.toNanos()) {
+            Clock.sleepUntil(Instant.now().plusSeconds(1));
+            long size = disk(leader);
+            double count = leader.metric("dkron_store_commit_seconds_count").orElseThrow();
+            if (size < least || count > commits + 5) { // the leader of an external store renews its lease
+                changed = System.nanoTime();
+            }
+            least = Math.min(least, size);
+            commits = count;
+        }
+        cells(
+                "%nafter the job was deleted: %,d MB of disk, at rest after %.0f s%n",
+                disk(leader) >> 20, (changed - start) / 1e9);
     }
 
     private static void cells(String format, Object... values) {
@@ -117,6 +143,11 @@ public final class TasksBench {
     private long disk(Node leader) throws IOException {
         try (Stream<Path> files = Files.walk(postgres.map(OwnPostgres::tables).orElse(leader.data()))) {
             return files.map(Path::toFile).mapToLong(File::length).sum();
+        } catch (UncheckedIOException e) { // a segment of the log was deleted during the walk
+            if (e.getCause() instanceof NoSuchFileException) {
+                return disk(leader);
+            }
+            throw e;
         }
     }
 
