@@ -10,9 +10,9 @@ import io.dkron.core.engine.admission.PendingRuns;
 import io.dkron.core.engine.admission.QueueDispatcher;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.admission.TaskAdmission;
+import io.dkron.core.engine.backfill.BackfillInstantRemover;
 import io.dkron.core.engine.backfill.BackfillRegistry;
 import io.dkron.core.engine.backfill.BackfillRunner;
-import io.dkron.core.engine.backfill.DuplicateInstantRemover;
 import io.dkron.core.engine.chain.ChainRunner;
 import io.dkron.core.engine.chain.PeriodRegistry;
 import io.dkron.core.engine.commit.CommitQueue;
@@ -109,7 +109,7 @@ final class LeaderParts {
     final ChainRunner chains;
     final PeriodRegistry periods;
     final BackfillRunner backfills;
-    final DuplicateInstantRemover duplicates;
+    final BackfillInstantRemover duplicates;
     final TaskCoordinator tasks;
     final Firing firing;
     final QueueDispatcher queue;
@@ -197,7 +197,7 @@ final class LeaderParts {
                 takeover, jobs, commits, sizes, admission, lifecycle, periods, registry::upcoming, feature);
 
         backfills = new BackfillRunner(registry, jobs, commits, admission);
-        duplicates = new DuplicateInstantRemover(registry, jobs, admission, chains::beingRepaired);
+        duplicates = new BackfillInstantRemover(registry, jobs, admission, chains::beingRepaired);
 
         tasks = new TaskCoordinator(
                 context,

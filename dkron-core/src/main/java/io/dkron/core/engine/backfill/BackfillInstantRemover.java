@@ -23,14 +23,14 @@ import java.util.stream.Stream;
  * backfill was planned (protocol P32). It must advance before the tasks that start runs. It looks at the runs that are under
  * way and keeps no state, so a new leader goes on without a recovery.
  */
-public final class DuplicateInstantRemover implements LeaderTask {
+public final class BackfillInstantRemover implements LeaderTask {
     private final BackfillRegistry registry;
     private final Jobs jobs;
     private final RunAdmission admission;
     private final Function<String, Stream<ChainRun>> beingRepaired;
 
     /** @param beingRepaired by the uid of their first job */
-    public DuplicateInstantRemover(
+    public BackfillInstantRemover(
             BackfillRegistry registry,
             Jobs jobs,
             RunAdmission admission,
