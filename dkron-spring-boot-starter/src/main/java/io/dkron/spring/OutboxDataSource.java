@@ -36,6 +36,12 @@ final class OutboxDataSource {
                 && (!holder.isSynchronizedWithTransaction() || new TransactionProbe(target).isActive());
     }
 
+    /** Whether the thread's connection to that data source belongs to a transaction that is known not to have ended. */
+    static boolean isInOpenTransaction(DataSource outbox) {
+        return TransactionSynchronizationManager.getResource(unbound(outbox)) instanceof ConnectionHolder holder
+                && OpenResourceTracker.isOpen(holder);
+    }
+
     /** Whether the thread has no resource that could be another transaction's. That of an ORM comes with its connection. */
     static boolean isOnlyResource(DataSource outbox) {
         Object own = TransactionSynchronizationManager.getResource(unbound(outbox));

@@ -25,6 +25,9 @@ final class PendingActions implements TransactionSynchronization {
     private final IdentityHashMap<Object, Sizes> atSavepoint = new IdentityHashMap<>();
     private boolean committed;
 
+    /** The resource holders that the transaction has bound, from its observed begin until its end. */
+    private Optional<List<Object>> openHolders = Optional.empty();
+
     /** The outbox's database, if it has a row that the transaction's own end may not cover. */
     private Optional<DataSource> uncommitted = Optional.empty();
 
@@ -45,6 +48,24 @@ final class PendingActions implements TransactionSynchronization {
             TransactionSynchronizationManager.registerSynchronization(pending);
             return pending;
         });
+    }
+
+    /** A manager that does not synchronize can begin a transaction that shares these actions. It is not tracked. */
+    void began(List<Object> holders) {
+        if (openHolders.isEmpty() && !committed) {
+            openHolders = Optional.of(holders);
+            OpenResourceTracker.opened(holders);
+        }
+    }
+
+    private void ended() {
+        openHolders.ifPresent(OpenResourceTracker::ended);
+        openHolders = Optional.empty();
+    }
+
+    /** False also if no {@link TransactionObserver} saw it begin. */
+    boolean isKnownToBeOpen() {
+        return openHolders.isPresent();
     }
 
     boolean isCommitted() {
@@ -91,6 +112,7 @@ final class PendingActions implements TransactionSynchronization {
     @Override
     public void afterCommit() {
         committed = true;
+        ended();
         int stored = 0;
         try {
             complete(true);
@@ -111,6 +133,7 @@ final class PendingActions implements TransactionSynchronization {
      */
     @Override
     public void afterCompletion(int status) {
+        ended();
         if (status == STATUS_COMMITTED && !committed) {
             afterCommit();
         }

@@ -56,14 +56,19 @@ final class SpringTransactions implements OutboxTransactions {
             join(insert);
             return;
         }
-        Optional<Callback> callback = callbackAfterEnd();
-        if (callback.isPresent()) {
+        boolean isOpen = isActive()
+                && PendingActions.find().filter(PendingActions::isKnownToBeOpen).isPresent();
+        // Only in a callback can the thread's connection be that of a transaction which has ended.
+        Optional<Callback> callback = isOpen && OutboxDataSource.isInOpenTransaction(insert.database())
+                ? Optional.empty()
+                : callbackAfterEnd();
+        if (callback.isPresent() && !isOpen) {
             storeInCallback(insert, bound && isReusable(insert), callback.get());
         } else if (!isActive()) {
             unbound.storeAlone();
         } else if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             PendingActions.current().storeAfterCommit(unbound);
-        } else if (bound) {
+        } else if (bound && callback.isEmpty()) {
             join(insert);
         } else {
             throw new SQLException("its data source is not part of the transaction; set dkron.outbox-data-source");
@@ -86,7 +91,7 @@ final class SpringTransactions implements OutboxTransactions {
 
     /**
      * The thread's connection may be that of the transaction which has ended, so nobody would commit the row. It may also be
-     * that of a new transaction in the callback.
+     * that of a new transaction in the callback, if no {@link TransactionObserver} saw that begin.
      *
      * @param reusable taking a second connection from the pool while each thread holds its first could exhaust the pool
      */

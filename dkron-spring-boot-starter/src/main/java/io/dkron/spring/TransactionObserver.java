@@ -1,5 +1,7 @@
 package io.dkron.spring;
 
+import java.util.List;
+import java.util.Objects;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.transaction.ConfigurableTransactionManager;
@@ -9,10 +11,12 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Gives each transaction its {@link PendingActions} as it begins, so that they know for certain whether it has committed. Loaded
- * only with Spring 6.1 or later.
+ * Gives each transaction its {@link PendingActions} as it begins, so that they know for certain whether it has ended, and which
+ * connection is its own. Loaded only with Spring 6.1 or later.
  */
 final class TransactionObserver implements TransactionExecutionListener, BeanPostProcessor {
+    private static final ThreadLocal<List<Object>> BOUND_BEFORE = new ThreadLocal<>();
+
     private TransactionObserver() {}
 
     /** Creates no bean, since a transaction manager's entity listeners may need the tasks. */
@@ -39,9 +43,25 @@ final class TransactionObserver implements TransactionExecutionListener, BeanPos
     }
 
     @Override
+    public void beforeBegin(TransactionExecution transaction) {
+        BOUND_BEFORE.set(boundHolders());
+    }
+
+    @Override
     public void afterBegin(TransactionExecution transaction, Throwable failure) {
-        if (failure == null && TransactionSynchronizationManager.isSynchronizationActive()) {
-            PendingActions.current();
+        List<Object> before = Objects.requireNonNullElseGet(BOUND_BEFORE.get(), TransactionObserver::boundHolders);
+        BOUND_BEFORE.remove();
+        if (failure == null
+                && transaction.isNewTransaction()
+                && TransactionSynchronizationManager.isSynchronizationActive()) {
+            PendingActions.current()
+                    .began(boundHolders().stream()
+                            .filter(holder -> !before.contains(holder))
+                            .toList());
         }
+    }
+
+    private static List<Object> boundHolders() {
+        return List.copyOf(TransactionSynchronizationManager.getResourceMap().values());
     }
 }

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -221,6 +222,52 @@ class TasksTest {
         assertSent(tasks, "PUT inside", "PUT after");
     }
 
+    /** A second connection would leave a moment in which the order is stored without its task. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewTransactionInACallbackCommitsItsTaskItselfBesideAnotherDatabase(boolean asListener) {
+        FaultyDatabase faulty = faultyDatabase();
+        DkronTasks tasks = start(true);
+
+        inAnotherDatabase(() -> afterCommit(asListener, () -> {
+            rollBack(PROPAGATION_REQUIRES_NEW, () -> tasks.schedule("remind", "dropped", null));
+            commit(PROPAGATION_REQUIRES_NEW, () -> {
+                tasks.schedule("remind", "kept", null);
+                faulty.commits = 0;
+            });
+        }));
+
+        assertThat(List.of(faulty.mostOpen, faulty.commits)).containsExactly(1, 1);
+        assertSent(tasks, "PUT kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewTransactionOfAnotherDatabaseInACallbackIsRefusedUnlessTheOutboxHasOneOpen(boolean asListener) {
+        DataSourceTransactionManager other = new DataSourceTransactionManager(database());
+        app.singletons.put("otherManager", other);
+        DkronTasks tasks = startWith(false, true);
+        TransactionTemplate elsewhere = new TransactionTemplate(other);
+        elsewhere.setPropagationBehavior(PROPAGATION_REQUIRES_NEW);
+        List<String> errors = new ArrayList<>();
+        Consumer<String> scheduleAfterCommit = key -> afterCommit(asListener, () -> {
+            try {
+                elsewhere.executeWithoutResult(status -> tasks.schedule("remind", key, null));
+            } catch (IllegalStateException e) {
+                errors.add(e.getMessage());
+            }
+        });
+
+        commit(PROPAGATION_REQUIRED, () -> scheduleAfterCommit.accept("refused"));
+        rollBack(
+                PROPAGATION_REQUIRED,
+                () -> elsewhere.executeWithoutResult(any -> scheduleAfterCommit.accept("dropped")));
+        commit(PROPAGATION_REQUIRED, () -> elsewhere.executeWithoutResult(any -> scheduleAfterCommit.accept("kept")));
+
+        assertThat(errors).singleElement().asString().contains("not part of the transaction");
+        assertSent(tasks, "PUT kept");
+    }
+
     @ParameterizedTest
     @CsvSource({"true,true", "false,true", "true,false"})
     void aListenerMayCallTransactionalMethods(boolean autoCommit, boolean outbox) {
@@ -245,6 +292,7 @@ class TasksTest {
     private static final class FaultyDatabase extends DelegatingDataSource {
         private final Thread owner = Thread.currentThread();
         private boolean failing;
+        private int commits;
         private int open;
         private int mostOpen;
 
@@ -267,6 +315,7 @@ class TasksTest {
                             real.rollback();
                             throw new SQLException("connection reset");
                         }
+                        commits += method.getName().equals("commit") ? 1 : 0;
                         open -= method.getName().equals("close") ? 1 : 0;
                         return method.invoke(real, arguments);
                     });
