@@ -117,7 +117,8 @@ public record ClockRules(Duration step, Instant now, long term) {
         Optional<Instant> deadline =
                 entry.definition().expect().deadline(now, entry.timetable().zone());
         JobWatch.Failures failures = watch.failures();
-        return watch.judging(Instant.EPOCH)
+        // A deadline that is still past stays, or a success for an earlier day would close its alert.
+        return watch.judging(watch.judged().isBefore(now) ? watch.judged() : Instant.EPOCH)
                 .owing(watch.owed().map(owed -> earlier(owed, deadline.orElse(owed))))
                 .awaiting(watch.awaited().map(due -> due.minus(back)))
                 .with(

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Notes in a job's record, in the present step, what its expectations depend on. {@link Alerts} looks at it next. */
 public record RunWatch(Jobs jobs, Writes writes) {
@@ -86,15 +87,13 @@ public record RunWatch(Jobs jobs, Writes writes) {
     }
 
     public void settled(JobEntry entry, RunGroup group, Instant now) {
-        change(
-                entry,
-                now,
-                rules -> rules.settled(group, jobs.graph().standsFor(entry.name(), group.input(), group.worksFor())));
-        if (!entry.countsInTotals(group)
+        Supplier<Instant> instant = () -> jobs.graph().standsFor(entry.name(), group.input(), group.worksFor());
+        change(entry, now, rules -> rules.settled(group, instant.get()));
+        if (!entry.affectsHealth(group)
                 && group.runClass().repairsHealth()
                 && group.status() == JobStatus.SUCCESS
                 && jobs.graph().hasParams(entry.job(), group.input().params(), Map.of())) {
-            change(entry, now, rules -> rules.repaired(group, group.worksFor()));
+            change(entry, now, rules -> rules.repaired(group, instant.get()));
         }
     }
 
