@@ -22,8 +22,10 @@ import java.util.TreeSet;
 record RepairRecorder(Jobs jobs) {
     void succeeded(JobEntry entry, RunGroup group) {
         boolean hasMisses = !entry.state().missed().isEmpty();
-        boolean hiddenFailure = !entry.countsInTotals(group) && JobHealth.isFailing(entry.job());
-        if (!(hasMisses || hiddenFailure)
+        // An older run that is still running may yet fail, and must not get the last word.
+        boolean mayHideFailure = !entry.countsInTotals(group)
+                && (JobHealth.isFailing(entry.job()) || entry.state().status() == JobStatus.RUNNING);
+        if (!(hasMisses || mayHideFailure)
                 || !group.runClass().repairsHealth()
                 || !jobs.graph().hasParams(entry.job(), group.input().params(), Map.of())) {
             return;
@@ -31,7 +33,7 @@ record RepairRecorder(Jobs jobs) {
         if (hasMisses) {
             makeUp(entry, group);
         }
-        if (hiddenFailure && isNewest(entry, group)) {
+        if (mayHideFailure && isNewest(entry, group)) {
             showSuccess(entry, group);
         }
     }
@@ -81,9 +83,8 @@ record RepairRecorder(Jobs jobs) {
     /** Whether no newer instant has run, and no other run has started since. */
     private boolean isNewest(JobEntry entry, RunGroup group) {
         List<RecentGroup> recent = entry.state().recent();
-        RecentGroup last = recent.get(recent.size() - 1);
-        return last.group() < group.number()
-                && last.status() != JobStatus.RUNNING
+        return !recent.isEmpty()
+                && recent.get(recent.size() - 1).group() < group.number()
                 && entry.state()
                         .newestInstant()
                         .filter(newest -> !jobs.graph().isOlder(entry.name(), group.worksFor(), newest))
