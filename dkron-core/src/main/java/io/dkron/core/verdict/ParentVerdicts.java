@@ -3,6 +3,7 @@ package io.dkron.core.verdict;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -107,7 +109,7 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
      * @param chain that of the job's run, if it is kept
      */
     boolean outdates(InstantRun own, Optional<ChainRunSteps> chain) {
-        return (isFollower(chain) && hasFailedSince())
+        return (isFollower(chain) && hasRequiredParent(ParentVerdicts::hasRunWithoutSuccess))
                 || job.definition().needs().stream()
                         .filter(need -> need.on().isMetBySuccess())
                         .flatMap(need -> byParent.getOrDefault(need.job(), List.of()).stream())
@@ -118,16 +120,21 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
         return chain.filter(its -> !its.run().root().equals(job.name())).isPresent();
     }
 
-    /** The job started with an earlier success of that parent, perhaps even after the failure. */
-    private boolean hasFailedSince() {
+    /** Whether a parent failed after a success that the job may have used, and no record tells whether that was repaired. */
+    boolean mayHaveFailedSince(Optional<ChainRunSteps> chain) {
+        return isFollower(chain)
+                && hasRequiredParent(parent -> parent.reason().equals(Verdict.EXPIRED)
+                        && parent.runs().stream().anyMatch(run -> run.state() == StepState.SUCCESS));
+    }
+
+    private boolean hasRequiredParent(Predicate<Verdict> test) {
         return !needsAny()
                 && job.definition().needs().stream()
                         .anyMatch(need -> need.on() == Need.Outcome.SUCCESS
-                                && last(need.job())
-                                        .filter(ParentVerdicts::hasRunWithoutSuccess)
-                                        .isPresent());
+                                && last(need.job()).filter(test).isPresent());
     }
 
+    /** The job then started with an earlier success of that parent, perhaps even after the failure. */
     private static boolean hasRunWithoutSuccess(Verdict parent) {
         return parent.state() == VerdictState.FAILED
                 || (parent.run().isPresent()

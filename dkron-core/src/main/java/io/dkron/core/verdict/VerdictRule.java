@@ -169,6 +169,7 @@ final class VerdictRule {
     private boolean mayBeStale(InstantRun run) {
         return !facts.parents().outdates(run, chainOf(run))
                 && (facts.forgottenRerun() > run.group()
+                        || facts.parents().mayHaveFailedSince(chainOf(run))
                         || facts.parents()
                                 .all()
                                 .anyMatch(parent -> parent.reason().equals(Verdict.PARENT_EXPIRED)));
