@@ -112,6 +112,24 @@ public final class CommandTypes {
                                     request,
                                     ChainRunRecords.of(in),
                                     Optional.ofNullable(in.get("from")).map(job -> new JobName(job.toString())))),
+            once(Event.ResumeChainRuns.class, Kind.RESUME_CHAIN_RUN)
+                    .needs(Role.RUN)
+                    .changes(resume -> resume.chainRuns().stream()
+                            .flatMap(records -> chainRun(records.run().id())))
+                    .sentAs(
+                            "resume-chain-runs",
+                            resume -> Map.of(
+                                    "chain_runs",
+                                    resume.chainRuns().stream()
+                                            .map(ChainRunRecords::fields)
+                                            .toList()),
+                            (now, request, in) -> new Event.ResumeChainRuns(
+                                    now,
+                                    request,
+                                    ((List<?>) in.get("chain_runs"))
+                                            .stream()
+                                                    .map(records -> ChainRunRecords.of(Json.object(records)))
+                                                    .toList())),
             once(Event.MarkChainStep.class, Kind.RESUME_CHAIN_RUN)
                     .needs(Role.RUN)
                     .forJob(Event.MarkChainStep::job)

@@ -563,6 +563,29 @@ public sealed interface Event {
     }
 
     /**
+     * Resume chain runs that lead to the same joins, so that each join waits for all of them. Those that were resumed since they
+     * were read are left. If another one is refused, none is resumed. Answered as {@link ResumeChainRun}.
+     */
+    record ResumeChainRuns(Instant now, Request request, List<ChainRunRecords> chainRuns) implements Command {
+        public ResumeChainRuns {
+            chainRuns = List.copyOf(chainRuns);
+            if (chainRuns.isEmpty()) {
+                throw new IllegalArgumentException("no chain runs");
+            }
+        }
+
+        @Override
+        public Set<Feature> features() {
+            return Set.of(Feature.PIPELINES);
+        }
+
+        @Override
+        public Set<Feature> unrecordedFeatures() {
+            return Set.of(Feature.REPAIRS);
+        }
+    }
+
+    /**
      * Let a failed step count as done, and continue below it. Answered by {@link Outcome.Done}, {@link Outcome.NotResumable}.
      *
      * @param records as the server that received the request has read them

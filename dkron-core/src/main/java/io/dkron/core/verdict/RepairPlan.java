@@ -12,9 +12,15 @@ import java.util.stream.Collectors;
 /**
  * What a repair starts, and what it leaves although that is not done.
  *
+ * @param resumeGroups the resumes of a group lead to the same joins, and must start together
  * @param follows the verdicts whose jobs run after these starts, even if they have succeeded before
  */
-public record RepairPlan(List<Resume> resumes, List<Range> backfills, List<Verdict> follows, List<Left> left) {
+public record RepairPlan(
+        List<List<Resume>> resumeGroups, List<Range> backfills, List<Verdict> follows, List<Left> left) {
+    public List<Resume> resumes() {
+        return resumeGroups.stream().flatMap(List::stream).toList();
+    }
+
     /**
      * Restarts the jobs of these verdicts in their chain run.
      *

@@ -34,6 +34,7 @@ public final class RepairPlanner {
     private final Predicate<Job> suspended;
     private final Set<Verdict> reached = new HashSet<>();
     private final Map<String, RepairPlan.Resume> resumes = new LinkedHashMap<>();
+    private final ResumeGrouper grouper = new ResumeGrouper();
     private final List<RepairPlan.Range> backfills = new ArrayList<>();
     private final List<Verdict> follows = new ArrayList<>();
     private final List<RepairPlan.Left> left = new ArrayList<>();
@@ -49,11 +50,7 @@ public final class RepairPlanner {
     /** @param selected the instants to repair, in order, for each job after those of its parents */
     public RepairPlan plan(Map<Job, List<Instant>> selected) {
         selected.forEach((job, instants) -> instants.forEach(at -> add(job, verdicts.ofInstant(job, at))));
-        // A join waits for the other resumes of its period or round only once they have begun.
-        List<RepairPlan.Resume> inOrder = resumes.values().stream()
-                .sorted(Comparator.comparing(resume -> resume.verdicts().get(0).at()))
-                .toList();
-        return new RepairPlan(inOrder, backfills, follows, left);
+        return new RepairPlan(grouper.group(resumes.values()), backfills, follows, left);
     }
 
     private boolean isWanted(Verdict verdict) {
@@ -80,6 +77,7 @@ public final class RepairPlanner {
         reached.add(verdict);
         if (isFollowing) {
             follows.add(verdict);
+            parents.all().filter(reached::contains).forEach(parent -> grouper.link(verdict, parent));
         }
     }
 

@@ -149,6 +149,7 @@ public final class EngineSamples {
                         new Suspension("s1", "billing-*", new MaintenanceWindow("é", NOW, Optional.of(NOW), "anna"))),
                 new Event.Resume(NOW, REQUEST, "job:" + JOB),
                 new Event.ResumeChainRun(NOW, REQUEST, failedChainRun(NOW)),
+                new Event.ResumeChainRuns(NOW, REQUEST, List.of(failedChainRun(NOW))),
                 new Event.MarkChainStep(
                         NOW,
                         REQUEST,

@@ -164,6 +164,17 @@ final class ExtremeCommands {
                     .toList()
                     .forEach(run -> b.send(new Event.ResumeChainRun(b.now(), b.request(), stored.records(run))));
         });
+        add("resume chain runs together", "{}", (b, in) -> {
+            JobName parent = b.newJob("{}");
+            b.save("parent_job", parent.value());
+            b.fail(parent);
+            b.fail(parent);
+            ChainRunRepository stored = new ChainRunRepository(b.bench.store, b.bench.layout.keys());
+            b.send(new Event.ResumeChainRuns(
+                    b.now(),
+                    b.request(),
+                    stored.list("", 10).map(stored::records).toList()));
+        });
         add("mark and cancel steps", "{'id':'a'}", (b, in) -> {
             JobName parent = b.newJob("{}");
             b.save("parent_job", parent.value());

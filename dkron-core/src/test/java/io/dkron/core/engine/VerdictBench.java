@@ -181,15 +181,23 @@ final class VerdictBench {
         return new RepairPlanner(verdicts, caller, Set.of(included), job -> false).plan(selected);
     }
 
+    List<List<ChainRunRecords>> prepare(RepairPlan plan) {
+        ResumePreparer preparer = new ResumePreparer(reader.verdicts().forDefaults());
+        return plan.resumeGroups().stream()
+                .map(group -> group.stream()
+                        .map(resume -> preparer.prepare(resume, chains.stored::records))
+                        .toList())
+                .toList();
+    }
+
+    Outcome resumeAll(List<ChainRunRecords> group) {
+        return days.runs.queue.ask(request -> new Event.ResumeChainRuns(bench.now, request, group));
+    }
+
     /** Starts it without ending any run. */
     RepairPlan startRepair(int from, int to, VerdictState... included) {
         RepairPlan plan = plan(from, to, Caller.SYSTEM, included);
-        ResumePreparer preparer = new ResumePreparer(reader.verdicts().forDefaults());
-        List<ChainRunRecords> prepared = plan.resumes().stream()
-                .map(resume -> preparer.prepare(resume, chains.stored::records))
-                .toList();
-        prepared.forEach(
-                records -> assertThat(resume(records, Optional.empty())).isInstanceOf(Outcome.Done.class));
+        prepare(plan).forEach(group -> assertThat(resumeAll(group)).isInstanceOf(Outcome.Done.class));
         plan.backfills().forEach(range -> backfill(bench.job(range.job().value()), range.request(), "", true));
         return plan;
     }

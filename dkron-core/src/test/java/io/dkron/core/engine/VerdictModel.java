@@ -36,6 +36,7 @@ final class VerdictModel implements Checker {
         final LocalDate day;
         final long group;
         final String cause;
+        final boolean isBackfill;
         Optional<Boolean> success = Optional.empty(); // empty if no process has ended
         final Map<String, String> inputs = new TreeMap<>();
         boolean forgotten;
@@ -45,6 +46,7 @@ final class VerdictModel implements Checker {
             day = LocalDate.ofInstant(first.worksFor(), ZoneOffset.UTC);
             group = first.group();
             cause = first.key().cause();
+            isBackfill = first.input().backfill().isPresent();
         }
 
         boolean succeeded() {
@@ -53,7 +55,8 @@ final class VerdictModel implements Checker {
 
         @Override
         public String toString() {
-            return job + " " + cause + " " + success + inputs + (forgotten ? " forgotten" : "");
+            return job + " " + cause + "@" + group / 1_000_000 % 10_000_000 + " " + success + inputs
+                    + (forgotten ? " forgotten" : "");
         }
     }
 
@@ -108,10 +111,38 @@ final class VerdictModel implements Checker {
         Set<VerdictState> states = run.succeeded() ? ofSuccess(run) : EnumSet.of(FAILED);
         if (run.forgotten || run.success.isEmpty()) {
             states.addAll(Set.of(FAILED, UNKNOWN));
-        } else if (!run.succeeded() && wentBack.getAsBoolean()) {
+        } else if (wentBack.getAsBoolean() && !states.equals(Set.of(SUCCESS))) {
             states.add(UNKNOWN);
         }
         return states;
+    }
+
+    /** Whether the job's status shows a failure; empty if nobody can know. A backfill can only clear one. */
+    Optional<Boolean> isFailing(String job) {
+        LocalDate newest = LocalDate.MIN;
+        Optional<Boolean> failing = Optional.of(false);
+        for (Run run : runs) {
+            if (!run.job.equals(job) || run.day.isBefore(newest)) {
+                continue;
+            }
+            newest = run.isBackfill ? newest : run.day;
+            if (run.forgotten || run.success.isEmpty()) {
+                failing = Optional.empty();
+            } else if (run.succeeded() || !run.isBackfill) {
+                failing = Optional.of(!run.succeeded());
+            }
+        }
+        return failing;
+    }
+
+    /** Whether the day's {@code done_by} has been met, if late; empty if nobody can know. */
+    Optional<Boolean> hasSucceeded(String job, LocalDate day) {
+        List<Run> succeeded = runsOf(day).stream()
+                .filter(run -> run.job.equals(job) && run.succeeded())
+                .toList();
+        return succeeded.isEmpty() || succeeded.stream().anyMatch(run -> !run.forgotten)
+                ? Optional.of(!succeeded.isEmpty())
+                : Optional.empty();
     }
 
     /** The jobs are younger than their days, so only a run above tells that one was due. */
@@ -136,7 +167,7 @@ final class VerdictModel implements Checker {
                             || newest.filter(its -> its.group > run.group).isPresent()
                     : newest.filter(its -> !its.succeeded() || !its.cause.equals(run.inputs.get(parent)))
                             .isPresent();
-            if (outdated || above.equals(Set.of(STALE))) {
+            if (outdated || (above.contains(STALE) && !above.contains(SUCCESS) && !above.contains(FAILED))) {
                 return EnumSet.of(STALE);
             }
             mayBeStale |= above.contains(STALE) || (run.inputs.isEmpty() && newest.isPresent() && above.size() > 1);

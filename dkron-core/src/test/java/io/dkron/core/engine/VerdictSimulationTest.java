@@ -10,8 +10,10 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobJson;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
@@ -99,8 +101,8 @@ class VerdictSimulationTest {
         backfills = new BackfillChecker(cluster.history);
         cluster.history.checkers.addAll(List.of(model, backfills));
         simulation.runFor(Duration.ofSeconds(3));
-        save("extract", PipelineBench.daily(2));
-        save("rates", PipelineBench.daily(3));
+        save("extract", "'schedule':'20 0 10 * * *'");
+        save("rates", "'schedule':'21 0 10 * * *'");
         save("left", "'parent_job':'extract'");
         save("right", "'parent_job':'extract'");
         save(
@@ -108,12 +110,15 @@ class VerdictSimulationTest {
                 "'needs':[{'job':'left'},{'job':'right'},{'job':'rates'}],"
                         + (seed % 2 == 0 ? PipelineBench.BY_DAY : "'join':'all'"));
         save("publish", "'parent_job':'join'");
+        simulation.runFor(
+                Duration.between(cluster.engineTime(), scheduled("rates", TODAY).plusSeconds(1)));
     }
 
     private void save(String name, String fields) {
         JobDefinition job = JobJson.parse(
-                        Json.write(WorkerBench.json(
-                                "{'name':'" + name + "','executor':'shell','tags':{'role':'dkron:1'}," + fields + "}")),
+                        Json.write(WorkerBench.json("{'name':'" + name
+                                + "','executor':'shell','tags':{'role':'dkron:1'},'expect':{'done_by':'10:01'},"
+                                + fields + "}")),
                         JobJson.Reading.of(Profile.V4, any -> false))
                 .definition();
         assertThat(cluster.sendAndWait(
@@ -126,7 +131,7 @@ class VerdictSimulationTest {
     }
 
     private static Instant scheduled(String job, LocalDate day) {
-        return day.atTime(job.equals("rates") || VerdictBench.JOBS.indexOf(job) > 3 ? 3 : 2, 0)
+        return day.atTime(10, 0, job.equals("rates") || VerdictBench.JOBS.indexOf(job) > 3 ? 21 : 20)
                 .toInstant(ZoneOffset.UTC);
     }
 
@@ -211,9 +216,11 @@ class VerdictSimulationTest {
         VerdictReader verdicts = reader.verdicts().forDefaults();
         RepairPlan plan = plan(verdicts, withUnknown);
         List<BiFunction<Instant, Request, Event.Command>> starts = new ArrayList<>();
-        for (RepairPlan.Resume resume : plan.resumes()) {
-            ChainRunRecords records = new ResumePreparer(verdicts).prepare(resume, reader.chains()::records);
-            starts.add((now, request) -> new Event.ResumeChainRun(now, request, records));
+        for (List<RepairPlan.Resume> group : plan.resumeGroups()) {
+            List<ChainRunRecords> records = group.stream()
+                    .map(resume -> new ResumePreparer(verdicts).prepare(resume, reader.chains()::records))
+                    .toList();
+            starts.add((now, request) -> new Event.ResumeChainRuns(now, request, records));
         }
         plan.backfills().forEach(range -> starts.add(backfill(range.job().value(), range.request(), true)));
         return starts;
@@ -259,6 +266,21 @@ class VerdictSimulationTest {
         }
         comparePlans(verdicts);
         compareOffersToResume(verdicts);
+        VerdictBench.JOBS.forEach(this::compareHealth);
+    }
+
+    private void compareHealth(String name) {
+        Job job = job(name);
+        model.isFailing(name)
+                .ifPresent(failing -> assertThat(JobHealth.isFailing(job))
+                        .as("status %s of %s", job.state().recent(), describe(name, TODAY))
+                        .isEqualTo(failing));
+        boolean isOverdue = job.state().watch().alerts().stream()
+                .anyMatch(alert -> alert.isOpen() && alert.kind() == Alert.Kind.DONE_BY);
+        model.hasSucceeded(name, TODAY)
+                .ifPresent(done -> assertThat(isOverdue)
+                        .as("alert %s of %s", job.state().watch(), describe(name, TODAY))
+                        .isEqualTo(!done));
     }
 
     private static LocalDate dayOf(Instant at) {
@@ -335,7 +357,6 @@ class VerdictSimulationTest {
     /** A backfill cannot join a parent that only ran alone, so that join is left to a second repair. */
     private void repairAll() {
         cluster.jobsFail = false;
-        cluster.runsTake = Duration.ofSeconds(1); // longer than the commit of a resume
         Set<String> done = new HashSet<>();
         DAYS.forEach(day -> VerdictBench.JOBS.stream()
                 .filter(job -> withAncestors(job).allMatch(each -> must(each, day, VerdictState.SUCCESS)))

@@ -12,6 +12,7 @@ import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
@@ -315,6 +316,48 @@ class VerdictTest {
         assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02", "publish 03-02");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {BY_DAY, "'join':'all'"})
+    void aJoinRunsOnceHoweverSoonTheFirstResumeOfItsDayEnds(String join) {
+        pipeline.diamond(join);
+        pipeline.until(3, 9);
+        for (int day : List.of(2, 3)) {
+            days.failing.addAll(List.of("extract 03-0" + day, "rates 03-0" + day));
+            pipeline.rerun("extract", day, false);
+            pipeline.rerun("rates", day, false);
+        }
+
+        List<List<ChainRunRecords>> groups = pipeline.prepare(pipeline.plan(2, 3, Caller.SYSTEM));
+
+        assertThat(groups).hasSize(2);
+        for (int day : List.of(2, 3)) {
+            assertThat(pipeline.during(() -> pipeline.resumeAll(groups.get(day - 2))))
+                    .containsExactlyInAnyOrderElementsOf(VerdictBench.JOBS.stream()
+                            .map(job -> job + " 03-0" + day)
+                            .toList());
+        }
+    }
+
+    @Test
+    void aGroupOfResumesLeavesOneThatHasBegunAndIsRefusedAsAWhole() {
+        pipeline.diamond(BY_DAY);
+        days.failing.addAll(List.of("extract 03-02", "rates 03-02"));
+        pipeline.until(2, 9);
+        List<ChainRunRecords> group =
+                pipeline.prepare(pipeline.plan(2, 2, Caller.SYSTEM)).get(0);
+        Caller anna = new Caller("anna", List.of(Grant.parse("run:extract").orElseThrow()));
+
+        assertThat(days.runs.queue.ask(request -> new Event.ResumeChainRuns(bench.now, request.by(anna), group)))
+                .isEqualTo(new Outcome.Forbidden(Role.RUN, Optional.empty()));
+        assertThat(bench.orders).isEmpty();
+
+        pipeline.resumeAll(group.subList(0, 1));
+        assertThat(pipeline.during(() -> pipeline.resumeAll(group)))
+                .doesNotHaveDuplicates()
+                .hasSameSizeAs(VerdictBench.JOBS);
+        assertThat(pipeline.resumeAll(group)).isInstanceOf(Outcome.NotResumable.class);
+    }
+
     @Test
     void aRepairStartsOnlyWhatTheCallerMayRun() {
         pipeline.diamond(BY_DAY);
@@ -383,6 +426,49 @@ class VerdictTest {
         assertThat(JobHealth.isFailing(bench.job("extract"))).isFalse();
         assertThat(state.watch().alerts()).noneMatch(Alert::isOpen);
         assertThat(List.of(state.successCount(), state.errorCount())).containsExactly(0L, 2L);
+    }
+
+    @Test
+    void aRerunMeetsItsOwnDeadlineAlthoughANewerInstantHasRun() {
+        days.runs.save("extract", daily(2), "'expect':{'done_by':'06:00'}");
+        days.failing.addAll(List.of("extract 03-02", "extract 03-03"));
+        pipeline.until(3, 4);
+        assertThat(bench.job("extract").state().watch().alerts()).anyMatch(Alert::isOpen);
+
+        pipeline.rerun("extract", 2, false);
+
+        JobState state = bench.job("extract").state();
+        assertThat(state.watch().alerts()).noneMatch(Alert::isOpen);
+        assertThat(state.watch().owed()).contains(march(3, 6));
+        assertThat(state.status()).isEqualTo(JobStatus.FAILED);
+    }
+
+    @Test
+    void aSuccessForAnEarlierDayClosesNoAlertAfterTheClockWasSetBack() {
+        days.runs.save("extract", daily(2), "'expect':{'done_by':'06:00'}");
+        days.failing.addAll(List.of("extract 03-02", "extract 03-03"));
+        pipeline.until(3, 9);
+        bench.setClockBack(Duration.ofMinutes(5));
+
+        pipeline.during(() -> pipeline.backfill("extract", 2, 2, ""));
+
+        assertThat(bench.job("extract").state().watch().alerts()).anyMatch(Alert::isOpen);
+    }
+
+    @Test
+    void theLateFailureOfAnOlderRunDoesNotUndoTheSuccessOfABackfill() {
+        days.runs.save("extract", daily(2));
+        bench.pass(Duration.between(bench.now, march(2, 2)));
+        RunOrder slow = pipeline.chains.take("extract");
+        bench.pass(Duration.ofSeconds(1));
+        pipeline.during(() -> pipeline.backfill("extract", 2, 2, ""));
+
+        days.failing.add("extract 03-02");
+        pipeline.end(slow);
+
+        assertThat(pipeline.verdict("extract", 2).state()).isEqualTo(VerdictState.SUCCESS);
+        assertThat(bench.job("extract").state().status()).isEqualTo(JobStatus.SUCCESS);
+        assertThat(bench.job("extract").state().errorCount()).isOne();
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.chain.ChainResumer;
+import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -20,16 +21,39 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Resumes chain runs, and marks their steps as done. Only the jobs that the caller may run by hand start again; the others stay as they are. */
-public record ChainRunRequests(Replies replies, Jobs jobs, ChainResumer resumer, ChangeLog changes) {
+public record ChainRunRequests(Replies replies, Jobs jobs, ChainResumer resumer, ChangeLog changes, Writes writes) {
+    private record Resume(ChainRunRecords records, Optional<JobName> from) {}
+
     public void register(CommandHandlers handlers) {
         handlers.on(Event.ResumeChainRun.class, this::resume);
+        handlers.on(Event.ResumeChainRuns.class, this::resumeAll);
         handlers.on(Event.MarkChainStep.class, this::mark);
     }
 
     private Outcome resume(Event.ResumeChainRun event) {
         return whyUnusable(event.records())
                 .or(() -> event.from().flatMap(job -> refusal(event, job)))
-                .orElseGet(() -> resume(event, event.from().or(() -> resumer.defaultStart(event.records()))));
+                .orElseGet(() -> resume(event, List.of(resumeOf(event.records(), event.from()))));
+    }
+
+    /** A leader that stored only some of them has not recorded the request, so its repetition resumes the others. */
+    private Outcome resumeAll(Event.ResumeChainRuns event) {
+        List<ChainRunRecords> current = event.chainRuns().stream()
+                .filter(records -> !resumer.isOutdated(records.run()))
+                .toList();
+        return (current.isEmpty() ? event.chainRuns() : current)
+                .stream()
+                        .flatMap(records -> whyUnusable(records).stream())
+                        .findFirst()
+                        .orElseGet(() -> resume(
+                                event,
+                                current.stream()
+                                        .map(records -> resumeOf(records, Optional.empty()))
+                                        .toList()));
+    }
+
+    private Resume resumeOf(ChainRunRecords records, Optional<JobName> from) {
+        return new Resume(records, from.or(() -> resumer.defaultStart(records)));
     }
 
     private Optional<Outcome> whyUnusable(ChainRunRecords records) {
@@ -101,43 +125,56 @@ public record ChainRunRequests(Replies replies, Jobs jobs, ChainResumer resumer,
                 : Optional.empty();
     }
 
-    private Outcome resume(Event.ResumeChainRun event, Optional<JobName> from) {
-        List<JobEntry> broken = resumer.restarts(event.records(), from, Caller.SYSTEM);
+    private Outcome resume(Event.Command event, List<Resume> resumes) {
         Caller caller = event.request().caller();
-        if (broken.isEmpty()) {
-            return new Outcome.NotResumable(
-                    resumer.suspended(event.records(), from).stream()
-                            .filter(job -> caller.may(Role.READ, job.definition()))
-                            .findFirst()
-                            .map(job -> job.name() + " is suspended, and would be skipped. Lift the suspension first.")
-                            .orElse(
-                                    "None of its jobs failed, was cancelled or was skipped, except for disabled, suspended and deleted ones. To repeat a job, name it with from."));
+        Optional<Outcome> refused = resumes.stream()
+                .flatMap(resume -> refusal(resume, caller).stream())
+                .findFirst();
+        if (refused.isPresent()) {
+            return refused.get();
         }
-        List<JobEntry> restarted = resumer.restarts(event.records(), from, caller);
-        if (restarted.isEmpty()) {
-            return new Outcome.Forbidden(
+        for (Resume resume : resumes) {
+            writes.endStep(); // together they may not fit into a batch
+            JobName first = resumer.restarts(resume.records(), resume.from(), caller)
+                    .get(0)
+                    .name();
+            resumer.resume(resume.records(), resume.from(), caller);
+            changes.note(
+                    event,
+                    new Subject(Subject.RUN, first.value()),
+                    "resumed",
+                    "chain run " + resume.records().run().id());
+        }
+        replies.done(event, Optional.empty(), OptionalLong.empty());
+        return new Outcome.Done();
+    }
+
+    private Optional<Outcome> refusal(Resume resume, Caller caller) {
+        List<JobEntry> broken = resumer.restarts(resume.records(), resume.from(), Caller.SYSTEM);
+        if (broken.isEmpty()) {
+            return Optional.of(
+                    new Outcome.NotResumable(
+                            resumer.suspended(resume.records(), resume.from()).stream()
+                                    .filter(job -> caller.may(Role.READ, job.definition()))
+                                    .findFirst()
+                                    .map(job -> job.name()
+                                            + " is suspended, and would be skipped. Lift the suspension first.")
+                                    .orElse(
+                                            "None of its jobs failed, was cancelled or was skipped, except for disabled, suspended and deleted ones. To repeat a job, name it with from.")));
+        }
+        if (resumer.restarts(resume.records(), resume.from(), caller).isEmpty()) {
+            return Optional.of(new Outcome.Forbidden(
                     Role.RUN,
                     broken.stream()
                             .filter(entry -> caller.may(Role.READ, entry.definition()))
                             .map(JobEntry::name)
-                            .findFirst());
+                            .findFirst()));
         }
-        Optional<JobEntry> lost = resumer.lost(event.records(), from, caller);
-        if (lost.isPresent()) {
-            return new Outcome.NotResumable(
-                    "A run of "
-                            + (caller.may(Role.READ, lost.get().definition())
-                                    ? lost.get().name()
-                                    : "another job")
-                            + " is lost, and may still succeed. Wait for its result, or settle it (dkron job settle) if you know that its process has ended.");
-        }
-        resumer.resume(event.records(), from, caller);
-        changes.note(
-                event,
-                new Subject(Subject.RUN, restarted.get(0).name().value()),
-                "resumed",
-                "chain run " + event.records().run().id());
-        replies.done(event, Optional.empty(), OptionalLong.empty());
-        return new Outcome.Done();
+        return resumer.lost(resume.records(), resume.from(), caller)
+                .map(
+                        lost -> new Outcome.NotResumable(
+                                "A run of "
+                                        + (caller.may(Role.READ, lost.definition()) ? lost.name() : "another job")
+                                        + " is lost, and may still succeed. Wait for its result, or settle it (dkron job settle) if you know that its process has ended."));
     }
 }

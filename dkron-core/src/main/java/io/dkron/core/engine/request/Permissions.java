@@ -49,7 +49,9 @@ public final class Permissions {
                         .filter(entry -> caller.worksOn(entry.definition()))
                         .isPresent()) {
             return Optional.empty();
-        } else if ((asked instanceof Event.ResumeChainRun || asked instanceof Event.CancelChainRun)
+        } else if ((asked instanceof Event.ResumeChainRun
+                        || asked instanceof Event.ResumeChainRuns
+                        || asked instanceof Event.CancelChainRun)
                 && caller.may(Role.RUN)) {
             return Optional.empty(); // the handler knows which jobs it concerns
         } else if ((asked instanceof Event.Suspend || asked instanceof Event.Resume) && caller.may(Role.RUN)) {

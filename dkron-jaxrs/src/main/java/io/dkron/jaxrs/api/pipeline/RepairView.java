@@ -34,6 +34,7 @@ record RepairView(RepairPlan plan, Map<JobName, ZoneId> zones, List<String> warn
     Map<String, Object> started(Call call, List<RepairService.Result> results) {
         List<Map<String, Object>> starts = new ArrayList<>();
         List<Map<String, Object>> refused = new ArrayList<>();
+        List<RepairPlan.Resume> resumes = plan.resumes();
         for (int i = 0; i < results.size(); i++) {
             RepairService.Result result = results.get(i);
             if (result.outcome() instanceof Outcome.BackfillStored stored) {
@@ -52,7 +53,7 @@ record RepairView(RepairPlan plan, Map<JobName, ZoneId> zones, List<String> warn
                                         "by",
                                         "resume",
                                         "chain_run",
-                                        plan.resumes().get(i).chain().run().id()))
+                                        resumes.get(i).chain().run().id()))
                         .forEach(starts::add);
             } else {
                 rows(result.verdicts(), Map.of("message", detail(call, result.outcome())))

@@ -45,6 +45,11 @@ public record ChainRunService(ChainRunRepository stored, LeaderRoute leader) {
         return leader.ask(request, now -> new Event.ResumeChainRun(now, request, records, from));
     }
 
+    /** See {@link Event.ResumeChainRuns}. */
+    public CompletionStage<Outcome> resumeAll(Request request, List<ChainRunRecords> chainRuns) {
+        return leader.ask(request, now -> new Event.ResumeChainRuns(now, request, chainRuns));
+    }
+
     /** See {@link Event.MarkChainStep}. */
     public CompletionStage<Outcome> mark(Request request, ChainRunRecords records, JobName job, String reason) {
         return leader.ask(request, now -> new Event.MarkChainStep(now, request, records, job, reason));

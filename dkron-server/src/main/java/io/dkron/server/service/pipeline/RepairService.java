@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -24,7 +23,8 @@ public record RepairService(ChainRunService chains, BackfillService backfills) {
     /** One resume or backfill, with the verdicts whose jobs it starts. */
     public record Result(List<Verdict> verdicts, Outcome outcome) {}
 
-    private record Start(List<Verdict> verdicts, Supplier<CompletionStage<Outcome>> send) {}
+    /** One request to the leader. @param verdicts of each of its resumes, or of its backfill */
+    private record Start(List<List<Verdict>> verdicts, Supplier<CompletionStage<Outcome>> send) {}
 
     /** Reads the store before it returns. The resumes come first, in the order of the plan. */
     public CompletionStage<List<Result>> start(Request request, RepairPlan plan, VerdictReader verdicts) {
@@ -34,20 +34,23 @@ public record RepairService(ChainRunService chains, BackfillService backfills) {
                         .plus(TIME_PER_START.multipliedBy(
                                 plan.resumes().size() + (long) plan.backfills().size()));
         List<Start> starts = new ArrayList<>();
-        for (RepairPlan.Resume resume : plan.resumes()) {
-            ChainRunRecords records = new ResumePreparer(verdicts).prepare(resume, chains.stored()::records);
+        for (List<RepairPlan.Resume> group : plan.resumeGroups()) {
+            List<ChainRunRecords> records = group.stream()
+                    .map(resume -> new ResumePreparer(verdicts).prepare(resume, chains.stored()::records))
+                    .toList();
             Request own = request.part(request.id() + "/" + starts.size(), until);
-            starts.add(new Start(resume.verdicts(), () -> chains.resume(own, records, Optional.empty())));
+            starts.add(new Start(
+                    group.stream().map(RepairPlan.Resume::verdicts).toList(), () -> chains.resumeAll(own, records)));
         }
         for (RepairPlan.Range range : plan.backfills()) {
             Request own = request.part(idOf(range), until);
-            starts.add(new Start(range.verdicts(), () -> backfills.repair(own, range.job(), range.request())));
+            starts.add(new Start(List.of(range.verdicts()), () -> backfills.repair(own, range.job(), range.request())));
         }
         List<Result> results = new ArrayList<>();
         CompletionStage<Void> done = CompletableFuture.completedStage(null);
         for (Start start : starts) {
             done = done.thenCompose(any -> start.send().get())
-                    .thenAccept(outcome -> results.add(new Result(start.verdicts(), outcome)));
+                    .thenAccept(outcome -> start.verdicts().forEach(each -> results.add(new Result(each, outcome))));
         }
         return done.thenApply(any -> results);
     }
