@@ -77,6 +77,7 @@
         <version.flyway>13.12.0</version.flyway>
         <version.grpc>1.85.1</version.grpc>
         <version.h2>2.4.240</version.h2>
+        <version.rocksdb>11.8.1</version.rocksdb>
         <version.hibernate>7.4.18.Final</version.hibernate>
         <version.httpclient>5.6.5</version.httpclient>
         <version.jgroups>5.5.7.Final</version.jgroups>
@@ -207,6 +208,11 @@
             </dependency>
             <dependency>
                 <groupId>io.dkron</groupId>
+                <artifactId>dkron-rocksdb</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dkron</groupId>
                 <artifactId>dkron-connector-embedded</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -322,6 +328,11 @@
                 <groupId>com.h2database</groupId>
                 <artifactId>h2-mvstore</artifactId>
                 <version>${version.h2}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.rocksdb</groupId>
+                <artifactId>rocksdbjni</artifactId>
+                <version>${version.rocksdb}</version>
             </dependency>
             <dependency>
                 <!-- The messages and calls of etcd's API, on our gRPC: neither its Vert.x nor its Netty is used. -->

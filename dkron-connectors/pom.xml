@@ -15,6 +15,7 @@
 
     <modules>
         <module>embedded</module>
+        <module>rocksdb</module>
         <module>etcd</module>
         <module>consul</module>
         <module>redis</module>

@@ -32,6 +32,10 @@
         </dependency>
         <dependency>
             <groupId>io.dkron</groupId>
+            <artifactId>dkron-rocksdb</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dkron</groupId>
             <artifactId>dkron-jaxrs</artifactId>
             <type>war</type>
         </dependency>

@@ -100,6 +100,11 @@
             <artifactId>dkron-connector-embedded</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>org.rocksdb</groupId>
+            <artifactId>rocksdbjni</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- Real servers of the backends, and what they run on. -->
         <dependency>
             <groupId>io.dkron</groupId>

@@ -11,7 +11,7 @@
     <artifactId>dkron-connector-embedded</artifactId>
     <packaging>jar</packaging>
     <name>Dkron :: Connectors :: Embedded</name>
-    <description>The default store: an ordered file on this machine.</description>
+    <description>The default store: an ordered database on this machine.</description>
 
     <dependencies>
         <dependency>
@@ -24,6 +24,12 @@
             <artifactId>h2-mvstore</artifactId>
         </dependency>
         <dependency>
+            <groupId>org.rocksdb</groupId>
+            <artifactId>rocksdbjni</artifactId>
+            <!-- Among the application's libraries, as dkron-rocksdb: an adapter's are unpacked at each start. -->
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
             <scope>test</scope>
@@ -31,6 +37,11 @@
         <dependency>
             <groupId>org.assertj</groupId>
             <artifactId>assertj-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.awaitility</groupId>
+            <artifactId>awaitility</artifactId>
+            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>io.dkron</groupId>

@@ -17,7 +17,8 @@ public class Notices {
 
             Dkron includes these components unchanged. Their sources are published under the same coordinates. The texts of
             the licences are in `licenses/`; a component's own notices are in its jar, and those of Open Liberty with all that
-            it includes in `wlp/NOTICES`. Of Open Liberty only the features that Dkron uses are included.
+            it includes in `wlp/NOTICES`. Of Open Liberty only the features that Dkron uses are included, and of
+            RocksDB only the native libraries for common platforms, in `lib/dkron-rocksdb-*.jar`.
             The table of Windows time zone names is from the Unicode CLDR, copyright Unicode, Inc., under the Unicode License v3
             (https://www.unicode.org/license.txt).
             The bundle of dagre contains graphlib, with its notice, and parts of Lodash, copyright JS Foundation and other

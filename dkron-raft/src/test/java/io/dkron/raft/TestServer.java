@@ -4,6 +4,7 @@ import io.dkron.agent.gossip.Peer;
 import io.dkron.agent.rpc.RpcClients;
 import io.dkron.agent.rpc.RpcServer;
 import io.dkron.connectors.embedded.EmbeddedStore;
+import io.dkron.connectors.embedded.EngineType;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.store.Batch;
@@ -178,7 +179,9 @@ final class TestServer implements AutoCloseable {
     }
 
     private LocalStore open() {
-        EmbeddedStore opened = EmbeddedStore.open(data.resolve("store"), fsync, Duration.ofSeconds(5));
+        // By the name, so that each cluster has both engines.
+        EngineType engine = name.charAt(name.length() - 1) % 2 == 0 ? EngineType.MVSTORE : EngineType.ROCKSDB;
+        EmbeddedStore opened = EmbeddedStore.open(data.resolve("store"), fsync, Duration.ofSeconds(5), engine);
         local = Optional.of(opened);
         return disk.apply(opened);
     }

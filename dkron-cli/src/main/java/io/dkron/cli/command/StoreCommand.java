@@ -32,8 +32,13 @@ import picocli.CommandLine.Spec;
 /** {@code dkron store}: operations on a whole store. Only {@code accept-rollback} needs a running server. */
 @Command(
         name = "store",
-        description = "Check a store, copy it to another one, or accept one that went back in time.",
-        subcommands = {StoreCommand.Check.class, StoreCommand.Migrate.class, StoreCommand.AcceptRollback.class})
+        description = "Check a store, copy it to another one, change its engine, or accept one that went back in time.",
+        subcommands = {
+            StoreCommand.Check.class,
+            StoreCommand.Migrate.class,
+            StoreConvertCommand.class,
+            StoreCommand.AcceptRollback.class
+        })
 final class StoreCommand implements Callable<Integer> {
     private static final Logger QUIET = Logger.getLogger("io.dkron");
     private static final String ADDRESS = "BACKEND://[USER@]MACHINE[,MACHINE...]/KEYSPACE[?tls=true&ca-file=PATH&...],"
@@ -49,7 +54,7 @@ final class StoreCommand implements Callable<Integer> {
     }
 
     /** @param mustExist whether to refuse a store that does not exist */
-    private static StoreRequest address(CommandSpec spec, String text, String variable, boolean mustExist) {
+    static StoreRequest address(CommandSpec spec, String text, String variable, boolean mustExist) {
         try {
             StoreAddress address = StoreAddress.parse(
                     text, Optional.ofNullable(System.getenv(variable)).orElse(""));
@@ -59,7 +64,7 @@ final class StoreCommand implements Callable<Integer> {
         }
     }
 
-    private static OpenedStore open(StoreRequest request) {
+    static OpenedStore open(StoreRequest request) {
         QUIET.setLevel(Level.WARNING); // the store's log lines for servers would only distract here
         return OpenedStore.open(
                 request, Path.of(System.getProperty("dkron.home", "."), "usr/servers/dkron/apps/dkron.ear/store.rar"));

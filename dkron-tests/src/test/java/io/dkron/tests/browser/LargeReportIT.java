@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,7 +24,10 @@ class LargeReportIT {
     @Test
     void allRunsAreCounted(@TempDir Path base) throws IOException {
         ReportedPast.write(base.resolve("data"), 10_000, 399, "Platform");
-        System.out.println("report: store of " + (Files.size(base.resolve("data/store/dkron.store")) >> 20) + " MB");
+        try (Stream<Path> files = Files.walk(base.resolve("data/store"))) {
+            System.out.println("report: store of "
+                    + (files.mapToLong(file -> file.toFile().length()).sum() >> 20) + " MB");
+        }
         try (DkronProcess server = DkronProcess.in(base).start()) {
             for (String query : List.of(
                     "400d&group=owner",

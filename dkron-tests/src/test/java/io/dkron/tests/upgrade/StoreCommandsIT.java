@@ -7,6 +7,7 @@ import io.dkron.core.testing.Claims;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.InProcessServer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code dkron store migrate} and {@code check} on data directories of released versions. */
+/** {@code dkron store migrate}, {@code convert} and {@code check} on data directories of released versions. */
 class StoreCommandsIT {
     private static final String JOBS = "dkron/jobs/";
 
@@ -34,6 +35,62 @@ class StoreCommandsIT {
         String output = assertCopied(unpack(format, name), format, answers);
 
         assertThat(output.contains("one server of a cluster")).as(output).isEqualTo(answers.equals("cluster"));
+    }
+
+    @Test
+    void aConvertedServerHasItsJobsAndAWrongRequestChangesNothing() throws IOException {
+        Path data = unpack("format-5-killed", "one");
+        assertRefused(Command.attempt(dkron, "store", "convert", "--to=rocksdb", base + "/none"), "no store");
+        assertRefused(
+                Command.attempt(dkron, "store", "convert", "--to=sqlite", data.toString()), "rocksdb or mvstore");
+        try (EmbeddedStore running = open(data)) {
+            assertRefused(Command.attempt(dkron, "store", "convert", "--to=rocksdb", data.toString()), "in use");
+            assertThat(running.engine()).isEqualTo("mvstore");
+        }
+
+        assertThat(Command.run(dkron, "store", "convert", "--to=rocksdb", data.toString()))
+                .contains("from mvstore to rocksdb");
+
+        assertThat(data.resolve("store/rocksdb-a")).isNotEmptyDirectory();
+        assertCopied(data, "format-5-killed", "one");
+        try (EmbeddedStore running = open(data)) {
+            assertRefused(Command.attempt(dkron, "store", "convert", "--to=mvstore", data.toString()), "in use");
+            assertThat(running.engine()).isEqualTo("rocksdb");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "format-1,one",
+        "format-1,s1",
+        "format-5,one",
+        "format-5,s1",
+        "format-5-features,one",
+        "format-5-features,s2",
+        "format-5-killed,one",
+        "format-5-holidays,one",
+        "format-5-tasks,one",
+        "format-5-tasks,s3"
+    })
+    void releasedDataConvertAndConvertBackWithEqualContents(String format, String name) throws IOException {
+        Path data = unpack(format, name);
+        byte[] released = image(data);
+
+        for (String engine : List.of("rocksdb", "mvstore")) {
+            try (EmbeddedStore store = open(data)) {
+                store.convert(engine);
+                assertThat(store.engine()).isEqualTo(engine);
+            }
+            assertThat(image(data)).isEqualTo(released);
+        }
+    }
+
+    private static byte[] image(Path data) throws IOException {
+        ByteArrayOutputStream image = new ByteArrayOutputStream();
+        try (EmbeddedStore store = open(data)) {
+            store.writeImage(image);
+        }
+        return image.toByteArray();
     }
 
     @Test

@@ -15,7 +15,8 @@ import java.util.Optional;
  * server. So a client's gRPC or Netty cannot conflict with the server's, whatever their versions.
  */
 final class BackendLoader extends URLClassLoader {
-    private static final String SHARED = "io.dkron.core.";
+    /** RocksDB is among them so that its native library is packed and loaded once. */
+    private static final List<String> SHARED = List.of("io.dkron.core.", "org.rocksdb.");
 
     static {
         registerAsParallelCapable();
@@ -43,7 +44,7 @@ final class BackendLoader extends URLClassLoader {
 
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
-        return name.startsWith(SHARED) ? server.loadClass(name) : super.findClass(name);
+        return SHARED.stream().anyMatch(name::startsWith) ? server.loadClass(name) : super.findClass(name);
     }
 
     /** {@inheritDoc} Finds only files of this backend and of the JDK. */

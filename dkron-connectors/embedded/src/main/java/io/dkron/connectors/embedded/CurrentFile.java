@@ -20,7 +20,7 @@ final class CurrentFile {
 
     private final StoreDirectory directory;
     private final Object opening = new Object();
-    private volatile StoreFile file;
+    private volatile StoreEngine file;
     private volatile boolean closed;
     /**
      * Why the last attempt to open the file failed; empty while it is open, or if nobody has tried to open it again
@@ -37,9 +37,9 @@ final class CurrentFile {
     }
 
     /** Reads; repeats that once if a failed commit closed the file meanwhile. */
-    <R> R reading(Function<StoreFile, R> read) {
+    <R> R reading(Function<StoreEngine, R> read) {
         try {
-            StoreFile current = usable();
+            StoreEngine current = usable();
             try {
                 return read.apply(current);
             } catch (RuntimeException e) {
@@ -53,8 +53,8 @@ final class CurrentFile {
         }
     }
 
-    StoreFile usable() {
-        StoreFile current = file;
+    StoreEngine usable() {
+        StoreEngine current = file;
         if (!current.isClosed() && !closed) {
             return current;
         }
@@ -63,18 +63,19 @@ final class CurrentFile {
                 throw new StoreException(directory.file() + ": closed");
             }
             if (file.isClosed()) {
+                file.abandon(); // it may still hold the lock
                 file = openedAgain();
             }
             return file;
         }
     }
 
-    private StoreFile openedAgain() {
+    private StoreEngine openedAgain() {
         if (!openFailure.isEmpty() && System.nanoTime() - openFailedAt < OPEN_EVERY_NANOS) {
             throw new StoreException(openFailure);
         }
         try {
-            StoreFile opened = directory.open();
+            StoreEngine opened = directory.open();
             openFailure = "";
             LOG.log(System.Logger.Level.INFO, "store opened again file={0}", directory.file());
             return opened;
@@ -91,9 +92,13 @@ final class CurrentFile {
             if (closed) {
                 throw new StoreException(directory.file() + ": closed");
             }
-            file.abandon();
-            directory.replaceBy(fetched);
+            try {
+                directory.replaceBy(fetched); // while the lock keeps other processes from the old store
+            } finally {
+                file.abandon();
+            }
             file = directory.open();
+            directory.deleteUnused();
         }
     }
 

@@ -3,6 +3,7 @@ package io.dkron.connectors.embedded;
 import io.dkron.connectors.embedded.GroupCommit.Pending;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
+import io.dkron.core.store.ConvertibleStore;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Health;
 import io.dkron.core.store.Keys;
@@ -21,7 +22,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Stores data in an ordered file on this machine. Each batch gets the next index, which is part of its transaction.
+ * Stores data on this machine, in one of the {@linkplain EngineType engines}. Each batch gets the next index, which is part of its transaction.
  * Callers that commit at the same time share one disk commit, each with its own preconditions and result. The version
  * of a key is the index of the batch that put it, so no version is ever used twice.
  *
@@ -31,7 +32,7 @@ import java.util.OptionalLong;
  *
  * <p>Safe for use by many threads. The file belongs to one process at a time.
  */
-public final class EmbeddedStore implements LocalStore, StoreClient {
+public final class EmbeddedStore implements LocalStore, StoreClient, ConvertibleStore {
     private static final System.Logger LOG = System.getLogger(EmbeddedStore.class.getName());
     private static final long TELL_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
     /**
@@ -73,20 +74,32 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
      * @param fsync whether each commit is forced to disk before it is acknowledged. Without it, a failure of the
      *     machine can lose the last second; a killed process never loses anything
      * @param longestWait time after which a commit that waits for others fails
+     * @param preferred the engine of a new store, if it works on this machine; an existing store keeps its own
      * @throws StoreException if it is in use, damaged or cannot be written; the message names the file and what to do
      */
+    public static EmbeddedStore open(Path folder, boolean fsync, Duration longestWait, EngineType preferred) {
+        return open(new StoreDirectory(folder, preferred, fsync), fsync, longestWait, MAX_DEFERRED_BYTES);
+    }
+
+    /** The same, with MVStore for a new store. */
     public static EmbeddedStore open(Path folder, boolean fsync, Duration longestWait) {
-        return open(folder, fsync, longestWait, MAX_DEFERRED_BYTES);
+        return open(folder, fsync, longestWait, EngineType.MVSTORE);
     }
 
     static EmbeddedStore open(Path folder, boolean fsync, Duration longestWait, long maxDeferredBytes) {
-        EmbeddedStore store = new EmbeddedStore(new StoreDirectory(folder), fsync, longestWait, maxDeferredBytes);
+        return open(new StoreDirectory(folder, EngineType.MVSTORE, fsync), fsync, longestWait, maxDeferredBytes);
+    }
+
+    private static EmbeddedStore open(
+            StoreDirectory directory, boolean fsync, Duration longestWait, long maxDeferredBytes) {
+        EmbeddedStore store = new EmbeddedStore(directory, fsync, longestWait, maxDeferredBytes);
         LOG.log(
                 System.Logger.Level.INFO,
-                "store opened file={0} applied={1} bytes={2}",
+                "store opened file={0} applied={1} bytes={2} engine={3}",
                 store.directory.file(),
                 Long.toString(store.applied()),
-                Long.toString(store.size()));
+                Long.toString(store.size()),
+                store.engine());
         return store;
     }
 
@@ -105,9 +118,9 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
         return file.reading(f -> {
             PageInMaking page = new PageInMaking(limit);
             f.scan(
+                    prefix,
                     from,
-                    (key, value, others) -> key.startsWith(prefix)
-                            && (key.equals(after) || page.add(new Entry(key, value.bytes(), value.version()))));
+                    (key, value) -> key.equals(after) || page.add(new Entry(key, value.bytes(), value.version())));
             return page.made();
         });
     }
@@ -162,24 +175,24 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
 
     @Override
     public long applied() {
-        return file.reading(StoreFile::applied).index();
+        return file.reading(StoreEngine::applied).index();
     }
 
     @Override
     public long hash() {
-        return file.reading(StoreFile::applied).hash();
+        return file.reading(StoreEngine::applied).hash();
     }
 
     @Override
     public LocalStore.Position position() {
-        Applied now = file.reading(StoreFile::applied);
+        Applied now = file.reading(StoreEngine::applied);
         return new LocalStore.Position(now.index(), now.hash());
     }
 
     @Override
     public void sync() {
         synchronized (writing) {
-            StoreFile current = file.usable();
+            StoreEngine current = file.usable();
             try {
                 force(current);
             } catch (RuntimeException e) {
@@ -196,7 +209,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
                 sync();
                 compact(file.usable(), true);
             }
-            if (System.nanoTime() - shrinkAfter >= 0 && file.usable().needsShrinking()) {
+            if (System.nanoTime() - shrinkAfter >= 0 && file.reading(StoreEngine::needsShrinking)) {
                 shrink();
             }
         }
@@ -206,7 +219,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
         if (needsForce) {
             sync();
         }
-        StoreFile current = file.usable();
+        StoreEngine current = file.usable();
         try {
             current.shrinkSome();
         } catch (RuntimeException e) { // the batches are safe; the next use opens the file again, which reads all of it
@@ -224,14 +237,19 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
 
     @Override
     public LocalStore.Position writeImage(OutputStream out) throws IOException {
-        return StoreImage.write(file.usable(), out);
+        try {
+            return StoreImage.write(file.usable(), out);
+        } catch (RuntimeException e) {
+            throw directory.explain(e);
+        }
     }
 
     @Override
     public Replacement receive(InputStream image) throws IOException {
         Path fetched = directory.fetched();
-        LocalStore.Position position =
-                StoreImage.read(image, fetched, file.reading(StoreFile::applied).storeId());
+        StoreEngine current = file.usable();
+        LocalStore.Position position = StoreImage.read(
+                image, directory, current.type(), current.applied().storeId());
         return new Replacement() {
             @Override
             public LocalStore.Position position() {
@@ -258,9 +276,34 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
     }
 
     @Override
+    public String engine() {
+        return file.reading(StoreEngine::type).text();
+    }
+
+    @Override
+    public void convert(String engine) {
+        EngineType wanted = EngineType.named(engine)
+                .orElseThrow(() -> new StoreException("engine " + engine + ": must be mvstore or rocksdb"));
+        synchronized (writing) {
+            try {
+                if (file.usable().type() != wanted) {
+                    sync(); // the redo file is deleted before the switch
+                    StoreConverter.copy(file.usable(), wanted, directory);
+                    swap(directory.fetched(), position());
+                    sync();
+                }
+            } catch (IOException | RuntimeException e) {
+                throw directory.explain(e);
+            } finally {
+                directory.deleteUnused();
+            }
+        }
+    }
+
+    @Override
     public Health health() {
         try {
-            file.reading(StoreFile::applied);
+            file.reading(StoreEngine::applied);
             return Health.UP;
         } catch (StoreException e) {
             return Health.down(e.getMessage());
@@ -269,12 +312,12 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
 
     @Override
     public long size() {
-        return file.reading(StoreFile::size);
+        return file.reading(StoreEngine::size);
     }
 
     @Override
     public long liveSize() {
-        return file.reading(StoreFile::liveBytes);
+        return file.reading(StoreEngine::liveBytes);
     }
 
     @Override
@@ -297,7 +340,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
 
     /** Applies a group in order, writes it once, then shows it to readers and answers the callers. */
     private void settle(List<Pending> group) {
-        StoreFile current;
+        StoreEngine current;
         try {
             current = file.usable();
         } catch (StoreException e) {
@@ -330,7 +373,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
     }
 
     /** @return whether it was committed */
-    private boolean commitOrDefer(StoreFile current, GroupWrite write, boolean logged) {
+    private boolean commitOrDefer(StoreEngine current, GroupWrite write, boolean logged) {
         needsForce = true;
         if (logged && current.uncommittedBytes() < maxDeferredBytes) {
             current.defer(write.applied(), write.changes());
@@ -340,13 +383,13 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
         return true;
     }
 
-    private void force(StoreFile current) {
+    private void force(StoreEngine current) {
         current.force();
         lastForce = System.nanoTime();
         needsForce = false;
     }
 
-    private boolean forced(StoreFile current, List<Pending> group) {
+    private boolean forced(StoreEngine current, List<Pending> group) {
         try {
             force(current);
             return true;
@@ -357,7 +400,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
     }
 
     /** Closes the file, since it is unknown what is on disk. The next use opens it again. */
-    private String unforced(StoreFile current, RuntimeException e) {
+    private String unforced(StoreEngine current, RuntimeException e) {
         String what = directory.file() + ": could not be forced to the disk (" + reason(e) + ")";
         tell(what, e);
         current.abandon();
@@ -382,12 +425,12 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
      * The result of a group whose commit failed. Opening the file again shows it, since that contains all of the group
      * or nothing.
      */
-    private CommitResult recovered(StoreFile current, GroupWrite write, Throwable failure) {
+    private CommitResult recovered(StoreEngine current, GroupWrite write, Throwable failure) {
         String what = directory.file() + ": could not be written (" + reason(failure) + ")";
         tell(what, failure);
         current.abandon();
         try {
-            StoreFile reopened = file.usable();
+            StoreEngine reopened = file.usable();
             return reopened.applied().index() < write.applied().index() || !write.isChanged()
                     ? new CommitResult.Failed(
                             what + "; nothing was changed. Make room or repair the disk, then try again")
@@ -397,7 +440,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient {
         }
     }
 
-    private void compact(StoreFile current, boolean forced) {
+    private void compact(StoreEngine current, boolean forced) {
         try {
             current.compactSome(forced);
         } catch (RuntimeException e) { // the batches are safe; the next use opens the file again

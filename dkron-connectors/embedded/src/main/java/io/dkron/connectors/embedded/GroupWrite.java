@@ -14,13 +14,13 @@ import java.util.Optional;
  * on disk.
  */
 final class GroupWrite {
-    private final StoreFile file;
+    private final StoreEngine file;
     private final Map<Pending, CommitResult> results = new LinkedHashMap<>();
     private final List<RedoFile.Change> changes = new ArrayList<>();
     private Applied applied;
     private boolean changed;
 
-    GroupWrite(StoreFile file) {
+    GroupWrite(StoreEngine file) {
         this.file = file;
         this.applied = file.applied();
     }

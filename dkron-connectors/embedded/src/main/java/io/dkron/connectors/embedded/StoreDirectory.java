@@ -3,12 +3,12 @@ package io.dkron.connectors.embedded;
 import io.dkron.core.store.StoreException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.h2.mvstore.DataUtils;
@@ -16,7 +16,7 @@ import org.h2.mvstore.MVStoreException;
 
 /**
  * The folder of a store, with its file, its redo file and its mark. Never takes a damaged, truncated or missing file for an empty
- * store. Deletes nothing but a store whose creation was interrupted.
+ * store. Deletes nothing but a store whose creation was interrupted, or that a copy has replaced.
  */
 final class StoreDirectory {
     private static final System.Logger LOG = System.getLogger(StoreDirectory.class.getName());
@@ -29,13 +29,20 @@ final class StoreDirectory {
     private final Path file;
     private final Path markFile;
     private final Path redoFile;
+    private final Path unfinished;
     private final Mark mark;
+    private final EngineType preferred;
+    private final boolean fsync;
 
-    StoreDirectory(Path folder) {
+    /** @param preferred the engine of a new store */
+    StoreDirectory(Path folder, EngineType preferred, boolean fsync) {
+        this.preferred = preferred;
+        this.fsync = fsync;
         this.folder = folder.toAbsolutePath();
         this.file = this.folder.resolve("dkron.store");
         this.markFile = this.folder.resolve("dkron.mark");
         this.redoFile = this.folder.resolve("dkron.redo");
+        this.unfinished = this.folder.resolve("dkron.store.new");
         this.mark = new Mark(markFile);
     }
 
@@ -44,43 +51,65 @@ final class StoreDirectory {
     }
 
     /** @throws StoreException if the file is in use, damaged, or not readable; the message names it and what to do */
-    StoreFile open() {
+    StoreEngine open() {
         try {
             Optional<Mark.Position> position = mark.read();
             if (!Files.exists(file)) {
-                if (position.isPresent()) {
-                    throw new StoreException(
-                            file + ": missing, but " + markFile + " says that a store was here. " + ADVICE);
-                }
+                refuseIfLost(position);
                 create();
             } else if (Files.size(file) == 0) {
                 throw new StoreException(file + ": damaged (it is empty). " + ADVICE);
             }
             closeToOthers(file);
-            StoreFile opened = StoreFile.open(file);
+            StoreEngine opened = EngineType.of(file).open(file, fsync);
             if (position.isPresent()) {
                 checkNotBehind(opened, position.get());
             }
-            prepare(opened);
+            if (opened instanceof StoreFile withRedo) {
+                prepare(withRedo);
+            }
             return opened;
         } catch (IOException | RuntimeException e) {
             throw explain(e);
         }
     }
 
-    private void create() throws IOException {
-        try {
-            Files.createDirectories(
-                    folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        } catch (UnsupportedOperationException e) { // no such permissions on this system
-            Files.createDirectories(folder);
+    private void refuseIfLost(Optional<Mark.Position> position) throws IOException {
+        List<Path> traces = new ArrayList<>(RocksPointer.unused(unfinished));
+        traces.removeIf(Files::notExists);
+        position.ifPresent(any -> traces.add(0, markFile));
+        if (!traces.isEmpty()) {
+            throw new StoreException(
+                    file + ": missing, but " + traces.get(0) + " says that a store was here. " + ADVICE);
         }
-        Path unfinished = folder.resolve("dkron.store.new");
+    }
+
+    private void create() throws IOException {
+        Folders.createPrivate(folder);
+        for (Path left : RocksPointer.unused(file)) {
+            Folders.delete(left);
+        }
         Files.deleteIfExists(unfinished);
         Files.deleteIfExists(redoFile); // every new store begins with the same index and hash
-        StoreFile.create(unfinished, UUID.randomUUID());
+        if (preferred == EngineType.ROCKSDB && loadsRocksDb()) {
+            try (StoreEngine.Loader empty = preferred.load(unfinished, file)) {
+                empty.end(Applied.none(UUID.randomUUID()));
+            }
+        } else {
+            StoreFile.create(unfinished, UUID.randomUUID());
+        }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-        forceFolder();
+        Folders.force(folder);
+    }
+
+    private boolean loadsRocksDb() {
+        try {
+            RocksLibraryLoader.load(folder);
+            return true;
+        } catch (StoreException e) {
+            LOG.log(System.Logger.Level.WARNING, "the new store uses MVStore, since {0}", e.getMessage());
+            return false;
+        }
     }
 
     /** Backups keep the mode of a file, but not that of the folder around it. */
@@ -89,14 +118,6 @@ final class StoreDirectory {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         } catch (IOException | UnsupportedOperationException e) { // the folder is closed to others too
             LOG.log(System.Logger.Level.DEBUG, "permissions of the store cannot be changed", e);
-        }
-    }
-
-    private void forceFolder() {
-        try (FileChannel directory = FileChannel.open(folder, StandardOpenOption.READ)) {
-            directory.force(true);
-        } catch (IOException e) {
-            LOG.log(System.Logger.Level.DEBUG, "directory cannot be synced on this system", e);
         }
     }
 
@@ -113,7 +134,7 @@ final class StoreDirectory {
         }
     }
 
-    private void checkNotBehind(StoreFile opened, Mark.Position position) {
+    private void checkNotBehind(StoreEngine opened, Mark.Position position) {
         Applied found = opened.applied();
         String problem = !found.storeId().equals(position.storeId())
                 ? "is not the store that " + markFile + " belongs to"
@@ -138,17 +159,34 @@ final class StoreDirectory {
         return folder.resolve("dkron.store.fetched");
     }
 
+    /** Begins a new {@link #fetched} copy, in place of any earlier one. */
+    StoreEngine.Loader loadFetched(EngineType type) throws IOException {
+        return type.load(fetched(), file);
+    }
+
+    /** Deletes the data that a copy has replaced, and a copy that was not put in place. */
+    void deleteUnused() {
+        try {
+            Files.deleteIfExists(fetched());
+            for (Path unused : RocksPointer.unused(file)) {
+                Folders.delete(unused);
+            }
+        } catch (IOException e) {
+            LOG.log(System.Logger.Level.WARNING, "unused copy of the store not deleted folder=" + folder, e);
+        }
+    }
+
     /**
-     * Replaces the file, which must be closed, by a fetched copy. Deletes the mark first, since it may be ahead of the
+     * Replaces the file, which must no longer be written, by a fetched copy. Deletes the mark first, since it may be ahead of the
      * copy. A file without a mark is accepted.
      */
     void replaceBy(Path copy) throws IOException {
         mark.close();
         Files.deleteIfExists(markFile);
         Files.deleteIfExists(redoFile);
-        forceFolder();
+        Folders.force(folder);
         Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        forceFolder();
+        Folders.force(folder);
     }
 
     /** Tests the disk with a temporary file of one megabyte. @throws StoreException if it cannot be written */
@@ -166,7 +204,7 @@ final class StoreDirectory {
         }
     }
 
-    void close(StoreFile opened) {
+    void close(StoreEngine opened) {
         try {
             if (!opened.isChanged()) { // commands that only read leave the files as they found them
                 opened.abandon();
@@ -187,14 +225,19 @@ final class StoreDirectory {
         }
     }
 
+    static StoreException inUse(Path file) {
+        return new StoreException(file + ": in use by another process; stop it or choose another --data-dir");
+    }
+
     StoreException explain(Exception e) {
         if (e instanceof StoreException known) {
             return known;
         }
         if (e instanceof MVStoreException mv && mv.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
-            return new StoreException(file + ": in use by another process; stop it or choose another --data-dir", e);
+            return inUse(file);
         }
         boolean inputOutput = e instanceof IOException
+                || e instanceof RocksFailure rocks && rocks.isOfDisk()
                 || e instanceof MVStoreException mv
                         && (mv.getErrorCode() == DataUtils.ERROR_WRITING_FAILED
                                 || mv.getErrorCode() == DataUtils.ERROR_READING_FAILED && !isPastEnd(mv));

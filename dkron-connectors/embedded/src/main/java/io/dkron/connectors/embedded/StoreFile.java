@@ -2,11 +2,11 @@ package io.dkron.connectors.embedded;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.h2.mvstore.Cursor;
 import org.h2.mvstore.DataUtils;
@@ -29,7 +29,7 @@ import org.h2.mvstore.type.StringDataType;
  * the last forced version until the next {@link #force}. The other protects what readers see, until there is a newer
  * version and nobody reads the old one.
  */
-final class StoreFile implements AutoCloseable {
+final class StoreFile implements StoreEngine {
     private static final System.Logger LOG = System.getLogger(StoreFile.class.getName());
     private static final String APPLIED = "applied";
     /** Below this size a file is not compacted. */
@@ -187,28 +187,36 @@ final class StoreFile implements AutoCloseable {
                 applied(), (key, value) -> value.ifPresentOrElse(put -> put(key, put), () -> delete(key))));
     }
 
-    Applied applied() {
+    @Override
+    public EngineType type() {
+        return EngineType.MVSTORE;
+    }
+
+    @Override
+    public Applied applied() {
         return published.applied;
     }
 
-    /** The value as batches see it, including uncommitted changes. Only for the writing thread. */
-    Optional<StoredValue> current(String key) {
+    @Override
+    public Optional<StoredValue> current(String key) {
         return Optional.ofNullable(data.get(KeyType.bytes(key)));
     }
 
-    void put(String key, StoredValue value) {
+    @Override
+    public void put(String key, StoredValue value) {
         data.put(KeyType.bytes(key), value);
         writtenSinceCompaction += PAGE + value.bytes().length;
         writtenSinceCheckpoint += PAGE + value.bytes().length;
     }
 
-    void delete(String key) {
+    @Override
+    public void delete(String key) {
         data.remove(KeyType.bytes(key));
         writtenSinceCheckpoint += PAGE;
     }
 
-    /** Commits all puts and deletes since the last commit, together with the index that the store then has. */
-    void commit(Applied now) {
+    @Override
+    public void commit(Applied now) {
         state.put(APPLIED, now.toBytes());
         changed = true;
         write();
@@ -217,13 +225,14 @@ final class StoreFile implements AutoCloseable {
     }
 
     /** In place of a commit: records the changes since the published state, which a later commit will contain. */
-    void defer(Applied now, List<RedoFile.Change> changes) {
+    @Override
+    public void defer(Applied now, List<RedoFile.Change> changes) {
         changed = true;
         redo.orElseThrow().append(applied(), now, changes);
     }
 
-    /** Whether anything was committed or deferred since the file was opened. */
-    boolean isChanged() {
+    @Override
+    public boolean isChanged() {
         return changed;
     }
 
@@ -233,7 +242,8 @@ final class StoreFile implements AutoCloseable {
     }
 
     /** What waits for a commit takes this many bytes, in memory or in the redo file. */
-    long uncommittedBytes() {
+    @Override
+    public long uncommittedBytes() {
         return Math.max(store.getUnsavedMemory(), redo.orElseThrow().size());
     }
 
@@ -242,8 +252,8 @@ final class StoreFile implements AutoCloseable {
         store.commit();
     }
 
-    /** Forces all published or committed changes to the disk. */
-    void force() {
+    @Override
+    public void force() {
         if (hasDeferred()) {
             commit(applied());
             publish(applied()); // readers no longer hold on to the older version
@@ -254,38 +264,36 @@ final class StoreFile implements AutoCloseable {
         unforced = store.registerVersionUsage();
     }
 
-    /** Lets readers see what was committed or deferred. */
-    void publish(Applied now) {
+    @Override
+    public void publish(Applied now) {
         Published before = published;
         published = new Published(store, data, now);
         before.release();
     }
 
-    Optional<StoredValue> get(String key) {
+    @Override
+    public Optional<StoredValue> get(String key) {
         return reading(now -> Optional.ofNullable(data.get(now.root.root, KeyType.bytes(key))));
     }
 
-    /** Visits entries from a key on, in order, as long as the visitor wants more. */
-    <T> List<T> scan(String from, Scan<T> scan) {
-        return reading(now -> {
-            List<T> found = new ArrayList<>();
+    @Override
+    public void scan(String prefix, String from, BiPredicate<String, StoredValue> visitor) {
+        Published now = newest();
+        try {
             Cursor<byte[], StoredValue> cursor = data.cursor(now.root, KeyType.bytes(from), null, false);
             while (cursor.hasNext()) {
                 String key = KeyType.text(cursor.next());
-                if (!scan.visit(key, cursor.getValue(), found)) {
+                if (!key.startsWith(prefix) || !visitor.test(key, cursor.getValue())) {
                     break;
                 }
             }
-            return found;
-        });
+        } finally {
+            now.release();
+        }
     }
 
-    /**
-     * Visits all entries of one version, in order, while commits continue.
-     *
-     * @param begin gets the index of that version, before any entry
-     */
-    void visit(ImageStart begin, ImageEntry each) throws IOException {
+    @Override
+    public void visit(ImageStart begin, ImageEntry each) throws IOException {
         Published now = newest();
         try {
             begin.at(now.applied);
@@ -324,7 +332,8 @@ final class StoreFile implements AutoCloseable {
      * failure could then destroy a commit. Does a limited amount of work. Call this between batches, when nothing is
      * uncommitted.
      */
-    void compactSome(boolean force) {
+    @Override
+    public void compactSome(boolean force) {
         // Between forces no space comes free and the file only looks emptier, so the same pages would move again and
         // again.
         long after = Math.max(force ? COMPACT_AFTER : COMPACT_UNFORCED_AFTER, file.size() / 32);
@@ -342,36 +351,40 @@ final class StoreFile implements AutoCloseable {
     }
 
     /** Whether much of the file is unused, and little was written since the last call. */
-    boolean needsShrinking() {
+    @Override
+    public boolean needsShrinking() {
         boolean isQuiet = writtenSinceCheckpoint <= QUIET_BYTES;
         writtenSinceCheckpoint = 0;
         return isQuiet && shrinking.wantsStep(file.size(), file.liveBytes());
     }
 
     /** Moves some pages by an ordinary commit, and forces that. Call this between batches, when nothing is uncommitted. */
-    void shrinkSome() {
+    @Override
+    public void shrinkSome() {
         shrinking.moved(file.evacuate(SHRINK_STEP));
         commit(applied());
         publish(applied());
         force();
     }
 
-    long size() {
+    @Override
+    public long size() {
         return file.size();
     }
 
     /** An estimate, as of the last commit. */
-    long liveBytes() {
+    @Override
+    public long liveBytes() {
         return file.liveBytes();
     }
 
-    /** Whether the file was closed, by a caller or by a disk error. Then reads fail. */
-    boolean isClosed() {
+    @Override
+    public boolean isClosed() {
         return store.isClosed();
     }
 
-    /** Closes without writing anything. */
-    void abandon() {
+    @Override
+    public void abandon() {
         store.closeImmediately();
         try {
             if (redo.isPresent()) {
@@ -394,18 +407,8 @@ final class StoreFile implements AutoCloseable {
         abandon();
     }
 
-    /** Gets the index of an image. */
-    interface ImageStart {
-        void at(Applied applied) throws IOException;
-    }
-
-    /** Takes an entry of an image. */
-    interface ImageEntry {
-        void entry(String key, StoredValue value) throws IOException;
-    }
-
-    /** Fills a new file, in order of keys, before anyone reads it. */
-    static final class Filling implements AutoCloseable {
+    /** Fills a new file. */
+    static final class Filling implements Loader {
         private static final long PART = 8L << 20;
 
         private final StoreFile file;
@@ -416,7 +419,8 @@ final class StoreFile implements AutoCloseable {
             file = new StoreFile(NewestCommit.openStore(path, FileOverlay.plain()));
         }
 
-        void put(String key, StoredValue value) {
+        @Override
+        public void put(String key, StoredValue value) {
             file.data.put(KeyType.bytes(key), value);
             bytes += PAGE / 8 + value.bytes().length;
             if (bytes > PART) {
@@ -425,8 +429,8 @@ final class StoreFile implements AutoCloseable {
             }
         }
 
-        /** Completes the store and forces it to disk. */
-        void end(Applied applied) {
+        @Override
+        public void end(Applied applied) {
             file.commit(applied);
             file.store.sync();
             StoreHeader.noteForced(
@@ -439,11 +443,5 @@ final class StoreFile implements AutoCloseable {
         public void close() {
             file.store.closeImmediately();
         }
-    }
-
-    /** Collects entries of a scan. */
-    interface Scan<T> {
-        /** @return whether to go on */
-        boolean visit(String key, StoredValue value, List<T> found);
     }
 }

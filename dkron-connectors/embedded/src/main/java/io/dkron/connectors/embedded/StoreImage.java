@@ -10,8 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.zip.CRC32C;
@@ -31,7 +29,7 @@ final class StoreImage {
 
     private StoreImage() {}
 
-    static LocalStore.Position write(StoreFile file, OutputStream out) throws IOException {
+    static LocalStore.Position write(StoreEngine file, OutputStream out) throws IOException {
         CheckedOutputStream checked = new CheckedOutputStream(new BufferedOutputStream(out, BUFFER), new CRC32C());
         DataOutputStream data = new DataOutputStream(new BufferedOutputStream(checked, BUFFER));
         AtomicReference<Applied> moment = new AtomicReference<>();
@@ -62,18 +60,17 @@ final class StoreImage {
     }
 
     /**
-     * Creates a store file from an image.
+     * Creates the {@linkplain StoreDirectory#fetched fetched} store of a directory from an image.
      *
-     * @param file deleted first if it exists
      * @param storeId id of the new store
      * @throws IOException if the image is damaged or truncated, or the file cannot be written
      */
-    static LocalStore.Position read(InputStream in, Path file, UUID storeId) throws IOException {
-        Files.deleteIfExists(file);
+    static LocalStore.Position read(InputStream in, StoreDirectory directory, EngineType type, UUID storeId)
+            throws IOException {
         // The checksum covers exactly the bytes that were read, so nothing above it may read ahead.
         CheckedInputStream checked = new CheckedInputStream(new BufferedInputStream(in, BUFFER), new CRC32C());
         DataInputStream data = new DataInputStream(checked);
-        try (StoreFile.Filling filling = new StoreFile.Filling(file)) {
+        try (StoreEngine.Loader filling = directory.loadFetched(type)) {
             if (data.readInt() != MAGIC || data.readInt() != FORM) {
                 throw new IOException("store image: unknown format");
             }
@@ -87,13 +84,13 @@ final class StoreImage {
             return position;
         } catch (EOFException e) {
             throw new IOException("store image: truncated", e);
-        } catch (RuntimeException e) { // MVStore's
-            throw new IOException(file + ": cannot be written: " + e.getMessage(), e);
+        } catch (RuntimeException e) { // the engine's
+            throw new IOException(directory.fetched() + ": cannot be written: " + e.getMessage(), e);
         }
     }
 
     /** @return how many there are; -1 if that differs from the number at the end */
-    private static long entries(DataInputStream data, StoreFile.Filling filling) throws IOException {
+    private static long entries(DataInputStream data, StoreEngine.Loader filling) throws IOException {
         long count = 0;
         for (int length = data.readInt(); length != 0; length = data.readInt()) {
             String key = new String(bytes(data, length), StandardCharsets.UTF_8);

@@ -16,7 +16,11 @@ class EmbeddedStoreContractTest extends StoreContract {
 
     @BeforeEach
     void open() {
-        store = EmbeddedStore.open(folder.resolve("store"), true, Duration.ofSeconds(10));
+        store = EmbeddedStore.open(folder.resolve("store"), true, Duration.ofSeconds(10), engine());
+    }
+
+    EngineType engine() {
+        return EngineType.MVSTORE;
     }
 
     @AfterEach

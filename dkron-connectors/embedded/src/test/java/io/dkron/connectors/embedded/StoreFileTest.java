@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,14 +28,15 @@ class StoreFileTest {
             file.publish(file.applied().after(new Batch(), false));
             writeAll(file, 2);
             AtomicBoolean begun = new AtomicBoolean();
-            List<Long> read = file.scan("", (key, value, found) -> {
+            List<Long> read = new ArrayList<>();
+            file.scan("", "", (key, value) -> {
                 if (begun.compareAndSet(false, true)) {
                     for (int round = 3; round < 10; round++) {
                         file.publish(file.applied().after(new Batch(), false));
                         writeAll(file, round);
                     }
                 }
-                return found.add(value.version());
+                return read.add(value.version());
             });
             assertThat(read).hasSize(KEYS).containsOnly(1L);
         }

@@ -1,0 +1,284 @@
+package io.dkron.connectors.embedded;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/**
+ * Keeps a store in RocksDB. A commit is one write batch that includes its {@link Applied} (protocol P9). RocksDB's own log makes it
+ * survive a kill, and is forced when the store is.
+ */
+final class RocksEngine implements StoreEngine {
+    private static final System.Logger LOG = System.getLogger(RocksEngine.class.getName());
+
+    /** With more written between two checkpoints, the store is busy, and compacts by itself. */
+    private static final long QUIET_BYTES = 256L << 10;
+    /** Less than this is not worth a flush or a compaction. */
+    private static final long SMALL = 2L << 20;
+    /** What a deletion is taken to free. */
+    private static final int TYPICAL_RECORD = 512;
+    /** The files are compacted once one in so many of their entries is a deletion. */
+    private static final int ENTRIES_PER_DELETION = 8;
+
+    private final RandomAccessFile lock;
+    private final RocksConnection connection;
+    private final boolean fsync;
+    private final Map<String, Optional<StoredValue>> uncommitted = new HashMap<>();
+    private final ScanStartCache scanStarts = new ScanStartCache();
+    private volatile Applied published;
+    private boolean unforced;
+    private long writtenSinceCheckpoint;
+    private long writtenSinceFlush;
+
+    private RocksEngine(RandomAccessFile lock, RocksConnection connection, boolean fsync) {
+        this.lock = lock;
+        this.connection = connection;
+        this.fsync = fsync;
+    }
+
+    /** A read-only database locks nothing. The pointer cannot have the lock, since reading it would release that. */
+    static Path lockFile(Path folder) {
+        return folder.resolve("dkron.lock");
+    }
+
+    /** @param file a {@link RocksPointer} */
+    static RocksEngine open(Path file, boolean fsync) throws IOException {
+        Path folder = RocksPointer.read(file).orElseThrow();
+        if (!Files.isDirectory(folder)) {
+            throw new IllegalStateException(folder + " is missing");
+        }
+        RandomAccessFile lock = new RandomAccessFile(lockFile(folder).toFile(), "rw");
+        RocksEngine engine;
+        try {
+            if (!tryLock(lock)) {
+                throw StoreDirectory.inUse(file);
+            }
+            engine = new RocksEngine(lock, new RocksConnection(folder, false), fsync);
+        } catch (IOException | RuntimeException e) {
+            lock.close();
+            throw e;
+        }
+        try {
+            engine.publish(engine.stored());
+            return engine;
+        } catch (RuntimeException e) {
+            engine.abandon();
+            throw e;
+        }
+    }
+
+    private static boolean tryLock(RandomAccessFile file) throws IOException {
+        try {
+            return file.getChannel().tryLock() != null;
+        } catch (OverlappingFileLockException e) { // by this process
+            return false;
+        }
+    }
+
+    private Applied stored() {
+        return Applied.of(connection.call(database -> database.get(RocksRecords.appliedKey())));
+    }
+
+    private void requireWritable() {
+        if (!connection.isWritable()) {
+            connection.makeWritable();
+            if (!stored().equals(published)) {
+                throw new IllegalStateException("its content changed while it was open");
+            }
+        }
+    }
+
+    @Override
+    public EngineType type() {
+        return EngineType.ROCKSDB;
+    }
+
+    @Override
+    public Applied applied() {
+        return published;
+    }
+
+    @Override
+    public Optional<StoredValue> current(String key) {
+        return uncommitted.containsKey(key) ? uncommitted.get(key) : get(key);
+    }
+
+    @Override
+    public void put(String key, StoredValue value) {
+        uncommitted.put(key, Optional.of(value));
+    }
+
+    @Override
+    public void delete(String key) {
+        uncommitted.put(key, Optional.empty());
+    }
+
+    @Override
+    public void commit(Applied now) {
+        write(now, fsync);
+    }
+
+    @Override
+    public void defer(Applied now, List<RedoFile.Change> changes) {
+        write(now, false);
+    }
+
+    private void write(Applied now, boolean force) {
+        requireWritable();
+        scanStarts.putting(uncommitted.keySet().stream()
+                .filter(key -> uncommitted.get(key).isPresent())
+                .toList());
+        connection.run(database -> {
+            try (WriteBatch batch = new WriteBatch();
+                    WriteOptions options = new WriteOptions().setSync(force)) {
+                long deleted = 0;
+                for (Map.Entry<String, Optional<StoredValue>> change : uncommitted.entrySet()) {
+                    byte[] key = KeyType.bytes(change.getKey());
+                    if (change.getValue().isPresent()) {
+                        batch.put(key, RocksRecords.encode(change.getValue().get()));
+                    } else {
+                        batch.delete(key);
+                        deleted += TYPICAL_RECORD;
+                    }
+                }
+                batch.put(RocksRecords.appliedKey(), now.toBytes());
+                database.write(options, batch);
+                writtenSinceCheckpoint += batch.getDataSize() + deleted;
+            }
+        });
+        scanStarts.putting(List.of());
+        uncommitted.clear();
+        unforced = !force;
+    }
+
+    @Override
+    public long uncommittedBytes() {
+        return 0;
+    }
+
+    @Override
+    public void force() {
+        requireWritable(); // a killed process may have left unforced writes
+        if (unforced) {
+            connection.run(RocksDB::syncWal);
+            unforced = false;
+        }
+    }
+
+    @Override
+    public void publish(Applied now) {
+        published = now;
+    }
+
+    @Override
+    public Optional<StoredValue> get(String key) {
+        return Optional.ofNullable(connection.call(database -> database.get(KeyType.bytes(key))))
+                .map(RocksRecords::decode);
+    }
+
+    @Override
+    public void scan(String prefix, String from, BiPredicate<String, StoredValue> visitor) {
+        connection.run(database -> {
+            try (ReadOptions options = new ReadOptions()) {
+                byte[] end = RocksRecords.endOf(prefix);
+                if (from.equals(prefix)) {
+                    try (ScanStartCache.Scan scan = scanStarts.open(prefix)) {
+                        scan.found(RocksRecords.scan(database, options, scan::start, end, visitor));
+                    }
+                } else {
+                    RocksRecords.scan(database, options, () -> KeyType.bytes(from), end, visitor);
+                }
+            }
+        });
+    }
+
+    @Override
+    public void visit(ImageStart begin, ImageEntry each) throws IOException {
+        try (RocksSnapshotReader reader = new RocksSnapshotReader(connection)) {
+            reader.visit(begin, each);
+        }
+    }
+
+    @Override
+    public boolean needsShrinking() {
+        boolean isQuiet = writtenSinceCheckpoint <= QUIET_BYTES;
+        writtenSinceFlush += writtenSinceCheckpoint;
+        writtenSinceCheckpoint = 0;
+        return isQuiet && connection.isWritable() && (writtenSinceFlush > SMALL || hasManyDeletions());
+    }
+
+    private boolean hasManyDeletions() {
+        long deletions = 0;
+        long entries = 0;
+        for (LiveFileMetaData file : connection.call(RocksDB::getLiveFilesMetaData)) {
+            deletions += file.numDeletions();
+            entries += file.numEntries();
+        }
+        return deletions * TYPICAL_RECORD > SMALL && deletions * ENTRIES_PER_DELETION > entries;
+    }
+
+    /** Leaves the work to RocksDB's own threads, which refuse that only while the store consists of a few flushed buffers. */
+    @Override
+    public void shrinkSome() {
+        if (writtenSinceFlush > SMALL) {
+            writtenSinceFlush = 0;
+            connection.flush(false);
+        } else if (connection.call(RocksDB::getLiveFilesMetaData).stream().allMatch(file -> file.level() == 0)) {
+            connection.run(RocksDB::compactRange);
+        } else {
+            connection.run(RocksDB::suggestCompactRange);
+        }
+    }
+
+    /** The write buffers stand for the log, which has about their size. */
+    @Override
+    public long size() {
+        return connection.call(database -> database.getLongProperty("rocksdb.total-sst-files-size")
+                + database.getLongProperty("rocksdb.cur-size-all-mem-tables"));
+    }
+
+    @Override
+    public long liveBytes() {
+        return size();
+    }
+
+    @Override
+    public boolean isChanged() {
+        return connection.isWritable();
+    }
+
+    @Override
+    public boolean isClosed() {
+        return connection.isClosed();
+    }
+
+    @Override
+    public void abandon() {
+        connection.close();
+        try {
+            lock.close();
+        } catch (IOException e) { // nothing was written
+            LOG.log(System.Logger.Level.WARNING, "store file not unlocked", e);
+        }
+    }
+
+    /** The next start then has no log to read. */
+    @Override
+    public void close() {
+        force();
+        connection.flush(true);
+        abandon();
+    }
+}

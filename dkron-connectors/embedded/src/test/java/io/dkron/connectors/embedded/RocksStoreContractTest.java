@@ -1,0 +1,8 @@
+package io.dkron.connectors.embedded;
+
+class RocksStoreContractTest extends EmbeddedStoreContractTest {
+    @Override
+    EngineType engine() {
+        return EngineType.ROCKSDB;
+    }
+}
