@@ -11,7 +11,7 @@ import { dateWords } from './time.js';
 import { say, sayCount } from './words.js';
 
 /**
- * @typedef {{job: string, day: string, state: string, message?: string}} Item
+ * @typedef {{job: string, at: string, day: string, state: string, message?: string}} Item
  * @typedef {{starts: Item[], follows: Item[], left: Item[], refused: Item[], warnings: string[]}} Plan
  */
 
@@ -38,20 +38,36 @@ export async function confirmRepair(job, selection, button, started) {
     }
     const boxes = OPTIONAL.filter((state) => plan.left.some((item) => item.state === state)).map((state) => el('input', { type: 'checkbox', value: state }));
     const included = () => boxes.filter((box) => box.checked).map((box) => box.value);
+    let shown = plan;
+    const show = (/** @type {Plan} */ newer) => {
+        shown = newer;
+        return planNodes(newer);
+    };
     const preview = el('div', { class: 'repair-plan', role: 'status' }, planNodes(plan));
     const dialog = formDialog(say('repair.title'), [preview, ...boxes.map((box) => el('label', { class: 'choice' }, box, el('span', {}, say(`repair.include.${box.value}`))))],
         say('grid.repair'), async () => {
+            const current = await send('?dry_run', included());
+            const agreed = new Set(runsOf(shown));
+            if (!runsOf(current).every((run) => agreed.has(run))) {
+                preview.replaceChildren(...show(current));
+                throw new Error(say('repair.changed'));
+            }
             const { starts, refused } = await send('', included());
             note(refused.length > 0 ? 'failed' : 'done', el('p', {}, sayCount('repair.started', starts.length)), section('repair.refused', refused));
             started();
         });
     dialog.addEventListener('change', async () => {
         const asked = included();
-        const nodes = await send('?dry_run', asked).then(planNodes, (failure) => [el('p', { class: 'fault' }, bdi(failure.message))]);
+        const nodes = await send('?dry_run', asked).then((changed) => () => show(changed), (failure) => () => [el('p', { class: 'fault' }, bdi(failure.message))]);
         if (String(asked) === String(included())) {
-            preview.replaceChildren(...nodes);
+            preview.replaceChildren(...nodes());
         }
     });
+}
+
+/** @param {Plan} plan @returns {string[]} the job and instant of all that it runs */
+function runsOf({ starts, follows }) {
+    return [...starts, ...follows].map(({ job, at }) => `${at} ${job}`);
 }
 
 /** @param {Plan} plan @returns {Node[]} */

@@ -83,13 +83,14 @@ final class ChainRepairCommand extends ApiCommand {
                 return FAILED;
             }
             // What fails while the question waits was not agreed to.
+            Set<Run> agreed = runs(plan);
             body.put(
-                    "instants",
-                    Stream.of("starts", "follows")
-                            .flatMap(list -> rows(plan, list).stream())
-                            .map(row -> Fields.text(row, "at"))
-                            .distinct()
-                            .toList());
+                    "instants", agreed.stream().map(Run::at).distinct().sorted().toList());
+            if (!agreed.containsAll(runs(send(api, "/repairs?dry_run", body)))) {
+                err().println(
+                                "dkron: nothing was started, since more needs a repair now than was shown; run the command again");
+                return FAILED;
+            }
         }
         Map<String, Object> repair = send(api, "/repairs", body);
         print(repair, "started");
@@ -99,6 +100,15 @@ final class ChainRepairCommand extends ApiCommand {
         rows(repair, "starts").stream().map(ChainRepairCommand::path).distinct().forEach(path -> await(api, path));
         int result = result(api);
         return rows(repair, "refused").isEmpty() ? result : FAILED;
+    }
+
+    private record Run(String job, String at) {}
+
+    private static Set<Run> runs(Map<String, Object> plan) {
+        return Stream.of("starts", "follows")
+                .flatMap(list -> rows(plan, list).stream())
+                .map(row -> new Run(Fields.text(row, "job"), Fields.text(row, "at")))
+                .collect(Collectors.toSet());
     }
 
     private Map<String, Object> send(ApiClient api, String route, Map<String, Object> body) {

@@ -59,6 +59,21 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
+    void aRepairStartsNothingIfAnotherJobHasFailedWhileItAsked() {
+        on(PERSON);
+        typed("y\n");
+        answer(
+                "{'starts':[{'job':'mail','at':'t'}]}",
+                "{'starts':[{'job':'load','at':'t'}],'follows':[{'job':'mail','at':'t'}]}");
+
+        assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b")
+                        .ends(1)
+                        .err())
+                .contains("nothing was started");
+        assertThat(server.writes()).as("two dry runs").hasSize(2);
+    }
+
+    @Test
     void aRepairSaysThatItLeftUnknownInstants() {
         answer("{'starts':[]}", "{'jobs':[{'name':'load','instants':[{'day':'03-02','state':'unknown'}]}]}");
         assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b")
