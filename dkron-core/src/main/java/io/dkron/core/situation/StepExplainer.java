@@ -18,6 +18,8 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Need;
 import io.dkron.core.queue.DropReason;
+import io.dkron.core.time.Nanos;
+import io.dkron.core.verdict.VerdictState;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -39,10 +41,12 @@ final class StepExplainer {
     private final AncestorFold<Job> held;
     private final MissedParentExplainer misses;
     private final ChainRunExplainer resumes;
+    private final JobArchive archive;
 
     StepExplainer(JobFacts facts, TimeFormatter times, WaitExplainer waits, JobArchive archive) {
         this.facts = facts;
         this.times = times;
+        this.archive = archive;
         chains = new AncestorFold<>(
                 facts,
                 facts::parents,
@@ -102,12 +106,25 @@ final class StepExplainer {
                 .filter(reason -> lastStart.isBefore(
                         reason.state() == NOT_REACHED
                                 ? its.run().finishedAt().orElse(its.run().startedAt())
-                                : its.run().startedAt())));
+                                : its.run().startedAt()))
+                .filter(any -> !isDoneSince(job, its.run())));
         Instant expectedSince = expectedSince(job);
         Instant explainedUntil =
                 step.isPresent() ? chain.orElseThrow().run().finishedAt().orElse(Instant.MAX) : expectedSince;
         return misses.ofMiss(job, explainedUntil)
                 .or(() -> chain.isPresent() ? step : ofFailureAbove(job, expectedSince));
+    }
+
+    /** A backfill changes no status, so only the verdict tells. That is read only if the job has run at all since. */
+    private boolean isDoneSince(Job job, ChainRun chain) {
+        return chain.finishedAt()
+                        .filter(Nanos.instant(job.state().lastNumber())::isAfter)
+                        .isPresent()
+                && facts.verdicts(archive, List.of())
+                        .forRun(chain.root(), chain.origin().params())
+                        .of(job, chain)
+                        .filter(verdict -> verdict.state() == VerdictState.SUCCESS)
+                        .isPresent();
     }
 
     /** A rerun for an old instant can be the job's last run. It says nothing about a newer instant that failed above. */
