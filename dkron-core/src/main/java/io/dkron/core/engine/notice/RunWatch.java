@@ -1,5 +1,6 @@
 package io.dkron.core.engine.notice;
 
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
@@ -93,7 +94,22 @@ public record RunWatch(Jobs jobs, Writes writes) {
                 && group.runClass().repairsHealth()
                 && group.status() == JobStatus.SUCCESS
                 && jobs.graph().hasParams(entry.job(), group.input().params(), Map.of())) {
-            change(entry, now, rules -> rules.repaired(group, instant.get()));
+            change(entry, now, rules -> rules.repaired(group.at().plus(group.took()), instant.get()));
+        }
+    }
+
+    /** The job's failed step in this chain run counts as done from now on. */
+    public void marked(JobEntry entry, ChainRun chain, Instant now) {
+        if (jobs.find(chain.root())
+                .filter(root ->
+                        jobs.graph().hasParams(root.job(), chain.origin().params(), Map.of()))
+                .isPresent()) {
+            change(
+                    entry,
+                    now,
+                    rules -> rules.repaired(
+                            now,
+                            chain.origin().rerun() ? jobs.graph().scheduledFor(chain.root(), chain.at()) : chain.at()));
         }
     }
 

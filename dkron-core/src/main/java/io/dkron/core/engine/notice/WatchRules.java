@@ -138,24 +138,22 @@ record WatchRules(JobEntry job, Instant now) {
                         .isPresent());
     }
 
-    /** A run that does not decide the job's health has succeeded. It still meets the deadline of its instant. */
-    JobWatch repaired(RunGroup group, Instant worksFor) {
-        return expect().has(Kind.DONE_BY) ? done(watch(), group, worksFor) : watch();
+    /** A run that does not decide the job's health has succeeded, or is marked as done. It still meets the deadline of its instant. */
+    JobWatch repaired(Instant doneAt, Instant worksFor) {
+        return expect().has(Kind.DONE_BY) ? done(watch(), doneAt, worksFor) : watch();
     }
 
-    private JobWatch done(JobWatch before, RunGroup group, Instant worksFor) {
+    private JobWatch done(JobWatch before, Instant doneAt, Instant worksFor) {
         JobWatch watch = before.owed()
                 .filter(deadline -> serves(worksFor, deadline))
-                .map(deadline -> group.at().plus(group.took()).isAfter(deadline)
-                        ? notDone(before, deadline)
-                        : before.judging(deadline))
+                .map(deadline -> doneAt.isAfter(deadline) ? notDone(before, deadline) : before.judging(deadline))
                 .orElse(before);
         return serves(worksFor, watch.judged()) ? watch.good(Kind.DONE_BY, now) : watch;
     }
 
     private JobWatch succeeded(JobWatch before, RunGroup group, Instant worksFor) {
         Duration took = group.took();
-        JobWatch watch = done(before, group, worksFor);
+        JobWatch watch = done(before, group.at().plus(took), worksFor);
         if (!expect().has(Kind.UNUSUAL)) {
             return watch;
         }

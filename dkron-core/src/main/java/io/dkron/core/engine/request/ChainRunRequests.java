@@ -11,6 +11,7 @@ import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.chain.ChainResumer;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
+import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.history.Change.Subject;
@@ -94,6 +95,7 @@ public record ChainRunRequests(Replies replies, Jobs jobs, ChainResumer resumer,
         String caller = RunRequests.callerOf(event);
         resumer.mark(
                 event.records(), step, (caller.isEmpty() ? "" : "by " + caller + " ") + "(" + event.reason() + ")");
+        new RunWatch(jobs, writes).marked(entry, event.records().run(), event.now());
         changes.note(
                 event,
                 new Subject(Subject.RUN, entry.name().value()),
