@@ -17,6 +17,7 @@ import io.dkron.core.task.BulkChange;
 import io.dkron.core.task.TaskRequest;
 import io.dkron.core.task.TaskRequestJson;
 import io.dkron.core.worker.WorkerRequest;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -240,8 +241,11 @@ public final class CommandTypes {
                                     start.dryRun(),
                                     "continues",
                                     start.continues(),
-                                    "repair",
-                                    start.isRepair()),
+                                    "repairs",
+                                    start.repairs().stream()
+                                            .sorted()
+                                            .map(Instant::toString)
+                                            .toList()),
                             (now, request, in) -> new Event.StartBackfill(
                                     now,
                                     request,
@@ -251,7 +255,10 @@ public final class CommandTypes {
                                     Boolean.TRUE.equals(in.get("dry_run")),
                                     Optional.empty(),
                                     in.getOrDefault("continues", "").toString(),
-                                    Boolean.TRUE.equals(in.get("repair")))),
+                                    ((List<?>) in.getOrDefault("repairs", List.of()))
+                                            .stream()
+                                                    .map(at -> Instant.parse(at.toString()))
+                                                    .collect(Collectors.toSet()))),
             repeatable(Event.StopBackfill.class)
                     .needs(Role.RUN)
                     .forJob(Event.StopBackfill::job)

@@ -698,6 +698,7 @@ public sealed interface Event {
      *
      * @param draft computed by the leader's server outside the engine's thread; never sent between servers
      * @param continues the id of the stopped backfill whose rest this is; empty text for none
+     * @param repairs the instants of the range that a repair has selected; empty if it is no repair
      */
     record StartBackfill(
             Instant now,
@@ -707,18 +708,18 @@ public sealed interface Event {
             boolean dryRun,
             Optional<BackfillDraft> draft,
             String continues,
-            boolean isRepair)
+            Set<Instant> repairs)
             implements Command {
         public StartBackfill(Instant now, Request request, JobName job, BackfillRequest wanted, boolean dryRun) {
-            this(now, request, job, wanted, dryRun, Optional.empty(), "", false);
+            this(now, request, job, wanted, dryRun, Optional.empty(), "", Set.of());
         }
 
         public StartBackfill withDraft(Instant later, BackfillDraft computed) {
-            return new StartBackfill(later, request, job, wanted, dryRun, Optional.of(computed), continues, isRepair);
+            return new StartBackfill(later, request, job, wanted, dryRun, Optional.of(computed), continues, repairs);
         }
 
         public Backfill.Origin origin() {
-            if (isRepair) {
+            if (!repairs.isEmpty()) {
                 return Backfill.Origin.REPAIR;
             }
             return continues.isEmpty() ? Backfill.Origin.REQUEST : Backfill.Origin.CONTINUATION;

@@ -80,6 +80,18 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
         return each.iterator().next();
     }
 
+    /** Whether a parent keeps the job from starting, even if all these succeed. */
+    boolean staysBrokenWithout(Set<Verdict> repaired) {
+        return !needsAny()
+                && job.definition().needs().stream()
+                        .anyMatch(need -> last(need.job())
+                                .filter(parent -> !repaired.contains(parent)
+                                        && !parent.state().isUnderWay())
+                                .filter(parent -> Set.of(Fulfilment.BROKEN, Fulfilment.CANCELLED)
+                                        .contains(fulfilment(need, parent)))
+                                .isPresent());
+    }
+
     static Fulfilment fulfilment(Need need, Verdict parent) {
         boolean regular = need.on().isMetBySuccess();
         return switch (parent.state()) {

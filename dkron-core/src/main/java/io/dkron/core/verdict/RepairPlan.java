@@ -4,6 +4,7 @@ import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.job.JobName;
 import io.dkron.core.time.Rfc3339;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,8 +33,13 @@ public record RepairPlan(
         }
     }
 
-    /** Consecutive scheduled instants of a first job that have no chain run, to be backfilled with its followers. */
+    /** The scheduled instants of a first job that have no chain run, oldest first, to be backfilled with its followers. */
     public record Range(JobName job, List<Verdict> verdicts) {
+        public Set<Instant> instants() {
+            return verdicts.stream().map(Verdict::at).collect(Collectors.toSet());
+        }
+
+        /** From the first to the last of them. */
         public BackfillRequest request() {
             return new BackfillRequest(
                     Rfc3339.format(verdicts.get(0).at()),

@@ -28,6 +28,9 @@ import java.util.stream.Collectors;
 
 /** Plans the repair of a pipeline's instants: it starts the topmost jobs whose work is missing, and the others follow. For one use. */
 public final class RepairPlanner {
+    private static final int MAX_SALT = 1_000_000; // in nanoseconds of a group number
+    private static final String BLOCKED = "a job above it is disabled or not done, and is not repaired";
+
     private final VerdictReader verdicts;
     private final Caller caller;
     private final Set<VerdictState> included;
@@ -35,7 +38,7 @@ public final class RepairPlanner {
     private final Set<Verdict> reached = new HashSet<>();
     private final Map<String, RepairPlan.Resume> resumes = new LinkedHashMap<>();
     private final ResumeGrouper grouper = new ResumeGrouper();
-    private final List<RepairPlan.Range> backfills = new ArrayList<>();
+    private final Map<JobName, RepairPlan.Range> backfills = new LinkedHashMap<>();
     private final List<Verdict> follows = new ArrayList<>();
     private final List<RepairPlan.Left> left = new ArrayList<>();
 
@@ -50,7 +53,7 @@ public final class RepairPlanner {
     /** @param selected the instants to repair, in order, for each job after those of its parents */
     public RepairPlan plan(Map<Job, List<Instant>> selected) {
         selected.forEach((job, instants) -> instants.forEach(at -> add(job, verdicts.ofInstant(job, at))));
-        return new RepairPlan(grouper.group(resumes.values()), backfills, follows, left);
+        return new RepairPlan(grouper.group(resumes.values()), List.copyOf(backfills.values()), follows, left);
     }
 
     private boolean isWanted(Verdict verdict) {
@@ -66,7 +69,11 @@ public final class RepairPlanner {
         // A run above it starts it whatever its state, so a success is repeated too.
         boolean isFollowing =
                 parents.all().anyMatch(reached::contains) && (!isSuccess || parents.restartsJobOnSuccess());
-        if (isSuccess && !isFollowing) {
+        boolean lacksParent = isFollowing && parents.staysBrokenWithout(reached);
+        if (isSuccess && (!isFollowing || lacksParent)) {
+            return;
+        } else if (lacksParent) {
+            left.add(new RepairPlan.Left(verdict, BLOCKED));
             return;
         }
         Optional<String> why = isFollowing ? whySkipped(job) : plan(job, verdict, parents);
@@ -92,7 +99,7 @@ public final class RepairPlanner {
                             ? "it was cancelled, and runs only if you include cancelled instants"
                             : "it may have run already, and runs only if you include unknown instants");
         } else if (isBlocked(job, verdict, parents)) {
-            return Optional.of("a job above it is disabled or not done, and is not repaired");
+            return Optional.of(BLOCKED);
         }
         return whyNotStartable(job).or(() -> start(job, verdict));
     }
@@ -135,7 +142,10 @@ public final class RepairPlanner {
         } else if (!verdicts.isScheduled(job, verdict.at())) {
             return Optional.of("the schedule does not have this instant; run the job with at");
         }
-        backfill(job, verdict);
+        backfills
+                .computeIfAbsent(job.name(), name -> new RepairPlan.Range(name, new ArrayList<>()))
+                .verdicts()
+                .add(verdict);
         return Optional.empty();
     }
 
@@ -171,6 +181,11 @@ public final class RepairPlanner {
     /** A chain run for a first job's success that did not start this job, as if it had not reached any follower. */
     private Optional<ChainRunSteps> newChain(Job job, Instant at) {
         VerdictSource source = verdicts.source();
+        // After a restore, the nodes would refuse the run keys of a chain run that the store has forgotten.
+        long salt = source.archive()
+                .restoredAt()
+                .map(time -> time.getEpochSecond() % MAX_SALT + 1)
+                .orElse(0L);
         Set<String> taken = verdicts.chainsOf(job, at).stream()
                 .map(chain -> chain.run().id())
                 .collect(Collectors.toSet());
@@ -178,7 +193,7 @@ public final class RepairPlanner {
                 .flatMap(root -> verdicts
                         .lastOfAncestor(root, job, at)
                         .flatMap(verdict -> ResumePreparer.success(verdict)
-                                .map(run -> ChainRunIds.late(root.state().uid(), run.group()))
+                                .map(run -> ChainRunIds.late(root.state().uid(), run.group() + salt))
                                 .map(id -> unreached(id, root, verdict.at(), source)))
                         .stream())
                 .filter(chain -> !taken.contains(chain.run().id()))
@@ -210,22 +225,5 @@ public final class RepairPlanner {
                         .flatMap(job -> verdicts.of(job, chain))
                         .filter(verdict -> !verdict.state().isDone() && !isWanted(verdict))
                         .isPresent();
-    }
-
-    private void backfill(Job job, Verdict verdict) {
-        Optional<RepairPlan.Range> before = backfills.stream()
-                .filter(range -> range.job().equals(job.name()))
-                .reduce((earlier, later) -> later)
-                .filter(range -> verdicts.source()
-                        .graph()
-                        .next(
-                                job,
-                                range.verdicts()
-                                        .get(range.verdicts().size() - 1)
-                                        .at())
-                        .equals(Optional.of(verdict.at())));
-        before.ifPresentOrElse(
-                range -> range.verdicts().add(verdict),
-                () -> backfills.add(new RepairPlan.Range(job.name(), new ArrayList<>(List.of(verdict)))));
     }
 }

@@ -2,6 +2,7 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillDraft;
+import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRun;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Has a {@link VerdictReader} for each set of parameters, since runs with different ones are different work. For one request. */
@@ -57,21 +59,30 @@ public final class VerdictProvider {
      * The draft of a retry or continuation, without the instants that have been repaired or are under way.
      *
      * @param continues the id of a backfill, or empty text. If that was to repeat all instants, older successes do not count
+     * @param repairs the only instants that a repair wants; empty for another backfill
      */
-    public BackfillDraft withoutCovered(Job job, BackfillRequest request, BackfillDraft draft, String continues) {
+    public BackfillDraft withoutCovered(
+            Job job, BackfillRequest request, BackfillDraft draft, String continues, Set<Instant> repairs) {
         ZoneId zone = source.graph().timetables().apply(job).zone();
-        Validated<BackfillPlan> selected = source.backfills().apply(job).plan(draft, request, zone);
+        BackfillHistory history = source.backfills().apply(job);
+        Validated<BackfillPlan> selected = history.plan(draft, request, zone);
         if (!selected.problems().isEmpty()) {
             return draft;
         }
         VerdictReader verdicts = forRun(job.name(), draft.params().orThrow());
-        Optional<Instant> since = source.backfills().apply(job).earlier().stream()
-                .filter(stopped -> stopped.id().equals(continues) && request.only() == BackfillRequest.Only.ALL)
-                .map(Backfill::createdAt)
+        Optional<Backfill> stopped = history.earlier().stream()
+                .filter(earlier -> earlier.id().equals(continues) && request.only() == BackfillRequest.Only.ALL)
                 .findFirst();
+        Optional<Instant> since = stopped.map(Backfill::createdAt);
+        // The range of a repair has gaps, which its continuation must keep.
+        Set<Instant> wanted = stopped.filter(Backfill::isSelective)
+                .flatMap(earlier -> history.plans().apply(earlier.id()))
+                .map(plan -> Set.copyOf(plan.instants()))
+                .orElse(repairs);
         return draft.without(selected.orThrow().instants().stream()
-                .filter(at -> verdicts.isCovered(job, at, request.chain()))
-                .filter(at -> since.isEmpty() || isNewerThan(verdicts.of(job, at), since.get()))
+                .filter(at -> (!wanted.isEmpty() && !wanted.contains(at))
+                        || (verdicts.isCovered(job, at, request.chain())
+                                && (since.isEmpty() || isNewerThan(verdicts.of(job, at), since.get()))))
                 .collect(Collectors.toSet()));
     }
 

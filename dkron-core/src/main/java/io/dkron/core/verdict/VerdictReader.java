@@ -45,6 +45,11 @@ public final class VerdictReader {
         index = new RecordIndex(source, params);
     }
 
+    /** When the store last went back in time. */
+    public Optional<Instant> restoredAt() {
+        return source.archive().restoredAt();
+    }
+
     VerdictSource source() {
         return source;
     }

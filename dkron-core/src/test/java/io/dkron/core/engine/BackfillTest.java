@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -327,9 +328,9 @@ class BackfillTest {
         Timetable atSeven = bench.timetables.of(report("0 0 7 * * *").build(), bench.now);
         Optional<BackfillDraft> draft = Optional.of(BackfillPlanner.draft(job, atSeven, wanted, bench.now));
 
-        bench.step(new Event.StartBackfill(bench.now, bench.request(), REPORT, wanted, false, draft, "", false));
+        bench.step(new Event.StartBackfill(bench.now, bench.request(), REPORT, wanted, false, draft, "", Set.of()));
         bench.save(daily());
-        bench.step(new Event.StartBackfill(bench.now, bench.request(), REPORT, wanted, false, draft, "", false));
+        bench.step(new Event.StartBackfill(bench.now, bench.request(), REPORT, wanted, false, draft, "", Set.of()));
 
         assertThat(running()).containsExactly(february(1).plusSeconds(3_600), february(1));
     }

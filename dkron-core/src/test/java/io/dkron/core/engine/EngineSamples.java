@@ -134,7 +134,7 @@ public final class EngineSamples {
                         true,
                         Optional.empty(),
                         "fedcba9876543210",
-                        true),
+                        Set.of(NOW)),
                 new Event.StopBackfill(NOW, REQUEST, JOB, "0123456789abcdef"),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Add(tasks(), true)),
                 new Event.ChangeTasks(NOW, REQUEST, JOB, new TaskRequest.Cancel("order-17")),

@@ -150,18 +150,18 @@ final class VerdictBench {
     }
 
     List<Instant> backfill(Job job, BackfillRequest wanted, String continues) {
-        return backfill(job, wanted, continues, false);
+        return backfill(job, wanted, continues, Set.of());
     }
 
-    private List<Instant> backfill(Job job, BackfillRequest wanted, String continues, boolean isRepair) {
+    private List<Instant> backfill(Job job, BackfillRequest wanted, String continues, Set<Instant> repairs) {
         Timetable timetable = new ScheduleTimetables(ZoneId.of("UTC"))
                 .of(job.definition(), job.state().anchor());
         BackfillDraft all = BackfillPlanner.draft(job, timetable, wanted, bench.now);
-        BackfillDraft draft = wanted.only() == BackfillRequest.Only.ALL && continues.isEmpty() && !isRepair
+        BackfillDraft draft = wanted.only() == BackfillRequest.Only.ALL && continues.isEmpty() && repairs.isEmpty()
                 ? all
-                : reader.verdicts().withoutCovered(job, wanted, all, continues);
+                : reader.verdicts().withoutCovered(job, wanted, all, continues, repairs);
         Outcome outcome = days.runs.queue.ask(request -> new Event.StartBackfill(
-                bench.now, request, job.name(), wanted, false, Optional.of(draft), continues, isRepair));
+                bench.now, request, job.name(), wanted, false, Optional.of(draft), continues, repairs));
         assertThat(outcome).isInstanceOf(Outcome.BackfillStored.class);
         return StoredKinds.BACKFILL_PLANS
                 .find(
@@ -198,7 +198,8 @@ final class VerdictBench {
     RepairPlan startRepair(int from, int to, VerdictState... included) {
         RepairPlan plan = plan(from, to, Caller.SYSTEM, included);
         prepare(plan).forEach(group -> assertThat(resumeAll(group)).isInstanceOf(Outcome.Done.class));
-        plan.backfills().forEach(range -> backfill(bench.job(range.job().value()), range.request(), "", true));
+        plan.backfills()
+                .forEach(range -> backfill(bench.job(range.job().value()), range.request(), "", range.instants()));
         return plan;
     }
 

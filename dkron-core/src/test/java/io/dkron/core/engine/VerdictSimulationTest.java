@@ -153,7 +153,7 @@ class VerdictSimulationTest {
                                 day,
                                 simulation.any(List.of(BackfillRequest.Only.ALL, BackfillRequest.Only.FAILED)),
                                 !flag),
-                        false));
+                        Set.of()));
             case 5 -> resume(flag ? Optional.of(new JobName(job)) : Optional.empty());
             default -> repair(flag).forEach(cluster::send);
         }
@@ -169,24 +169,24 @@ class VerdictSimulationTest {
 
     /** Planned as by the leader's server, when the request arrives there. */
     private BiFunction<Instant, Request, Event.Command> backfill(
-            String root, BackfillRequest wanted, boolean isRepair) {
+            String root, BackfillRequest wanted, Set<Instant> repairs) {
         return (now, request) -> new Event.StartBackfill(
                 now,
                 request,
                 new JobName(root),
                 wanted,
                 false,
-                cluster.store.health().up() ? Optional.of(draft(job(root), wanted, isRepair)) : Optional.empty(),
+                cluster.store.health().up() ? Optional.of(draft(job(root), wanted, repairs)) : Optional.empty(),
                 "",
-                isRepair);
+                repairs);
     }
 
-    private BackfillDraft draft(Job job, BackfillRequest wanted, boolean isRepair) {
+    private BackfillDraft draft(Job job, BackfillRequest wanted, Set<Instant> repairs) {
         BackfillDraft all = BackfillPlanner.draft(
                 job, cluster.timetables.of(job.definition(), job.state().anchor()), wanted, cluster.engineTime());
-        return wanted.only() == BackfillRequest.Only.ALL && !isRepair
+        return wanted.only() == BackfillRequest.Only.ALL && repairs.isEmpty()
                 ? all
-                : reader.verdicts().withoutCovered(job, wanted, all, "");
+                : reader.verdicts().withoutCovered(job, wanted, all, "", repairs);
     }
 
     private List<ChainRun> chainRuns() {
@@ -222,7 +222,7 @@ class VerdictSimulationTest {
                     .toList();
             starts.add((now, request) -> new Event.ResumeChainRuns(now, request, records));
         }
-        plan.backfills().forEach(range -> starts.add(backfill(range.job().value(), range.request(), true)));
+        plan.backfills().forEach(range -> starts.add(backfill(range.job().value(), range.request(), range.instants())));
         return starts;
     }
 
@@ -323,7 +323,7 @@ class VerdictSimulationTest {
             BackfillRequest retry = request(
                     DAYS.get(0), BackfillRequest.Only.FAILED, backfill.request().chain());
             List<Instant> repeated = reader.backfills(backfill.jobUid())
-                    .plan(draft(job(root), retry, false), retry, ZoneOffset.UTC)
+                    .plan(draft(job(root), retry, Set.of()), retry, ZoneOffset.UTC)
                     .orThrow()
                     .instants();
             for (Instant at : backfill.cursor().failed()) {

@@ -358,6 +358,153 @@ class VerdictTest {
         assertThat(pipeline.resumeAll(group)).isInstanceOf(Outcome.NotResumable.class);
     }
 
+    /** Both parents run every six hours. All of 2 March is joined, after two outages. */
+    private void dayWithGaps() {
+        days.runs.save("extract", "'schedule':'0 0 0/6 * * *'");
+        days.runs.save("rates", "'schedule':'0 0 0/6 * * *'");
+        days.runs.save("join", "'needs':[{'job':'extract'},{'job':'rates'}]", BY_DAY);
+        pipeline.until(1, 23);
+        pipeline.outageUntil(2, 5);
+        days.failing.add("rates 03-02");
+        pipeline.until(2, 11);
+        pipeline.outageUntil(2, 17);
+        pipeline.until(2, 23);
+    }
+
+    @Test
+    void aPeriodIsJoinedOnceAfterAllItsGapsAndFailuresAreRepaired() {
+        dayWithGaps();
+
+        List<String> ran = pipeline.repair(2, 2);
+
+        assertThat(ran).filteredOn("extract 03-02"::equals).hasSize(2);
+        assertThat(ran).filteredOn("rates 03-02"::equals).hasSize(3);
+        assertThat(ran).containsOnlyOnce("join 03-02").endsWith("join 03-02");
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run", "stop", "disable"})
+    void aJoinWaitsForTheRestOfARepairOnlyWhileThatCanGoOn(String next) {
+        days.runs.save("extract", "'schedule':'0 0 6,18 * * *'");
+        days.runs.save("rates", "'schedule':'0 0 12 * * *'");
+        days.runs.save("join", "'needs':[{'job':'extract'},{'job':'rates'}]", BY_DAY);
+        for (int day : List.of(2, 3)) {
+            pipeline.until(day, 5);
+            pipeline.outageUntil(day, 11);
+            pipeline.until(day, 23);
+        }
+        pipeline.startRepair(2, 3);
+        RunOrder firstDay = pipeline.chains.take("extract");
+        assertThat(pipeline.during(() -> pipeline.rerun("rates", 3, false))).containsExactly("rates 03-03");
+
+        List<String> ran = pipeline.during(() -> {
+            switch (next) {
+                case "stop" ->
+                    days.runs.queue.ask(request -> new Event.StopBackfill(
+                            bench.now,
+                            request,
+                            firstDay.job(),
+                            pipeline.reader
+                                    .backfills(bench.job("extract").state().uid())
+                                    .earlier()
+                                    .get(0)
+                                    .id()));
+                case "disable" -> days.runs.save("extract", "'schedule':'0 0 6,18 * * *','disabled':true");
+                default -> pipeline.end(firstDay);
+            }
+        });
+
+        assertThat(ran).containsOnlyOnce("join 03-03").endsWith("join 03-03");
+    }
+
+    @Test
+    void theContinuationOfARepairKeepsItsGaps() {
+        dayWithGaps();
+        pipeline.startRepair(2, 2);
+        Job extract = bench.job("extract");
+        String id = pipeline.reader
+                .backfills(extract.state().uid())
+                .earlier()
+                .get(0)
+                .id();
+        days.runs.queue.ask(request -> new Event.StopBackfill(bench.now, request, extract.name(), id));
+        pipeline.work();
+
+        BackfillRequest day =
+                new BackfillRequest("2026-03-02T01:00:00Z", "2026-03-02", 1, BackfillRequest.Only.ALL, true, Map.of());
+
+        assertThat(pipeline.backfill(bench.job("extract"), day, id)).containsExactly(march(2, 12));
+    }
+
+    @Test
+    void aQueuedResumeGivesWayToARunByHandThatQueuesBehindIt() {
+        days.runs.queue.pool("db", 1);
+        days.runs.save("extract", daily(2), "'pools':{'db':1}");
+        days.runs.save("left", "'parent_job':'extract'");
+        days.failing.addAll(List.of("extract 03-02", "extract 03-03"));
+        pipeline.until(3, 9);
+
+        List<String> ran = pipeline.during(() -> {
+            pipeline.startRepair(2, 3);
+            pipeline.chains.run("extract", RunInput.NONE.withAt(march(3, 2)));
+        });
+
+        assertThat(ran).containsExactlyInAnyOrder("extract 03-02", "left 03-02", "extract 03-03", "left 03-03");
+    }
+
+    @Test
+    void aJoinThatABackfillHasReachedIsNoLongerListedAsNotReached() {
+        pipeline.diamond(BY_DAY);
+        days.failing.add("extract 03-02");
+        pipeline.until(2, 9);
+        Supplier<Stream<String>> states = () -> Stream.of("join", "publish")
+                .map(job -> pipeline.reader
+                        .situations(Caller.SYSTEM)
+                        .reasons(bench.job(job))
+                        .get(0)
+                        .state()
+                        .text());
+        assertThat(states.get()).containsOnly("not_reached");
+
+        pipeline.during(() -> pipeline.backfill("extract", 2, 2, "'chain':true"));
+
+        assertThat(states.get()).containsOnly("backfilled");
+    }
+
+    @Test
+    void aMarkedStepClosesTheAlertOfItsOwnDay() {
+        days.runs.save("extract", daily(2), "'expect':{'done_by':'06:00'}");
+        days.runs.save("left", "'parent_job':'extract'");
+        days.failing.addAll(List.of("extract 03-02", "extract 03-03"));
+        pipeline.until(3, 9);
+
+        for (int day : List.of(2, 3)) {
+            assertThat(bench.job("extract").state().watch().alerts()).anyMatch(Alert::isOpen);
+            pipeline.mark(
+                    pipeline.chains
+                            .stored
+                            .find(pipeline.verdict("extract", day).chainRun().orElseThrow())
+                            .orElseThrow(),
+                    "extract");
+        }
+
+        assertThat(bench.job("extract").state().watch().alerts()).noneMatch(Alert::isOpen);
+    }
+
+    @Test
+    void aJoinIsLeftIfTheCallerMayNotRepairItsOtherParent() {
+        pipeline.diamond(BY_DAY);
+        days.failing.addAll(List.of("left 03-02", "rates 03-02"));
+        pipeline.until(2, 9);
+
+        RepairPlan plan = pipeline.plan(
+                2, 2, new Caller("anna", List.of(Grant.parse("run:left").orElseThrow())));
+
+        assertThat(plan.follows()).isEmpty();
+        assertThat(plan.left()).map(left -> left.verdict().job().value()).containsExactly("rates", "join", "publish");
+    }
+
     @Test
     void aRepairStartsOnlyWhatTheCallerMayRun() {
         pipeline.diamond(BY_DAY);

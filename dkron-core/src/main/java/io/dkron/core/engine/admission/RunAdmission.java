@@ -125,6 +125,7 @@ public final class RunAdmission {
                 new RunWatch(jobs, writes).followerDue(entry, run.input(), now); // waiting counts for start_within
             }
             dispatcher.add(entry, queue.draft(entry, run, lane, now).withAwaitsNode(enqueue.awaitsNode()));
+            lifecycle.queued(run);
             return new AdmissionResult.Queued(run.id());
         }
         if (verdict instanceof AdmissionDecision.Drop drop) {

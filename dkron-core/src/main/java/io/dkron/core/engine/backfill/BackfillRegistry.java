@@ -54,16 +54,6 @@ public final class BackfillRegistry {
         return plans.get(id);
     }
 
-    /** The backfill's instants that are under way, and the next one. */
-    public Stream<Instant> upcoming(String id) {
-        return find(id).stream().flatMap(backfill -> {
-            Backfill.Cursor cursor = backfill.cursor();
-            boolean more = cursor.stopped().isEmpty() && cursor.next() < backfill.total();
-            return Stream.concat(
-                    cursor.open().stream(), more ? Stream.of(plan(id).get(cursor.next())) : Stream.empty());
-        });
-    }
-
     /** The ids of those that are not over. */
     List<String> active() {
         return active.isEmpty() ? List.of() : List.copyOf(active);

@@ -6,6 +6,7 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.RunAdmission;
+import io.dkron.core.engine.chain.BackfillOutlook;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
@@ -16,6 +17,7 @@ import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.time.InputLimits;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
@@ -26,12 +28,14 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Moves the cursors of backfills. An instant is submitted in the step that moves the cursor past it, and its outcome is
  * counted in the step that stores that outcome. So each instant runs once, whoever leads (protocol P32).
  */
-public final class BackfillRunner implements RunListener, LeaderTask {
+public final class BackfillRunner implements RunListener, LeaderTask, BackfillOutlook {
     private static final String QUARANTINED = "quarantined after an internal error";
 
     private final BackfillRegistry registry;
@@ -139,6 +143,39 @@ public final class BackfillRunner implements RunListener, LeaderTask {
 
     static String cause(Backfill backfill, Instant at) {
         return "backfill:" + backfill.id() + ":" + Nanos.of(at);
+    }
+
+    @Override
+    public Stream<Instant> upcoming(String id) {
+        return registry.find(id).stream().flatMap(backfill -> {
+            Backfill.Cursor cursor = backfill.cursor();
+            boolean more = cursor.stopped().isEmpty() && cursor.next() < backfill.total();
+            return Stream.concat(
+                    cursor.open().stream(), more ? Stream.of(registry.plan(id).get(cursor.next())) : Stream.empty());
+        });
+    }
+
+    @Override
+    public List<Backfill> repairing(Instant now) {
+        return registry.active().stream()
+                .flatMap(id -> registry.find(id).stream())
+                .filter(backfill -> backfill.isSelective()
+                        && backfill.request().chain()
+                        && backfill.state() == Backfill.State.RUNNING
+                        && !jobs.quarantine().contains(WorkOwner.of(backfill))
+                        && !jobs.quarantine().contains(backfill.job()))
+                .filter(backfill -> jobOf(backfill)
+                        .filter(entry -> WorkOwner.of(backfill).call(() -> admission.acceptsBackfill(entry, now)))
+                        .isPresent())
+                .toList();
+    }
+
+    @Override
+    public Stream<Instant> remaining(Backfill backfill, JoinPeriod.Range range) {
+        Stream<Instant> unstarted = IntStream.range(backfill.cursor().next(), backfill.total())
+                .mapToObj(registry.plan(backfill.id())::get)
+                .takeWhile(range.until()::isAfter);
+        return Stream.concat(backfill.cursor().open().stream(), unstarted).filter(range::contains);
     }
 
     /** The ids of the job's backfills that may still start instants. */

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.chain;
 
+import io.dkron.core.backfill.Backfill;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainStep;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -59,6 +59,8 @@ public final class ChainRunner implements RunListener, LeaderTask {
     private final LateResultHandler lateResults;
     private final RunLifecycle lifecycle;
     private final FeatureSwitch feature;
+    private final BackfillOutlook backfills;
+    private List<Backfill> repairing = List.of();
 
     public ChainRunner(
             Takeover takeover,
@@ -68,12 +70,13 @@ public final class ChainRunner implements RunListener, LeaderTask {
             RunAdmission admission,
             RunLifecycle lifecycle,
             PeriodRegistry periods,
-            Function<String, Stream<Instant>> upcoming,
+            BackfillOutlook backfills,
             FeatureSwitch feature) {
         this.jobs = jobs;
         this.writes = writes;
         this.admission = admission;
         this.lifecycle = lifecycle;
+        this.backfills = backfills;
         this.feature = feature;
         chains = new OpenChainRuns(jobs, writes, admission.locks());
         InputResolver inputs = new InputResolver(jobs, sizes);
@@ -83,7 +86,7 @@ public final class ChainRunner implements RunListener, LeaderTask {
                 periods,
                 inputs,
                 chains,
-                upcoming);
+                backfills);
         corrector = joins.newCorrector();
         parents = new ParentLocator(jobs);
         followers = new FollowerStarter(chains, joins, parents, inputs, admission, writes);
@@ -127,6 +130,11 @@ public final class ChainRunner implements RunListener, LeaderTask {
 
     public ChainResumer resumer() {
         return resumer;
+    }
+
+    @Override
+    public void queued(PendingRun run) {
+        duplicates.review(run.job());
     }
 
     @Override
@@ -305,6 +313,13 @@ public final class ChainRunner implements RunListener, LeaderTask {
     public boolean advance(Instant now) {
         if (corrector.advance()) {
             return true;
+        }
+        if (chains.hasHeldSteps()) { // a backfill can stop or lose an instant without a change of any chain run
+            List<Backfill> before = repairing;
+            repairing = backfills.repairing(now);
+            if (!repairing.equals(before)) {
+                chains.wakeHolding();
+            }
         }
         Optional<OpenChainRun> changed = chains.firstChanged();
         changed.ifPresent(chain -> {

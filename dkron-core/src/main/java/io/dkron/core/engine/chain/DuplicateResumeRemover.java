@@ -9,8 +9,9 @@ import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderTask;
-import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.DropReason;
 import java.time.Instant;
@@ -21,7 +22,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Drops the queued run of a resume once another run has begun the same work (protocol P31). A repair resumes all its days at once,
+ * Drops the queued run of a resume once another run has begun the same work, or waits to do it by hand (protocol P31). A repair resumes all its days at once,
  * so they can wait for hours. A resume from a named job is meant to repeat work, and stays. It must advance before the tasks that
  * start runs.
  */
@@ -39,7 +40,7 @@ final class DuplicateResumeRemover implements LeaderTask {
         chains.resumed().forEach(chain -> chain.steps().forEach(step -> due.add(step.job())));
     }
 
-    /** A run of the job has started, or a resume has queued one. */
+    /** A run of the job has started or was queued. */
     void review(JobName job) {
         if (!chains.resumed().isEmpty()) {
             due.add(job);
@@ -72,35 +73,50 @@ final class DuplicateResumeRemover implements LeaderTask {
                 .filter(group -> !group.executions().isEmpty()
                         && !group.ended()
                         && group.runClass().servesSchedule())
-                .flatMap(group -> duplicatesOf(entry, group, waiting))
-                .findFirst();
+                .flatMap(group -> duplicatesOf(
+                        entry,
+                        group.input(),
+                        group.worksFor(),
+                        group.executions().iterator().next().trigger(),
+                        waiting))
+                .findFirst()
+                .or(() -> waiting.isEmpty() ? Optional.empty() : duplicateOfQueued(entry, waiting));
         duplicate.ifPresent(run -> admission.dropQueued(run.id(), DropReason.TAKEN_OVER, now));
         return duplicate.isPresent();
     }
 
-    private Stream<PendingRun> duplicatesOf(JobEntry entry, RunGroup group, List<OpenChainRun> waiting) {
+    /** A run for a chosen instant starts even after a success, so it would repeat a resume that is ahead of it. */
+    private Optional<PendingRun> duplicateOfQueued(JobEntry entry, List<OpenChainRun> waiting) {
+        return admission.queued(entry.name()).stream()
+                .filter(run -> run.trigger() == Trigger.MANUAL
+                        && run.input().chain().isEmpty()
+                        && !run.input().alone())
+                .flatMap(run -> run.input().at().stream()
+                        .flatMap(at -> duplicatesOf(entry, run.input(), at, run.trigger(), waiting)))
+                .findFirst();
+    }
+
+    private Stream<PendingRun> duplicatesOf(
+            JobEntry entry, RunInput other, Instant worksFor, Trigger trigger, List<OpenChainRun> waiting) {
         InstantAxis axis = InstantAxis.of(jobs.graph(), entry.job(), join -> Optional.empty());
         // Without a schedule, runs of the same second share an instant by chance. Only one that names it means that
         // work.
         if (!axis.isScheduled()
-                && (group.runClass().isFresh()
-                        || chains.find(group.input().chain())
+                && (other.runClass().isFresh()
+                        || chains.find(other.chain())
                                 .filter(own -> !own.run().isForChosenInstant())
                                 .isPresent())) {
             return Stream.empty();
         }
-        Optional<Instant> at = axis.instantOf(
-                group.worksFor(),
-                group.executions().iterator().next().trigger(),
-                !group.runClass().isFresh());
+        Optional<Instant> at =
+                axis.instantOf(worksFor, trigger, !other.runClass().isFresh());
         return waiting.stream()
-                .filter(chain -> at.isPresent() && hasNoOlderInputs(entry, group, chain))
+                .filter(chain -> at.isPresent() && hasNoOlderInputs(entry, other, chain))
                 .filter(chain -> instantOf(axis, chain.run()).equals(at))
                 .flatMap(chain -> admission.queued(entry.name()).stream()
                         .filter(run -> run.input().chain().equals(chain.id())))
                 .filter(run -> jobs.graph()
-                        .hasParams(
-                                entry.job(), group.input().params(), run.input().params()));
+                        .hasParams(entry.job(), other.params(), run.input().params()));
     }
 
     private static Optional<Instant> instantOf(InstantAxis axis, ChainRun run) {
@@ -108,8 +124,8 @@ final class DuplicateResumeRemover implements LeaderTask {
     }
 
     /** Whether the run follows the same runs of the parents as the queued one, or newer ones. One by itself follows none. */
-    private boolean hasNoOlderInputs(JobEntry entry, RunGroup group, OpenChainRun queued) {
-        Optional<OpenChainRun> own = chains.find(group.input().chain());
+    private boolean hasNoOlderInputs(JobEntry entry, RunInput other, OpenChainRun queued) {
+        Optional<OpenChainRun> own = chains.find(other.chain());
         return entry.definition().parents().stream()
                 .allMatch(parent -> groupOf(Optional.of(queued), parent) <= groupOf(own, parent));
     }

@@ -19,8 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Chooses the ends from other chain runs by which a job is judged, and keeps those of this one for them (protocol P39): by the
@@ -35,21 +33,20 @@ final class JoinCoordinator {
     private final JoinStarter starter;
     private final PeriodJoiner byPeriod;
 
-    /** @param upcoming by the id of a backfill, its instants that are under way and the next one */
     JoinCoordinator(
             Jobs jobs,
             PendingJoins pending,
             PeriodRegistry periods,
             InputResolver inputs,
             OpenChainRuns chains,
-            Function<String, Stream<Instant>> upcoming) {
+            BackfillOutlook backfills) {
         this.jobs = jobs;
         this.pending = pending;
         this.periods = periods;
         this.inputs = inputs;
         collector = new EndCollector(pending, periods, inputs);
         starter = new JoinStarter(jobs, periods, chains);
-        byPeriod = new PeriodJoiner(jobs, periods, collector, chains, upcoming);
+        byPeriod = new PeriodJoiner(jobs, periods, collector, chains, backfills);
     }
 
     ResultCorrector newCorrector() {

@@ -21,12 +21,21 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains) {
         return arrival.verdict(JoinRule.elsewhere(arrival.job().definition().needs(), join.ends()), join);
     }
 
-    /** @param counts whether the join waits for that chain run */
-    JoinDecision start(JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join, Predicate<ChainRun> counts) {
+    /**
+     * @param counts whether the join waits for that chain run
+     * @param moreToCome a backfill will start another one. That may need the {@code overlap_scope} of this one, which then goes on
+     */
+    JoinDecision start(
+            JoinArrival arrival,
+            JoinRule.Verdict verdict,
+            PeriodJoin join,
+            Predicate<ChainRun> counts,
+            boolean moreToCome) {
         if (verdict.state() != StepState.READY) {
             return new JoinDecision(verdict);
         }
-        if (chains.all().stream().anyMatch(other -> counts.test(other.run()) && isAwaited(other, arrival))) {
+        if ((moreToCome && !isScoped(arrival.chain().firstJob()))
+                || chains.all().stream().anyMatch(other -> counts.test(other.run()) && isAwaited(other, arrival))) {
             periods.put(join.reopened()); // so that only one of the chain runs starts the job
             return new JoinDecision(StepState.WAITING, StepReason.of(StepReason.RUNS_UNDER_WAY));
         }

@@ -111,7 +111,12 @@ final class OpenChainRuns {
         wakeHolding();
     }
 
-    private void wakeHolding() {
+    boolean hasHeldSteps() {
+        return !holding.isEmpty();
+    }
+
+    /** Has all held steps judged again. */
+    void wakeHolding() {
         changed.addAll(holding);
         holding.clear();
     }

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.chain;
 
+import io.dkron.core.backfill.Backfill;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
@@ -9,6 +10,7 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
@@ -16,21 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/**
- * Joins the runs of a job's parents by its {@code join_period}.
- *
- * @param upcoming by the id of a backfill, its instants that are under way and the next one
- */
+/** Joins the runs of a job's parents by its {@code join_period}. */
 record PeriodJoiner(
-        Jobs jobs,
-        PeriodRegistry periods,
-        EndCollector collector,
-        OpenChainRuns chains,
-        Function<String, Stream<Instant>> upcoming) {
+        Jobs jobs, PeriodRegistry periods, EndCollector collector, OpenChainRuns chains, BackfillOutlook backfills) {
 
     JoinDecision judge(JoinArrival arrival) {
         return jobs.graph()
@@ -75,7 +67,39 @@ record PeriodJoiner(
 
     private JoinDecision start(JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join) {
         return new JoinStarter(jobs, periods, chains)
-                .start(arrival, verdict, join, other -> join.range().contains(other.at()));
+                .start(
+                        arrival,
+                        verdict,
+                        join,
+                        other -> join.range().contains(other.at()),
+                        awaitsBackfill(arrival, join));
+    }
+
+    /**
+     * Whether another backfill of missing work has yet to begin an instant of the period. Scheduled runs do not wait for that. Nor
+     * do backfills wait for each other in a circle, since each waits only at its last instant of a period.
+     */
+    private boolean awaitsBackfill(JoinArrival arrival, PeriodJoin join) {
+        ChainRun run = arrival.run();
+        if (!run.isRerun()) {
+            return false;
+        }
+        Set<JobName> roots =
+                jobs.graph().roots(arrival.job().name()).stream().map(Job::name).collect(Collectors.toSet());
+        return backfills.repairing(arrival.now()).stream()
+                .filter(backfill -> roots.contains(backfill.job()) && !isOwn(backfill, run))
+                .anyMatch(backfill ->
+                        backfills.remaining(backfill, join.range()).anyMatch(at -> !hasChainRun(backfill, at)));
+    }
+
+    private static boolean isOwn(Backfill backfill, ChainRun run) {
+        return run.backfill().equals(Optional.of(backfill.id()));
+    }
+
+    private boolean hasChainRun(Backfill backfill, Instant at) {
+        return chains.ofRoot(backfill.jobUid()).stream()
+                .anyMatch(chain ->
+                        isOwn(backfill, chain.run()) && chain.run().at().equals(at));
     }
 
     /** Whether an earlier instant of the period was run again with success. Of a backfill's, only the last to end counts. */
@@ -92,7 +116,7 @@ record PeriodJoiner(
                 .map(other -> other.run().at())
                 .collect(Collectors.toSet());
         return run.backfill().stream()
-                .flatMap(upcoming)
+                .flatMap(backfills::upcoming)
                 .noneMatch(at -> range.contains(at) && !at.equals(run.at()) && !judged.contains(at));
     }
 

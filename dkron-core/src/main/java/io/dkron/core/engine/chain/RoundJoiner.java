@@ -48,7 +48,8 @@ record RoundJoiner(
                 join,
                 other -> arrival.run().resumes() > 0
                         && other.resumes() > 0
-                        && rangeOf(other).until().equals(end));
+                        && rangeOf(other).until().equals(end),
+                false);
     }
 
     /** The record of the job's round that the chain run belongs to. */

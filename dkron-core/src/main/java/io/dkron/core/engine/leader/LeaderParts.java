@@ -193,10 +193,8 @@ final class LeaderParts {
                 new FeatureSwitch(PERIODS, members, commits));
         BackfillRegistry registry = new BackfillRegistry(
                 commits, takeover.records(StoredKinds.BACKFILLS), takeover.records(StoredKinds.BACKFILL_PLANS));
-        chains = new ChainRunner(
-                takeover, jobs, commits, sizes, admission, lifecycle, periods, registry::upcoming, feature);
-
         backfills = new BackfillRunner(registry, jobs, commits, admission);
+        chains = new ChainRunner(takeover, jobs, commits, sizes, admission, lifecycle, periods, backfills, feature);
         duplicates = new BackfillInstantRemover(registry, jobs, admission, chains::beingRepaired);
 
         tasks = new TaskCoordinator(

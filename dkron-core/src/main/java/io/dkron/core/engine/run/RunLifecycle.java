@@ -4,6 +4,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import java.time.Instant;
 import java.util.Collection;
@@ -26,6 +27,10 @@ public final class RunLifecycle {
             group = input.equals(group.input()) ? group : group.withInput(input);
         }
         return group;
+    }
+
+    public void queued(PendingRun run) {
+        listeners.forEach(listener -> listener.queued(run));
     }
 
     public void ended(RunOutcome outcome, Instant now) {

@@ -4,6 +4,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import java.time.Instant;
 import java.util.Collection;
@@ -21,6 +22,9 @@ public interface RunListener {
     default RunInput starting(JobEntry entry, RemainingWork.Start group) {
         return group.input();
     }
+
+    /** The run waits in the queue from now on. */
+    default void queued(PendingRun run) {}
 
     void ended(RunOutcome outcome, Instant now);
 

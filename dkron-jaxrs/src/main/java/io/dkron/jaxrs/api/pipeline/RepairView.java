@@ -73,7 +73,9 @@ record RepairView(RepairPlan plan, Map<JobName, ZoneId> zones, List<String> warn
     private Map<String, Object> json(List<Map<String, Object>> starts, List<Map<String, Object>> refused) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("starts", starts);
-        json.put("follows", rows(plan.follows(), Map.of()).toList());
+        json.put(
+                "follows",
+                starts.isEmpty() ? List.of() : rows(plan.follows(), Map.of()).toList());
         json.put(
                 "left",
                 plan.left().stream()

@@ -118,10 +118,10 @@ public class RepairsResource {
         Stream<String> ofBackfills = plan.backfills().stream()
                 .flatMap(range ->
                         pipelines
-                                .ofBackfill(
+                                .ofRepair(
                                         call,
                                         range.job(),
-                                        () -> range.verdicts().stream()
+                                        range.verdicts().stream()
                                                 .map(Verdict::at)
                                                 .toList())
                                 .stream());

@@ -23,8 +23,10 @@ import java.util.stream.Stream;
  * {@code JoinCoordinator}.
  *
  * @param observedOpener the root that came first when a job's parents first joined
+ * @param advises whether to say that a join needs backfills of its other parents too
  */
-record BackfillWarnings(PipelineGraph graph, Predicate<Job> visible, Function<Job, Optional<JobName>> observedOpener) {
+record BackfillWarnings(
+        PipelineGraph graph, Predicate<Job> visible, Function<Job, Optional<JobName>> observedOpener, boolean advises) {
     private static final int MAX_WARNINGS = 20;
 
     /** @param chain the backfilled job and all below it */
@@ -83,7 +85,7 @@ record BackfillWarnings(PipelineGraph graph, Predicate<Job> visible, Function<Jo
                 + names(others.stream().flatMap(parent -> graph.roots(parent).stream())) + " too, with chain";
         long count = periods.distinct().count();
         return count <= PeriodJoin.MAX_OPEN
-                ? List.of(advice)
+                ? Stream.of(advice).filter(any -> advises).toList()
                 : List.of(
                         advice,
                         job.name() + " keeps only " + PeriodJoin.MAX_OPEN + " open " + unit

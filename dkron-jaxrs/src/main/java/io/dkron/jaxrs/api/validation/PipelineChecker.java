@@ -58,8 +58,17 @@ public class PipelineChecker {
 
     /** For a backfill with {@code chain}. */
     public List<String> ofBackfill(Call call, JobName root, Supplier<List<Instant>> instants) {
-        BackfillWarnings warnings =
-                new BackfillWarnings(graph(this::find), JobVisibility.of(call, jobs)::has, backfills::observedOpener);
+        return ofBackfill(call, root, instants, true);
+    }
+
+    /** A repair knows the verdicts of a join's other parents, and lists what it leaves, so it needs no advice on those. */
+    public List<String> ofRepair(Call call, JobName root, List<Instant> instants) {
+        return ofBackfill(call, root, () -> instants, false);
+    }
+
+    private List<String> ofBackfill(Call call, JobName root, Supplier<List<Instant>> instants, boolean advises) {
+        BackfillWarnings warnings = new BackfillWarnings(
+                graph(this::find), JobVisibility.of(call, jobs)::has, backfills::observedOpener, advises);
         try {
             return warnings.of(root, withFollowers(root), instants.get());
         } catch (NotLoadedException | StoreException e) { // the leader has started it all the same

@@ -14,7 +14,7 @@ class BackfillWarningsTest extends PipelineFixture {
     private Optional<JobName> observed = Optional.empty();
 
     private List<String> warnings(int count, Duration gap) {
-        return new BackfillWarnings(graph, visible, job -> observed)
+        return new BackfillWarnings(graph, visible, job -> observed, true)
                 .of(
                         orders,
                         withFollowers(orders),

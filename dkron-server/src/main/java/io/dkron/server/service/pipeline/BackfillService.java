@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -104,13 +105,14 @@ public record BackfillService(RecordCache cache, Store store, Keys keys, LeaderR
         return leader.ask(
                 once,
                 now -> new Event.StartBackfill(
-                        now, once, stopped.job(), rest, dryRun, Optional.empty(), stopped.id(), false));
+                        now, once, stopped.job(), rest, dryRun, Optional.empty(), stopped.id(), Set.of()));
     }
 
-    /** Starts a backfill that leaves out the instants which are done meanwhile. */
-    CompletionStage<Outcome> repair(Request request, JobName job, BackfillRequest wanted) {
+    /** Starts a backfill of these instants, without those that are done meanwhile. */
+    CompletionStage<Outcome> repair(Request request, JobName job, BackfillRequest wanted, Set<Instant> instants) {
         return leader.ask(
-                request, now -> new Event.StartBackfill(now, request, job, wanted, false, Optional.empty(), "", true));
+                request,
+                now -> new Event.StartBackfill(now, request, job, wanted, false, Optional.empty(), "", instants));
     }
 
     /** See {@link Event.StopBackfill}. */

@@ -115,10 +115,10 @@ public final class PlanningGate {
     private CompletionStage<Outcome> plan(LeaderRoute engine, Event.StartBackfill start, Job job) {
 
         BackfillDraft all = BackfillPlanner.draft(job, timetable(job), start.wanted(), clock.instant());
-        BackfillDraft draft =
-                start.wanted().only() == BackfillRequest.Only.ALL && start.origin() == Backfill.Origin.REQUEST
-                        ? all
-                        : source.verdicts().get().withoutCovered(job, start.wanted(), all, start.continues());
+        BackfillDraft draft = start.wanted().only() == BackfillRequest.Only.ALL
+                        && start.origin() == Backfill.Origin.REQUEST
+                ? all
+                : source.verdicts().get().withoutCovered(job, start.wanted(), all, start.continues(), start.repairs());
         if (start.dryRun()) {
             List<Problem> problems = BackfillHistory.of(
                             job, source.records().all(StoredKinds.BACKFILLS).values(), source.plans())

@@ -15,15 +15,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Carries out the plan of a repair by resumes and backfills, one after the other. Thread-safe. */
+/** Carries out the plan of a repair by resumes and backfills. Thread-safe. */
 public record RepairService(ChainRunService chains, BackfillService backfills) {
     private static final Duration TIME_PER_START = Duration.ofSeconds(1);
 
     /** One resume or backfill, with the verdicts whose jobs it starts. */
     public record Result(List<Verdict> verdicts, Outcome outcome) {}
 
-    /** One request to the leader. @param verdicts of each of its resumes, or of its backfill */
+    /** One group of resumes. @param verdicts of each of them */
     private record Start(List<List<Verdict>> verdicts, Supplier<CompletionStage<Outcome>> send) {}
 
     /** Reads the store before it returns. The resumes come first, in the order of the plan. */
@@ -33,19 +34,35 @@ public record RepairService(ChainRunService chains, BackfillService backfills) {
                 : request.until()
                         .plus(TIME_PER_START.multipliedBy(
                                 plan.resumes().size() + (long) plan.backfills().size()));
-        List<Start> starts = new ArrayList<>();
+        List<Start> resumes = new ArrayList<>();
         for (List<RepairPlan.Resume> group : plan.resumeGroups()) {
             List<ChainRunRecords> records = group.stream()
                     .map(resume -> new ResumePreparer(verdicts).prepare(resume, chains.stored()::records))
                     .toList();
-            Request own = request.part(request.id() + "/" + starts.size(), until);
-            starts.add(new Start(
+            Request own = request.part(request.id() + "/" + resumes.size(), until);
+            resumes.add(new Start(
                     group.stream().map(RepairPlan.Resume::verdicts).toList(), () -> chains.resumeAll(own, records)));
         }
+        // Each backfill is sent at once, since a join waits only for those that are stored.
+        List<CompletionStage<List<Result>>> backfilled = new ArrayList<>();
         for (RepairPlan.Range range : plan.backfills()) {
-            Request own = request.part(idOf(range), until);
-            starts.add(new Start(List.of(range.verdicts()), () -> backfills.repair(own, range.job(), range.request())));
+            Request own = request.part(idOf(range, verdicts), until);
+            backfilled.add(backfills
+                    .repair(own, range.job(), range.request(), range.instants())
+                    .thenApply(outcome -> List.of(new Result(range.verdicts(), outcome))));
         }
+        CompletionStage<List<Result>> all = inTurn(resumes);
+        for (CompletionStage<List<Result>> more : backfilled) {
+            all = all.thenCombine(
+                    more,
+                    (first, then) ->
+                            Stream.concat(first.stream(), then.stream()).toList());
+        }
+        return all;
+    }
+
+    /** So that the oldest instants get a pool's slots first. */
+    private static CompletionStage<List<Result>> inTurn(List<Start> starts) {
         List<Result> results = new ArrayList<>();
         CompletionStage<Void> done = CompletableFuture.completedStage(null);
         for (Start start : starts) {
@@ -55,14 +72,23 @@ public record RepairService(ChainRunService chains, BackfillService backfills) {
         return done.thenApply(any -> results);
     }
 
-    /** The same for two repairs that have not seen each other's backfill, so that the leader starts only one. */
-    private String idOf(RepairPlan.Range range) {
+    /**
+     * The same for two repairs that have not seen each other's backfill, so that the leader starts only one. It differs after a
+     * restore, since the nodes would refuse the run keys of a backfill that the store has forgotten.
+     */
+    private String idOf(RepairPlan.Range range, VerdictReader verdicts) {
         String newest = backfills.all().stream()
                 .filter(backfill -> backfill.job().equals(range.job()))
                 .map(Backfill::id)
                 .findFirst()
                 .orElse("");
         return String.join(
-                "/", "repair", range.request().from(), range.request().to(), newest);
+                "/",
+                "repair",
+                range.request().from(),
+                range.request().to(),
+                Integer.toString(range.instants().hashCode()),
+                newest,
+                verdicts.restoredAt().map(Instant::toString).orElse(""));
     }
 }

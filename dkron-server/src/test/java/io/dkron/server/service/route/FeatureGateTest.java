@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,14 @@ class FeatureGateTest {
                 .ask(
                         request,
                         now -> new Event.StartBackfill(
-                                now, request, new JobName("a"), days, false, Optional.empty(), "", isRepair))
+                                now,
+                                request,
+                                new JobName("a"),
+                                days,
+                                false,
+                                Optional.empty(),
+                                "",
+                                isRepair ? Set.of(now) : Set.of()))
                 .toCompletableFuture()
                 .join();
 
