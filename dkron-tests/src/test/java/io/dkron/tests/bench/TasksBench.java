@@ -95,10 +95,10 @@ public final class TasksBench {
     private void purge() throws IOException {
         Node leader = cluster.leader();
         long start = System.nanoTime();
-        long changed = start;
         long least = disk(leader);
         double commits = 0;
         tasks.delete(leader);
+        long changed = System.nanoTime();
         while (System.nanoTime() - changed < AT_REST.toNanos()) {
             Clock.sleepUntil(Instant.now().plusSeconds(1));
             long size = disk(leader);

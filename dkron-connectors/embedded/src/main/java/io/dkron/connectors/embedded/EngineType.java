@@ -27,7 +27,9 @@ public enum EngineType {
 
     /** @param fsync whether a commit is forced before readers see it */
     StoreEngine open(Path file, boolean fsync) throws IOException {
-        return this == ROCKSDB ? RocksEngine.open(file, fsync) : StoreFile.open(file);
+        return this == ROCKSDB
+                ? RocksEngine.open(file, new RocksScanner(RocksScanner.SLOW_NANOS), fsync)
+                : StoreFile.open(file);
     }
 
     /**

@@ -5,6 +5,7 @@ import java.io.RandomAccessFile;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,13 +37,14 @@ final class RocksEngine implements StoreEngine {
     private final RocksConnection connection;
     private final boolean fsync;
     private final Map<String, Optional<StoredValue>> uncommitted = new HashMap<>();
-    private final ScanStartCache scanStarts = new ScanStartCache();
+    private final RocksScanner scanner;
     private volatile Applied published;
     private boolean unforced;
     private long writtenSinceCheckpoint;
     private long writtenSinceFlush;
 
-    private RocksEngine(RandomAccessFile lock, RocksConnection connection, boolean fsync) {
+    private RocksEngine(RandomAccessFile lock, RocksConnection connection, RocksScanner scanner, boolean fsync) {
+        this.scanner = scanner;
         this.lock = lock;
         this.connection = connection;
         this.fsync = fsync;
@@ -54,7 +56,7 @@ final class RocksEngine implements StoreEngine {
     }
 
     /** @param file a {@link RocksPointer} */
-    static RocksEngine open(Path file, boolean fsync) throws IOException {
+    static RocksEngine open(Path file, RocksScanner scanner, boolean fsync) throws IOException {
         Path folder = RocksPointer.read(file).orElseThrow();
         if (!Files.isDirectory(folder)) {
             throw new IllegalStateException(folder + " is missing");
@@ -65,7 +67,7 @@ final class RocksEngine implements StoreEngine {
             if (!tryLock(lock)) {
                 throw StoreDirectory.inUse(file);
             }
-            engine = new RocksEngine(lock, new RocksConnection(folder, false), fsync);
+            engine = new RocksEngine(lock, new RocksConnection(folder, false), scanner, fsync);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -137,28 +139,28 @@ final class RocksEngine implements StoreEngine {
 
     private void write(Applied now, boolean force) {
         requireWritable();
-        scanStarts.putting(uncommitted.keySet().stream()
-                .filter(key -> uncommitted.get(key).isPresent())
-                .toList());
+        List<byte[]> put = new ArrayList<>();
+        List<byte[]> deleted = new ArrayList<>();
         connection.run(database -> {
             try (WriteBatch batch = new WriteBatch();
                     WriteOptions options = new WriteOptions().setSync(force)) {
-                long deleted = 0;
                 for (Map.Entry<String, Optional<StoredValue>> change : uncommitted.entrySet()) {
                     byte[] key = KeyType.bytes(change.getKey());
                     if (change.getValue().isPresent()) {
                         batch.put(key, RocksRecords.encode(change.getValue().get()));
+                        put.add(key);
                     } else {
                         batch.delete(key);
-                        deleted += TYPICAL_RECORD;
+                        deleted.add(key);
                     }
                 }
                 batch.put(RocksRecords.appliedKey(), now.toBytes());
+                scanner.putting(put);
                 database.write(options, batch);
-                writtenSinceCheckpoint += batch.getDataSize() + deleted;
+                scanner.written(deleted);
+                writtenSinceCheckpoint += batch.getDataSize() + (long) TYPICAL_RECORD * deleted.size();
             }
         });
-        scanStarts.putting(List.of());
         uncommitted.clear();
         unforced = !force;
     }
@@ -192,14 +194,7 @@ final class RocksEngine implements StoreEngine {
     public void scan(String prefix, String from, BiPredicate<String, StoredValue> visitor) {
         connection.run(database -> {
             try (ReadOptions options = new ReadOptions()) {
-                byte[] end = RocksRecords.endOf(prefix);
-                if (from.equals(prefix)) {
-                    try (ScanStartCache.Scan scan = scanStarts.open(prefix)) {
-                        scan.found(RocksRecords.scan(database, options, scan::start, end, visitor));
-                    }
-                } else {
-                    RocksRecords.scan(database, options, () -> KeyType.bytes(from), end, visitor);
-                }
+                scanner.scan(database, options, KeyType.bytes(from), RocksRecords.endOf(prefix), visitor);
             }
         });
     }

@@ -17,6 +17,9 @@ final class RocksSnapshotReader implements AutoCloseable {
 
     private final RocksConnection connection;
     private final Version version;
+    /** Not the store's, since a snapshot has keys that were deleted since. */
+    private final RocksScanner scanner = new RocksScanner(Long.MAX_VALUE);
+
     private long pageBytes;
 
     RocksSnapshotReader(RocksConnection connection) {
@@ -44,12 +47,11 @@ final class RocksSnapshotReader implements AutoCloseable {
         pageBytes = 0;
         connection.run(database -> {
             try (ReadOptions options = optionsFor(database)) {
-                RocksRecords.scan(
-                        database, options, () -> KeyType.bytes(from), RocksRecords.appliedKey(), (key, value) -> {
-                            page.add(Map.entry(key, value));
-                            pageBytes += key.length() + value.bytes().length;
-                            return pageBytes < PAGE_BYTES;
-                        });
+                scanner.scan(database, options, KeyType.bytes(from), RocksRecords.appliedKey(), (key, value) -> {
+                    page.add(Map.entry(key, value));
+                    pageBytes += key.length() + value.bytes().length;
+                    return pageBytes < PAGE_BYTES;
+                });
             }
         });
         return page;

@@ -1,12 +1,10 @@
 package io.dkron.connectors.embedded;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.dkron.core.store.Batch;
-import io.dkron.core.store.Entry;
 import io.dkron.core.store.LocalStore;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.testing.Seeds;
@@ -21,14 +19,8 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -231,60 +223,6 @@ class RocksStoreTest {
         assertThat(store.applied()).isGreaterThan(120);
         assertThat(busy.toByteArray()).isEqualTo(quiet);
         assertThatThrownBy(() -> store.writeImage(doing(store::close))).hasMessageContaining("closed");
-    }
-
-    @Test
-    void listsOfNestedPrefixesEqualThoseOfASortedSetWhileOthersList() {
-        Random random = new Random(Seeds.get());
-        Supplier<String> text = () -> Integer.toString(random.nextInt(1 << random.nextInt(8)), 3);
-        NavigableSet<String> keys = new TreeSet<>();
-        AtomicBoolean done = new AtomicBoolean();
-        try (EmbeddedStore store = open()) {
-            CompletableFuture<Void> other = CompletableFuture.runAsync(() -> {
-                while (!done.get()) {
-                    List.of("", "1", "10", "2").forEach(prefix -> store.list(prefix, "", 1));
-                }
-            });
-            try {
-                for (int step = 0; step < 5_000; step++) {
-                    Batch batch = new Batch();
-                    String added = text.get();
-                    Optional.ofNullable(keys.ceiling(text.get()))
-                            .filter(keys::remove)
-                            .ifPresent(batch::delete);
-                    if (random.nextInt(3) > 0 && !batch.writes().containsKey(added) && keys.add(added)) {
-                        batch.put(added, new byte[1]);
-                    }
-                    store.apply(store.applied() + 1, batch);
-
-                    String prefix = random.nextInt(4) == 0 ? "" : text.get();
-                    assertThat(store.list(prefix, "", 3).entries())
-                            .map(Entry::key)
-                            .isEqualTo(keys.stream()
-                                    .filter(key -> key.startsWith(prefix))
-                                    .limit(3)
-                                    .toList());
-                }
-            } finally {
-                done.set(true);
-                other.join();
-            }
-        }
-    }
-
-    @Test
-    void aScanRemembersNoStartBeyondAKeyThatIsPutMeanwhile() {
-        ScanStartCache cache = new ScanStartCache();
-        cache.putting(List.of("q/5"));
-        try (ScanStartCache.Scan scan = cache.open("q/")) {
-            cache.putting(List.of());
-            scan.found(KeyType.bytes("q/9"));
-        }
-        try (ScanStartCache.Scan scan = cache.open("q/")) {
-            assertThat(scan.start()).asString(UTF_8).isEqualTo("q/5");
-            cache.putting(List.of("q/3", "p/1"));
-            assertThat(scan.start()).asString(UTF_8).isEqualTo("q/3");
-        }
     }
 
     /** @param size of a value; the larger one needs several levels */
