@@ -495,6 +495,30 @@ class TasksTest extends TaskFixture {
     }
 
     @Test
+    void theIndexOfABacklogIsNotReadAgainForEachTask() {
+        add(IntStream.range(0, 200)
+                .mapToObj(i -> "'key':'later" + i + "','in':'24h'")
+                .toArray(String[]::new));
+        add(IntStream.range(0, 20)
+                .mapToObj(i -> "'key':'t" + i + "','in':'" + 2 * (i + 1) + "s'")
+                .toArray(String[]::new));
+        bench.restart(Reason.DOWN);
+        bench.effects.clear();
+
+        for (int i = 0; i < 20; i++) {
+            bench.pass(Duration.ofSeconds(2));
+            finish("t" + i, ExecutionState.SUCCESS);
+        }
+
+        assertThat(bench.effects)
+                .filteredOn(effect -> effect instanceof Effect.ReadRecords read
+                        && read.prefixes().keySet().stream().anyMatch(prefix -> prefix.endsWith("/due/")))
+                .as("it is dropped from memory once the next task is far away")
+                .hasSize(1);
+        assertThat(totals().count(TaskState.SUCCESS)).isEqualTo(20);
+    }
+
+    @Test
     void aDamagedTaskDoesNotBlockItsPartition() {
         add("'key':'a','partition':'p'", "'key':'b','partition':'p'", "'key':'c','partition':'p'");
         String key = StoredKinds.TASKS.key(bench.layout.keys(), names().task("b"));

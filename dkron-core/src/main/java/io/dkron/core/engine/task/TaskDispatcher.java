@@ -121,9 +121,9 @@ final class TaskDispatcher {
         agenda.by(tasks, now);
     }
 
-    /** If not, they are read with the index and with the records of the next entries, so that the next look lacks nothing. */
+    /** If not, they are read with the records of the next entries, so that the next look lacks nothing. */
     private boolean has(JobTasks tasks, JobEntry entry, RecordWindow.Query needed, Instant now) {
-        return agenda.has(tasks, needed, () -> prefetcher.withNext(prefetcher.index(tasks, entry), tasks, entry, now));
+        return agenda.has(tasks, needed, () -> prefetcher.afterMiss(tasks, entry, now));
     }
 
     private void handOn(JobTasks tasks, JobEntry entry, String name, TaskIndexEntry release, Instant now) {

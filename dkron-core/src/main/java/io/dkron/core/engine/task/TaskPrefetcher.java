@@ -35,6 +35,7 @@ final class TaskPrefetcher {
         private final Map<String, TaskIndexEntry> started = new LinkedHashMap<>(); // since the last read, by partition
         private int taken; // entries of the index, since the last read
         private boolean loading;
+        private boolean hasMissed; // since an entry was last taken
     }
 
     TaskPrefetcher(RecordWindow window) {
@@ -89,8 +90,24 @@ final class TaskPrefetcher {
                 : query;
     }
 
+    /**
+     * What to read when a record of the first entry is missing. A second read for the same entry includes the index in any case,
+     * or each of the two could evict the other for ever.
+     */
+    RecordWindow.Query afterMiss(JobTasks tasks, JobEntry job, Instant now) {
+        RecordWindow.Query query = tasks.prefetch.hasMissed ? index(tasks, job) : indexIfLow(tasks, job);
+        tasks.prefetch.hasMissed = true;
+        return withNext(query, tasks, job, now);
+    }
+
+    private RecordWindow.Query indexIfLow(JobTasks tasks, JobEntry job) {
+        return window.hasFirst(StoredKinds.TASK_INDEX, tasks.names.due(tasks.totals.epoch()), 3 * depth(job) / 2)
+                ? window.query()
+                : index(tasks, job);
+    }
+
     /** Adds the records of the entries that are due next. The first of them must be in memory. */
-    RecordWindow.Query withNext(RecordWindow.Query query, JobTasks tasks, JobEntry job, Instant now) {
+    private RecordWindow.Query withNext(RecordWindow.Query query, JobTasks tasks, JobEntry job, Instant now) {
         Instant until = now.plus(LOOKAHEAD);
         Set<String> partitions = new HashSet<>();
         long bytes = 0;
@@ -126,6 +143,7 @@ final class TaskPrefetcher {
     /** An entry has left the index. */
     void taken(JobTasks tasks) {
         tasks.prefetch.taken++;
+        tasks.prefetch.hasMissed = false;
     }
 
     /**
@@ -142,9 +160,7 @@ final class TaskPrefetcher {
         }
         RecordWindow.Query query = window.query();
         if (refill) {
-            boolean enough =
-                    window.hasFirst(StoredKinds.TASK_INDEX, tasks.names.due(tasks.totals.epoch()), 3 * depth / 2);
-            query = withNext(enough ? query : index(tasks, job), tasks, job, now);
+            query = withNext(indexIfLow(tasks, job), tasks, job, now);
             cursor.taken = 0;
         }
         withParked(query, tasks);
