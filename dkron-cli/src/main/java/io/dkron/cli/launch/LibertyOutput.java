@@ -1,6 +1,7 @@
 package io.dkron.cli.launch;
 
 import io.dkron.agent.disk.PrivateFiles;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -24,7 +25,30 @@ final class LibertyOutput {
     /** Contains the caches. The rest is logs and locks. */
     private static final Path KNOWN = Path.of("dkron", "workarea");
 
+    /** With less, Liberty may write its caches in part, and then hangs as it starts. */
+    private static final long MIN_FREE_BYTES = 8L << 20;
+
     private LibertyOutput() {}
+
+    /** @throws IOException if the disk has too few free bytes for a start */
+    static void requireRoom(File disk) throws IOException {
+        if (isFull(disk)) {
+            throw new IOException("its disk has only " + disk.getUsableSpace()
+                    + " bytes left; free space, and start the server again");
+        }
+    }
+
+    /** Some file systems report no size at all. */
+    private static boolean isFull(File disk) {
+        return disk.getTotalSpace() > 0 && disk.getUsableSpace() < MIN_FREE_BYTES;
+    }
+
+    /** Call it after Liberty has stopped, which is when it saves its caches. */
+    static void dropCachesIfFull(Path output, File disk) throws IOException {
+        if (isFull(disk)) {
+            delete(output.resolve(KNOWN));
+        }
+    }
 
     /**
      * Returns the directory, with caches that match this build.

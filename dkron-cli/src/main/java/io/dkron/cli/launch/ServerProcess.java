@@ -8,6 +8,7 @@ import io.dkron.core.config.ListText;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.store.StoreException;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -79,6 +80,8 @@ final class ServerProcess {
         Path home = Path.of(System.getProperty("dkron.home"));
         Path user = home.resolve("usr");
         Path server = user.resolve("servers").resolve(NAME);
+        File disk = data.path().toFile();
+        LibertyOutput.requireRoom(disk);
         Path output = LibertyOutput.prepare(data.path(), server, home.resolve("cache"));
         Optional<HttpsKeys> https = HttpsKeys.of(settings, server, output.resolve(NAME));
         https.ifPresent(keys -> endpoints.secure(keys.variables()));
@@ -106,7 +109,9 @@ final class ServerProcess {
                     end.complete(0);
                 }
             }
-            return stop(liberty, end.get());
+            int code = stop(liberty, end.get());
+            LibertyOutput.dropCachesIfFull(output, disk);
+            return code;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return 1;

@@ -1,7 +1,9 @@
 package io.dkron.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +52,29 @@ class LibertyOutputTest {
         assertThat(prepared()).hasContent("two");
         build("one");
         assertThat(prepared()).hasContent("one");
+    }
+
+    @Test
+    void aFullDiskIsRefusedAndLeavesNoCachesForTheNextStart() throws IOException {
+        File full = new File(folder.toString()) {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public long getUsableSpace() {
+                return 4_096;
+            }
+        };
+        prepare("one");
+        Path cached = prepared();
+        LibertyOutput.dropCachesIfFull(folder.resolve("data/liberty"), folder.toFile());
+        assertThat(cached).exists();
+
+        LibertyOutput.dropCachesIfFull(folder.resolve("data/liberty"), full);
+
+        assertThat(prepared()).doesNotExist();
+        assertThatIOException()
+                .isThrownBy(() -> LibertyOutput.requireRoom(full))
+                .withMessageContaining("free space");
     }
 
     @Test
