@@ -5,6 +5,10 @@ import io.dkron.connectors.backends.Backends;
 import io.dkron.core.store.ConvertibleStore;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.StoreRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -32,7 +36,7 @@ final class StoreConvertCommand implements Callable<Integer> {
     private String store = "";
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         if (!Set.of("rocksdb", "mvstore").contains(engine)) {
             throw new ParameterException(spec.commandLine(), "--to must be rocksdb or mvstore, not " + engine);
         }
@@ -41,6 +45,7 @@ final class StoreConvertCommand implements Callable<Integer> {
         if (request.dataDir().isEmpty()) {
             throw new ParameterException(spec.commandLine(), store + ": must be the data directory of a server");
         }
+        requireOwner(Path.of(request.dataDir(), "store"));
         try (OpenedStore opened = StoreCommand.open(request)) {
             ConvertibleStore local = Backends.local(opened.store())
                     .map(ConvertibleStore.class::cast)
@@ -57,6 +62,21 @@ final class StoreConvertCommand implements Callable<Integer> {
         } catch (StoreException e) {
             spec.commandLine().getErr().println("dkron: " + e.getMessage());
             return 1;
+        }
+    }
+
+    /** The server could not read a copy that another user, such as root, has made. */
+    private void requireOwner(Path folder) throws IOException {
+        Path own = Files.createTempFile("dkron-owner-", "");
+        try {
+            UserPrincipal owner = Files.getOwner(folder);
+            if (!owner.equals(Files.getOwner(own))) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        folder + " belongs to " + owner.getName() + "; run the command as that user");
+            }
+        } finally {
+            Files.delete(own);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.dkron.connectors.embedded;
 import io.dkron.core.store.StoreException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -235,6 +236,10 @@ final class StoreDirectory {
         }
         if (e instanceof MVStoreException mv && mv.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
             return inUse(file);
+        }
+        if (e instanceof AccessDeniedException) {
+            return new StoreException(
+                    e.getMessage() + ": permission denied; all files must belong to the server's user", e);
         }
         boolean inputOutput = e instanceof IOException
                 || e instanceof RocksFailure rocks && rocks.isOfDisk()
