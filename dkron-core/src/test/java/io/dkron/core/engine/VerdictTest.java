@@ -438,6 +438,22 @@ class VerdictTest {
     }
 
     @Test
+    void aQueuedResumeGivesWayToTheFollowerOfARunByHand() {
+        days.runs.queue.pool("db", 1);
+        days.runs.save("extract", daily(2));
+        days.runs.save("left", "'parent_job':'extract'", "'pools':{'db':1}");
+        days.failing.addAll(List.of("left 03-02", "left 03-03"));
+        pipeline.until(3, 9);
+        pipeline.startRepair(2, 3);
+        RunOrder holder = pipeline.chains.take("left");
+
+        pipeline.rerun("extract", 3, false);
+
+        assertThat(pipeline.during(() -> pipeline.end(holder))).containsExactly("left 03-02", "left 03-03");
+        assertThat(pipeline.verdict("left", 3).state()).isEqualTo(VerdictState.SUCCESS);
+    }
+
+    @Test
     void aQueuedResumeGivesWayToARunByHandThatQueuesBehindIt() {
         days.runs.queue.pool("db", 1);
         days.runs.save("extract", daily(2), "'pools':{'db':1}");

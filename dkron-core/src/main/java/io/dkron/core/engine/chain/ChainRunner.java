@@ -60,6 +60,8 @@ public final class ChainRunner implements RunListener, LeaderTask {
     private final RunLifecycle lifecycle;
     private final FeatureSwitch feature;
     private final BackfillOutlook backfills;
+
+    /** As when the held steps were last judged. */
     private List<Backfill> repairing = List.of();
 
     public ChainRunner(
@@ -314,12 +316,9 @@ public final class ChainRunner implements RunListener, LeaderTask {
         if (corrector.advance()) {
             return true;
         }
-        if (chains.hasHeldSteps()) { // a backfill can stop or lose an instant without a change of any chain run
-            List<Backfill> before = repairing;
-            repairing = backfills.repairing(now);
-            if (!repairing.equals(before)) {
-                chains.wakeHolding();
-            }
+        // A backfill can stop or lose an instant without a change of any chain run.
+        if (chains.hasHeldSteps() && !backfills.repairing(now).equals(repairing)) {
+            chains.wakeHolding();
         }
         Optional<OpenChainRun> changed = chains.firstChanged();
         changed.ifPresent(chain -> {
@@ -364,6 +363,7 @@ public final class ChainRunner implements RunListener, LeaderTask {
     }
 
     private void judgeHeld(OpenChainRun chain, Instant now) {
+        repairing = backfills.repairing(now);
         for (JobName job : List.copyOf(chain.held())) {
             withJob(chain, chain.step(job).orElseThrow(), entry -> judge(chain, entry, false, now));
             writes.endStep();

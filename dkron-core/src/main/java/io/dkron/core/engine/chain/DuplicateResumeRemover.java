@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Drops the queued run of a resume once another run has begun the same work, or waits to do it by hand (protocol P31). A repair resumes all its days at once,
+ * Drops the queued run of a resume once another run has begun the same work, or is queued for it (protocol P31). A repair resumes all its days at once,
  * so they can wait for hours. A resume from a named job is meant to repeat work, and stays. It must advance before the tasks that
  * start runs.
  */
@@ -85,15 +85,22 @@ final class DuplicateResumeRemover implements LeaderTask {
         return duplicate.isPresent();
     }
 
-    /** A run for a chosen instant starts even after a success, so it would repeat a resume that is ahead of it. */
+    /** A run by hand, or its follower, starts even after a success, so it would repeat a resume that is ahead of it. */
     private Optional<PendingRun> duplicateOfQueued(JobEntry entry, List<OpenChainRun> waiting) {
         return admission.queued(entry.name()).stream()
-                .filter(run -> run.trigger() == Trigger.MANUAL
-                        && run.input().chain().isEmpty()
-                        && !run.input().alone())
-                .flatMap(run -> run.input().at().stream()
+                .flatMap(run -> takesOverFor(run, waiting).stream()
                         .flatMap(at -> duplicatesOf(entry, run.input(), at, run.trigger(), waiting)))
                 .findFirst();
+    }
+
+    /** Empty if it is such a resume itself, or the instant of a backfill, which gives way to resumes. */
+    private Optional<Instant> takesOverFor(PendingRun run, List<OpenChainRun> waiting) {
+        RunInput input = run.input();
+        return input.chain().isEmpty()
+                ? input.at().filter(any -> run.trigger() == Trigger.MANUAL && !input.alone())
+                : chains.find(input.chain())
+                        .filter(own -> !waiting.contains(own))
+                        .map(own -> own.run().at());
     }
 
     private Stream<PendingRun> duplicatesOf(
