@@ -26,6 +26,8 @@ final class RocksEngine implements StoreEngine {
 
     /** With more written between two checkpoints, the store is busy, and compacts by itself. */
     private static final long QUIET_BYTES = 256L << 10;
+    /** A short pause between two bursts is no time for a compaction. */
+    private static final int QUIET_CHECKPOINTS = 10;
     /** Less than this is not worth a flush or a compaction. */
     private static final long SMALL = 2L << 20;
     /** What a deletion is taken to free. */
@@ -42,6 +44,7 @@ final class RocksEngine implements StoreEngine {
     private boolean unforced;
     private long writtenSinceCheckpoint;
     private long writtenSinceFlush;
+    private long quietCheckpoints;
 
     private RocksEngine(RandomAccessFile lock, RocksConnection connection, RocksScanner scanner, boolean fsync) {
         this.scanner = scanner;
@@ -208,10 +211,10 @@ final class RocksEngine implements StoreEngine {
 
     @Override
     public boolean needsShrinking() {
-        boolean isQuiet = writtenSinceCheckpoint <= QUIET_BYTES;
+        quietCheckpoints = writtenSinceCheckpoint <= QUIET_BYTES ? quietCheckpoints + 1 : 0;
         writtenSinceFlush += writtenSinceCheckpoint;
         writtenSinceCheckpoint = 0;
-        return isQuiet && connection.isWritable() && (writtenSinceFlush > SMALL || hasManyDeletions());
+        return quietCheckpoints >= QUIET_CHECKPOINTS && connection.isWritable() && (writtenSinceFlush > SMALL || hasManyDeletions());
     }
 
     private boolean hasManyDeletions() {
