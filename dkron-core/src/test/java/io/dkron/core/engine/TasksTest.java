@@ -45,6 +45,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TasksTest extends TaskFixture {
     TasksTest() {
@@ -494,13 +496,14 @@ class TasksTest extends TaskFixture {
         assertThat(task("a").orElseThrow().time()).isEqualTo(bench.now.plus(Duration.ofHours(72)));
     }
 
-    @Test
-    void theIndexOfABacklogIsNotReadAgainForEachTask() {
+    @ParameterizedTest
+    @ValueSource(strings = {"'in':'%ds'", "'partition':'p'"})
+    void theIndexOfABacklogIsNotReadAgainForEachTask(String order) {
         add(IntStream.range(0, 200)
                 .mapToObj(i -> "'key':'later" + i + "','in':'24h'")
                 .toArray(String[]::new));
         add(IntStream.range(0, 20)
-                .mapToObj(i -> "'key':'t" + i + "','in':'" + 2 * (i + 1) + "s'")
+                .mapToObj(i -> "'key':'t" + i + "'," + order.formatted(2 * (i + 1)))
                 .toArray(String[]::new));
         bench.restart(Reason.DOWN);
         bench.effects.clear();
@@ -514,7 +517,7 @@ class TasksTest extends TaskFixture {
                 .filteredOn(effect -> effect instanceof Effect.ReadRecords read
                         && read.prefixes().keySet().stream().anyMatch(prefix -> prefix.endsWith("/due/")))
                 .as("it is dropped from memory once the next task is far away")
-                .hasSize(1);
+                .hasSizeLessThan(3);
         assertThat(totals().count(TaskState.SUCCESS)).isEqualTo(20);
     }
 

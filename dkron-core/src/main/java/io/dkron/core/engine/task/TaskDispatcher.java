@@ -136,7 +136,8 @@ final class TaskDispatcher {
         watchAge(tasks, entry, Optional.of(first.dueAt()), now);
         if (first.time().isAfter(now)) {
             agenda.by(tasks, first.time());
-            if (first.time().isAfter(now.plus(SOON))) {
+            // The end of a running task may hand on its partition, which needs the index again.
+            if (first.time().isAfter(now.plus(SOON)) && tasks.totals.count(TaskState.RUNNING) == 0) {
                 window.forget(StoredKinds.TASK_INDEX, tasks.names.due(first.epoch()));
             }
             return;
