@@ -21,6 +21,7 @@ final class JobRecords {
 
     private final InstantMapper mapper;
     private final Instant horizon;
+    private final Instant failureHorizon;
     private final Map<Instant, OfInstant> byInstant = new HashMap<>();
     private final NavigableSet<Instant> listed = new TreeSet<>();
     private final Map<String, Instant> ofChain = new HashMap<>();
@@ -33,7 +34,8 @@ final class JobRecords {
     /** A backfill with the first and last moment of its request. */
     record Covering(Backfill backfill, Instant from, Instant to) {}
 
-    JobRecords(InstantMapper mapper, Instant horizon) {
+    JobRecords(InstantMapper mapper, Instant horizon, Instant failureHorizon) {
+        this.failureHorizon = failureHorizon;
         this.mapper = mapper;
         this.horizon = horizon;
     }
@@ -45,6 +47,11 @@ final class JobRecords {
     /** See {@link RetentionHorizon}. */
     Instant horizon() {
         return horizon;
+    }
+
+    /** See {@link RetentionHorizon#ofFailures}. */
+    Instant failureHorizon() {
+        return failureHorizon;
     }
 
     /** A run beside the schedule has an instant of its own, which is not listed. */

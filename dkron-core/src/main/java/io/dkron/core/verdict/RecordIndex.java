@@ -61,8 +61,10 @@ final class RecordIndex {
     }
 
     private JobRecords index(Job job) {
-        JobRecords records =
-                new JobRecords(mapperOf(job), RetentionHorizon.of(job, executions(job), restored(), source));
+        JobRecords records = new JobRecords(
+                mapperOf(job),
+                RetentionHorizon.of(job, executions(job), restored(), source),
+                RetentionHorizon.ofFailures(job, executions(job), source));
         List<Job> lineage = source.withAncestors(List.of(job.name()));
         WorkFilter filter =
                 new WorkFilter(source.graph(), params, records.mapper().isScheduled() ? Map.of() : ownParams(lineage));

@@ -1,6 +1,7 @@
 package io.dkron.core.verdict;
 
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunClass;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
@@ -43,6 +44,22 @@ final class RetentionHorizon {
                 .orElse(Instant.MIN);
     }
 
+    /** The time since which all failures are known. A success without a run proves nothing before it, since one may have followed. */
+    static Instant ofFailures(Job job, List<Execution> executions, VerdictSource source) {
+        RetentionLimits keep = job.definition().get(JobFields.KEEP);
+        int limit = keep.failures().orElse(source.archive().executionsKept());
+        Stream<Instant> byCount = executions.stream()
+                .filter(each ->
+                        each.state() == ExecutionState.FAILED && each.runClass().servesSchedule())
+                .collect(Collectors.groupingBy(each -> each.runClass().retainedWith()))
+                .values()
+                .stream()
+                .flatMap(ofClass -> oldestOfFull(ofClass, limit, keep.failures().isPresent()).stream());
+        return Stream.concat(byCount, keep.age().map(source.now()::minus).stream())
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.MIN);
+    }
+
     /**
      * Whether the limit may have taken some of this group's executions, so that the rest prove no success. It counts executions,
      * so it can cut through a run on several nodes, and it keeps no cancelled one for longer.
@@ -69,10 +86,12 @@ final class RetentionHorizon {
         return group.stream().map(Execution::origin).distinct().count();
     }
 
-    /** The start of the oldest run that the limit keeps; empty if it is not reached. */
+    /** The start of the oldest run or execution that the limit keeps; empty if it is not reached. A late retry counts as new. */
     private static Optional<Instant> oldestOfFull(List<Execution> executions, int limit, boolean countsRuns) {
-        Stream<Long> groups = executions.stream().map(Execution::group).sorted(Comparator.reverseOrder());
-        return (countsRuns ? groups.distinct() : groups)
+        Stream<Long> starts = countsRuns
+                ? executions.stream().map(Execution::group).distinct()
+                : executions.stream().map(each -> each.id().number());
+        return starts.sorted(Comparator.reverseOrder())
                 .skip(limit - 1L)
                 .findFirst()
                 .map(Nanos::instant);

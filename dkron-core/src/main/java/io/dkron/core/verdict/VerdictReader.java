@@ -153,6 +153,7 @@ public final class VerdictReader {
                     chainsOf(job, at),
                     parentsOf(job, at),
                     records.horizon(),
+                    records.failureHorizon(),
                     index.restored().orElse(Instant.MIN),
                     source.parentsOf(job).stream()
                             .mapToLong(index::forgottenRerun)

@@ -41,6 +41,7 @@ final class VerdictRule {
             List<ChainRunSteps> chains,
             ParentVerdicts parents,
             Instant horizon,
+            Instant failureHorizon,
             Instant restored,
             long forgottenRerun,
             Optional<MissedFirings> miss,
@@ -199,10 +200,17 @@ final class VerdictRule {
 
     private Verdict withoutRun() {
         return ofBackfill()
-                .or(() -> facts.miss().filter(MissedFirings::madeUp).map(any -> verdict(VerdictState.SUCCESS, "")))
+                .or(() -> facts.miss().filter(MissedFirings::madeUp).map(any -> successSince(at)))
                 .or(() -> unstarted.flatMap(this::ofUnstarted))
                 .or(() -> facts.miss().flatMap(this::ofMiss))
                 .orElseGet(() -> job.definition().hasParents() ? byParents() : bySchedule());
+    }
+
+    /** For a success whose run is no longer kept. */
+    private Verdict successSince(Instant earliest) {
+        return earliest.isBefore(facts.failureHorizon())
+                ? verdict(VerdictState.UNKNOWN, Verdict.EXPIRED)
+                : verdict(VerdictState.SUCCESS, "");
     }
 
     /** The failure of a chain run may be that of a follower. */
@@ -211,7 +219,7 @@ final class VerdictRule {
                 .findFirst()
                 .map(its -> {
                     if (its.state() == VerdictState.SUCCESS) {
-                        return verdict(VerdictState.SUCCESS, "");
+                        return successSince(its.backfill().createdAt());
                     }
                     return its.backfill().request().chain() && facts.miss().isEmpty()
                             ? verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD)
