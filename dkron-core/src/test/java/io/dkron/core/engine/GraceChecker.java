@@ -11,6 +11,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.Overlap;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.time.GoDuration;
@@ -144,13 +145,24 @@ final class GraceChecker implements Checker {
         }
     }
 
-    /** A run that took the place of an older one goes on with the wait of that one. */
+    /** A run that took the place of an older one goes on with the wait of that one, even if it ends before it is stored. */
     private Instant inherited(JobName job, Instant queuedAt) {
         return dequeued.stream()
                 .filter(run -> run.run().job().equals(job) && run.queuedAt().equals(queuedAt))
                 .map(QueuedRun::waitingSince)
                 .min(Instant::compareTo)
+                .or(() -> dequeued.stream()
+                        .filter(run ->
+                                run.run().job().equals(job) && run.queuedAt().isBefore(queuedAt))
+                        .filter(run -> history.jobs().containsKey(job.value())
+                                && keepsLatest(history.jobs().get(job.value())))
+                        .map(QueuedRun::waitingSince)
+                        .min(Instant::compareTo))
                 .orElse(queuedAt);
+    }
+
+    private static boolean keepsLatest(Job job) {
+        return job.definition().get(JobFields.OVERLAP) == Overlap.QUEUE_ONE;
     }
 
     private boolean isWithin(Instant since, Duration grace) {

@@ -392,7 +392,8 @@ final class TaskChecker implements Checker {
         Optional<Task> own = Optional.ofNullable(
                         before.get(records.names.task(input(first).key())))
                 .flatMap(TaskChecker::waiting)
-                .filter(task -> task.sequence() == work.sequence() && task.epoch() == records.totals.epoch());
+                .filter(task -> task.sequence() == work.sequence() && task.epoch() == records.totals.epoch())
+                .map(task -> asAdvanced(task, records.tasks.get(records.names.task(task.key()))));
         own.ifPresent(started -> before.forEach((name, earlier) -> waiting(earlier)
                 .filter(other -> other.epoch() == started.epoch()
                         && other.work().partition().equals(partition)
@@ -410,6 +411,15 @@ final class TaskChecker implements Checker {
                         history.violation("P42 out of order in its partition: " + first + " before " + other);
                     }
                 })));
+    }
+
+    /** A request to run it now can be in the batch of its start. */
+    private static Task asAdvanced(Task before, Task after) {
+        return after != null
+                        && after.sequence() == before.sequence()
+                        && after.work().at().isBefore(before.work().at())
+                ? before.advancedTo(after.work().at())
+                : before;
     }
 
     /** The task if it is scheduled, or its successor. */
