@@ -41,8 +41,7 @@ class StoreCommandsIT {
     void aConvertedServerHasItsJobsAndAWrongRequestChangesNothing() throws IOException {
         Path data = unpack("format-5-killed", "one");
         assertRefused(Command.attempt(dkron, "store", "convert", "--to=rocksdb", base + "/none"), "no store");
-        assertRefused(
-                Command.attempt(dkron, "store", "convert", "--to=sqlite", data.toString()), "rocksdb or mvstore");
+        assertRefused(Command.attempt(dkron, "store", "convert", "--to=sqlite", data.toString()), "rocksdb or mvstore");
         try (EmbeddedStore running = open(data)) {
             assertRefused(Command.attempt(dkron, "store", "convert", "--to=rocksdb", data.toString()), "in use");
             assertThat(running.engine()).isEqualTo("mvstore");

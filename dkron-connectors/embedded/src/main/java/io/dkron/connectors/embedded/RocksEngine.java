@@ -214,7 +214,9 @@ final class RocksEngine implements StoreEngine {
         quietCheckpoints = writtenSinceCheckpoint <= QUIET_BYTES ? quietCheckpoints + 1 : 0;
         writtenSinceFlush += writtenSinceCheckpoint;
         writtenSinceCheckpoint = 0;
-        return quietCheckpoints >= QUIET_CHECKPOINTS && connection.isWritable() && (writtenSinceFlush > SMALL || hasManyDeletions());
+        return quietCheckpoints >= QUIET_CHECKPOINTS
+                && connection.isWritable()
+                && (writtenSinceFlush > SMALL || hasManyDeletions());
     }
 
     private boolean hasManyDeletions() {
