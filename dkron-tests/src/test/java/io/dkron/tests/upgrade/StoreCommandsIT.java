@@ -39,7 +39,7 @@ class StoreCommandsIT {
 
     @Test
     void aConvertedServerHasItsJobsAndAWrongRequestChangesNothing() throws IOException {
-        Path data = unpack("format-5-killed", "one");
+        Path data = unpack("format-5-tasks", "one");
         assertRefused(Command.attempt(dkron, "store", "convert", "--to=rocksdb", base + "/none"), "no store");
         assertRefused(Command.attempt(dkron, "store", "convert", "--to=sqlite", data.toString()), "rocksdb or mvstore");
         try (EmbeddedStore running = open(data)) {
@@ -51,7 +51,7 @@ class StoreCommandsIT {
                 .contains("from mvstore to rocksdb");
 
         assertThat(data.resolve("store/rocksdb-a")).isNotEmptyDirectory();
-        assertCopied(data, "format-5-killed", "one");
+        assertCopied(data, "format-5-tasks", "one");
         try (EmbeddedStore running = open(data)) {
             assertRefused(Command.attempt(dkron, "store", "convert", "--to=mvstore", data.toString()), "in use");
             assertThat(running.engine()).isEqualTo("rocksdb");
