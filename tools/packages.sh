@@ -1,5 +1,7 @@
 # shellcheck shell=bash
-# Installs missing system packages. Sourced by ./dkron, ./test and ./lint, which define say.
+# Installs missing system packages. Sourced by ./dkron, ./test, ./lint and the scripts that install what tests start.
+
+declare -F say > /dev/null || say() { echo "$0: $*" >&2; }
 
 has() { command -v "$1" > /dev/null; }
 
@@ -23,7 +25,7 @@ install_build_tools() {
 }
 
 apt_install() {
-    local manual="apt-get update && apt-get install $*" apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq)
+    local manual="apt-get update && apt-get install $*" apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Acquire::Retries=3)
     if ! has apt-get; then
         say "missing: $*. There is no apt-get here, so install their equivalents with this system's package manager."
         say "On Debian and Ubuntu the command is: $manual"

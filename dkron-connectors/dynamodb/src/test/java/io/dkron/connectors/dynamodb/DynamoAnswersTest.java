@@ -12,8 +12,8 @@ import io.dkron.core.store.StoreException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class DynamoAnswersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+    @AutoClose
     private static MotoServer server;
 
     private Gateway gateway;
@@ -31,11 +32,6 @@ class DynamoAnswersTest {
     static void startServer() {
         server = new MotoServer();
         server.start();
-    }
-
-    @AfterAll
-    static void endServer() {
-        server.close();
     }
 
     @BeforeEach

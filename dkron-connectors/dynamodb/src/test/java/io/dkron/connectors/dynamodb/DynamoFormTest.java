@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.ServiceLoader;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -36,6 +36,7 @@ import software.amazon.awssdk.services.dynamodb.model.ScalarAttributeType;
 
 /** What lies in the tables: the form of Dkron 1.x, tables that it left behind, and tables of others. */
 class DynamoFormTest {
+    @AutoClose
     private static MotoServer server;
 
     private StoreRequest request;
@@ -45,11 +46,6 @@ class DynamoFormTest {
     static void startServer() {
         server = new MotoServer();
         server.start();
-    }
-
-    @AfterAll
-    static void endServer() {
-        server.close();
     }
 
     @BeforeEach

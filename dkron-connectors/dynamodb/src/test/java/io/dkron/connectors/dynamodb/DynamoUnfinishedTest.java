@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +27,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /** Transactions of which DynamoDB has written a part: of a leader that was killed before it got an answer, or its own fault. */
 class DynamoUnfinishedTest {
+    @AutoClose
     private static MotoServer server;
 
     private Gateway gateway;
@@ -37,11 +38,6 @@ class DynamoUnfinishedTest {
     static void startServer() {
         server = new MotoServer();
         server.start();
-    }
-
-    @AfterAll
-    static void endServer() {
-        server.close();
     }
 
     @BeforeEach

@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,18 +24,15 @@ class RedisLegacyTest {
     private static final String JOB = "{\"name\":\"backup-db\"}";
     private static final Duration OFTEN = Duration.ofMillis(50);
 
+    @AutoClose
     private static RedisServer server;
+
     private RedisStore store;
 
     @BeforeAll
     static void start() {
         server = RedisServer.plain();
         server.start();
-    }
-
-    @AfterAll
-    static void end() {
-        server.close();
     }
 
     @BeforeEach

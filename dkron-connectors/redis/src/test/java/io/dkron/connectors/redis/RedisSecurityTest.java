@@ -16,12 +16,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class RedisSecurityTest {
+    @AutoClose
     private static RedisServer secured;
+
+    @AutoClose
     private static RedisServer users;
 
     @BeforeAll
@@ -38,12 +41,6 @@ class RedisSecurityTest {
         users.arguments("--user", "reader", "on", ">right-secret", "~*", "+@read", "+@connection", "+@scripting");
         users.arguments("+info", "+role");
         users.start();
-    }
-
-    @AfterAll
-    static void end() {
-        secured.close();
-        users.close();
     }
 
     @Test
