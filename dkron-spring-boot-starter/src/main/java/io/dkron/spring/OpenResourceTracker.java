@@ -1,8 +1,11 @@
 package io.dkron.spring;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 
 /**
  * The resource holders of this thread whose transactions are known to be open. Spring does not tell: it keeps a holder bound, and
@@ -11,12 +14,17 @@ import java.util.Optional;
 final class OpenResourceTracker {
     private static final ThreadLocal<List<Object>> OPEN = new ThreadLocal<>();
 
+    /** Weak, since Spring does not tell when it unbinds a holder. */
+    private static final ThreadLocal<Set<Object>> OBSERVED =
+            ThreadLocal.withInitial(() -> Collections.newSetFromMap(new WeakHashMap<>()));
+
     private OpenResourceTracker() {}
 
     static void opened(List<Object> holders) {
         List<Object> open = new ArrayList<>(current());
         open.addAll(holders);
         set(open);
+        OBSERVED.get().addAll(holders);
     }
 
     static void ended(List<Object> holders) {
@@ -25,6 +33,11 @@ final class OpenResourceTracker {
 
     static boolean isOpen(Object holder) {
         return current().contains(holder);
+    }
+
+    /** Whether its transaction was seen to begin, so that {@link #isOpen} is certain either way. */
+    static boolean wasObserved(Object holder) {
+        return OBSERVED.get().contains(holder);
     }
 
     private static List<Object> current() {

@@ -1,5 +1,6 @@
 package io.dkron.spring;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -11,6 +12,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** Gives the outbox the connection of the thread's transaction. Loaded only if the outbox is enabled. */
 final class OutboxDataSource {
+    /** The packages of resource holders that only take part in the transaction of a connection. */
+    private static final List<String> DEPENDENT_HOLDERS =
+            List.of("org.springframework.orm.", "org.mybatis.spring.", "org.springframework.data.redis.");
+
     private OutboxDataSource() {}
 
     /** @param name of the bean; empty for the primary one */
@@ -30,7 +35,10 @@ final class OutboxDataSource {
      * connections of other data sources when they are first used in a transaction, but never commits them.
      */
     static boolean isInLocalTransaction(DataSource outbox) {
-        DataSource target = unbound(outbox);
+        return isManaged(unbound(outbox));
+    }
+
+    private static boolean isManaged(DataSource target) {
         // The managers for JPA and Hibernate neither synchronize their holder nor mark it as active.
         return TransactionSynchronizationManager.getResource(target) instanceof ConnectionHolder holder
                 && (!holder.isSynchronizedWithTransaction() || new TransactionProbe(target).isActive());
@@ -42,12 +50,24 @@ final class OutboxDataSource {
                 && OpenResourceTracker.isOpen(holder);
     }
 
-    /** Whether the thread has no resource that could be another transaction's. That of an ORM comes with its connection. */
+    /** Whether the thread's connection to that data source is that of a transaction which was not seen to begin. */
+    static boolean isInUnobservedTransaction(DataSource outbox) {
+        return isInLocalTransaction(outbox)
+                && !OpenResourceTracker.wasObserved(TransactionSynchronizationManager.getResource(unbound(outbox)));
+    }
+
+    /** Whether the thread has no resource that could be another transaction's. */
     static boolean isOnlyResource(DataSource outbox) {
         Object own = TransactionSynchronizationManager.getResource(unbound(outbox));
-        return TransactionSynchronizationManager.getResourceMap().values().stream()
-                .allMatch(holder ->
-                        holder.equals(own) || holder.getClass().getName().startsWith("org.springframework.orm."));
+        return TransactionSynchronizationManager.getResourceMap().entrySet().stream()
+                .allMatch(
+                        bound -> bound.getValue().equals(own) || hasNoOwnTransaction(bound.getKey(), bound.getValue()));
+    }
+
+    private static boolean hasNoOwnTransaction(Object key, Object holder) {
+        return key instanceof DataSource other
+                ? !isManaged(other)
+                : DEPENDENT_HOLDERS.stream().anyMatch(holder.getClass().getName()::startsWith);
     }
 
     /** Only a transaction manager may ask a holder whether its transaction is active. */

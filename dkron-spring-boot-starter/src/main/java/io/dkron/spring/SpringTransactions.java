@@ -105,9 +105,20 @@ final class SpringTransactions implements OutboxTransactions {
         } else if (reusable && isUsable(insert, connection -> !connection.getAutoCommit())) {
             PendingActions.current().alsoComplete(insert.database());
             join(insert);
+        } else if (mayBeInNewTransaction(insert)) {
+            throw new SQLException(
+                    "in a callback beside another transaction, Spring does not tell whether the connection's"
+                            + " transaction has ended; this needs Spring Boot 3.2 and a transaction manager that is a bean");
         } else {
             PendingActions.current().storeAfterCommit(reusable ? insert : unbound);
         }
+    }
+
+    /** Its changes would then be committed before the row, and a crash in between would lose the task. */
+    private static boolean mayBeInNewTransaction(OutboxInsert insert) throws SQLException {
+        return OutboxDataSource.isInUnobservedTransaction(insert.database())
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                && isUsable(insert, connection -> !connection.getAutoCommit() && !connection.isReadOnly());
     }
 
     /** A running {@code afterCommit} or {@code afterCompletion} of a synchronization. */

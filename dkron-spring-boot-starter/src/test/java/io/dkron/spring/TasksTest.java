@@ -241,6 +241,65 @@ class TasksTest {
         assertSent(tasks, "PUT kept");
     }
 
+    /** As before Spring Boot 3.2. The row could only follow the commit, and a crash in between would lose it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnobservedTransactionInACallbackIsRefusedBesideAnotherDatabase(boolean asListener) {
+        managerIsBean = false;
+        DkronTasks tasks = startWith(true, true);
+        JdbcTemplate sql = new JdbcTemplate(database);
+        sql.execute("CREATE TABLE orders (id INT)");
+        List<String> errors = new ArrayList<>();
+
+        inAnotherDatabase(() -> afterCommit(asListener, () -> {
+            try {
+                commit(PROPAGATION_REQUIRES_NEW, () -> {
+                    sql.execute("INSERT INTO orders VALUES (1)");
+                    tasks.schedule("remind", "refused", null);
+                });
+            } catch (IllegalStateException e) {
+                errors.add(e.getMessage());
+            }
+        }));
+
+        assertThat(errors).singleElement().asString().contains("needs Spring Boot 3.2");
+        assertThat(sql.queryForList("SELECT id FROM orders")).isEmpty();
+        assertSent(tasks);
+    }
+
+    @Test
+    void anUnobservedTransactionInACallbackCommitsItsTaskItselfAfterReadingAnotherDatabase() {
+        FaultyDatabase faulty = faultyDatabase();
+        managerIsBean = false;
+        DkronTasks tasks = start(true);
+
+        commit(
+                PROPAGATION_REQUIRED,
+                () -> afterCommit(
+                        true,
+                        () -> commit(PROPAGATION_REQUIRES_NEW, () -> {
+                            new JdbcTemplate(database()).execute("SELECT 1");
+                            tasks.schedule("remind", "kept", null);
+                        })));
+
+        assertThat(faulty.mostOpen)
+                .as("the ended transaction's and the new one's")
+                .isEqualTo(2);
+        assertSent(tasks, "PUT kept");
+    }
+
+    @Test
+    void aListenersMethodThatJoinsTheEndedTransactionWorksBesideAnotherDatabase() {
+        DkronTasks tasks = startWith(false, true);
+
+        inAnotherDatabase(() -> commit(
+                PROPAGATION_REQUIRED,
+                () -> afterCommit(
+                        true, () -> commit(PROPAGATION_REQUIRED, () -> tasks.schedule("remind", "kept", null)))));
+
+        assertSent(tasks, "PUT kept");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aNewTransactionOfAnotherDatabaseInACallbackIsRefusedUnlessTheOutboxHasOneOpen(boolean asListener) {
