@@ -106,7 +106,10 @@ public final class TaskCommand {
         }
 
         static String state(Map<String, Object> task) {
-            return Fields.flag(task, "held") ? "held" : Fields.text(task, "state");
+            return Stream.of("held", "lost")
+                    .filter(flag -> Fields.flag(task, flag))
+                    .findFirst()
+                    .orElseGet(() -> Fields.text(task, "state"));
         }
     }
 

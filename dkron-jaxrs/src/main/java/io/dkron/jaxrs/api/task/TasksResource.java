@@ -4,6 +4,8 @@ import io.dkron.core.access.Role;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.TaskInput;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
@@ -26,6 +28,7 @@ import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.execution.ExecutionService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.task.TaskService;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -45,8 +48,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The tasks of a job. */
@@ -61,6 +66,9 @@ public class TasksResource {
 
     @Inject
     private TaskService tasks;
+
+    @Inject
+    private ExecutionService executions;
 
     @Inject
     private TaskExpiryChecker taskExpiry;
@@ -92,9 +100,7 @@ public class TasksResource {
             json.number("held", totals.held()).endObject().timeOrNull("first_due_at", firstDue);
             totals.bulk().ifPresent(bulk -> json.text("under_way", bulk.change().text()));
             json.name("tasks")
-                    .value(page.tasks().stream()
-                            .map(task -> TaskJson.shown(task, totals))
-                            .toList());
+                    .value(page.tasks().stream().map(viewOf(job, totals)).toList());
             page.next().ifPresent(next -> json.text("cursor", next));
             json.endObject();
         }));
@@ -111,7 +117,7 @@ public class TasksResource {
         Job job = job(name);
         Task task = tasks.find(job, key)
                 .orElseThrow(() -> ApiProblem.of(ProblemType.NOT_FOUND, "Job " + name + " has no such task."));
-        Map<String, Object> json = TaskJson.shown(task, tasks.totals(job));
+        Map<String, Object> json = viewOf(job, tasks.totals(job)).apply(task);
         tasks.payload(job, task).ifPresent(payload -> {
             json.put("params", payload.params());
             if (!payload.json().isEmpty()) {
@@ -122,6 +128,25 @@ public class TasksResource {
                 .value("changed_by")
                 .ifPresent(id -> json.put("changed", task.requests().contains(Headers.requestId(call, id))));
         return call.ok(Json.write(json)).build();
+    }
+
+    /** A task stays running while its run is lost, so only the execution tells. */
+    private Function<Task, Map<String, Object>> viewOf(Job job, TaskTotals totals) {
+        Set<Long> lost = totals.count(TaskState.RUNNING) == 0
+                ? Set.of()
+                : executions.unsettled().stream()
+                        .filter(run ->
+                                run.state() == ExecutionState.LOST && run.job().equals(job.name()))
+                        .flatMap(run -> run.input().task().stream())
+                        .map(TaskInput::sequence)
+                        .collect(Collectors.toSet());
+        return task -> {
+            Map<String, Object> json = TaskJson.shown(task, totals);
+            if (task.state() == TaskState.RUNNING && lost.contains(task.sequence())) {
+                json.put("lost", true);
+            }
+            return json;
+        };
     }
 
     @PUT

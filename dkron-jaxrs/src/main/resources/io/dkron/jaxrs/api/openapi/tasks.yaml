@@ -181,6 +181,7 @@ components:
         asked_at: {type: string, format: date-time, description: a past time that orders it in its partition}
         partition: {type: string}
         held: {type: boolean, description: waits for a decision after a restore or rollback}
+        lost: {type: boolean, description: 'when it is read: it counts as running, but its node is out of reach'}
         due_at: {type: string, format: date-time, description: until it has ended}
         finished_at: {type: string, format: date-time}
         cancel_requested: {type: boolean}
