@@ -2,6 +2,7 @@ package io.dkron.jaxrs.api.pipeline;
 
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Request;
+import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
@@ -18,7 +19,9 @@ import io.dkron.jaxrs.message.Headers;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
+import io.dkron.jaxrs.problem.FeatureCheck;
 import io.dkron.jaxrs.problem.ProblemType;
+import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.pipeline.BackfillService;
 import io.dkron.server.service.pipeline.ChainRunService;
@@ -37,6 +40,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -64,6 +68,9 @@ public class RepairsResource {
     @Inject
     private PipelineChecker pipelines;
 
+    @Inject
+    private ClusterService cluster;
+
     @POST
     @Needs(Role.RUN)
     @AcceptsDryRun
@@ -86,6 +93,9 @@ public class RepairsResource {
                     ProblemType.VALIDATION,
                     List.of(new Problem(
                             "to", "needs more than " + MAX_STARTS + " resumes and backfills; choose a shorter time")));
+        }
+        if (!plan.startedJobs().isEmpty()) { // so that a dry run does not promise what the leader would refuse
+            FeatureCheck.requireSupport(cluster, Set.of(Feature.REPAIRS));
         }
         RepairView view = new RepairView(
                 plan,
