@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -113,23 +114,22 @@ public final class CommandTypes {
                                     request,
                                     ChainRunRecords.of(in),
                                     Optional.ofNullable(in.get("from")).map(job -> new JobName(job.toString())))),
-            once(Event.ResumeChainRuns.class, Kind.RESUME_CHAIN_RUN)
+            repeatable(Event.HoldJoins.class)
                     .needs(Role.RUN)
-                    .changes(resume -> resume.chainRuns().stream()
-                            .flatMap(records -> chainRun(records.run().id())))
                     .sentAs(
-                            "resume-chain-runs",
-                            resume -> Map.of(
-                                    "chain_runs",
-                                    resume.chainRuns().stream()
-                                            .map(ChainRunRecords::fields)
-                                            .toList()),
-                            (now, request, in) -> new Event.ResumeChainRuns(
+                            "hold-joins",
+                            hold -> Map.of(
+                                    "hold",
+                                    hold.hold().toString(),
+                                    "jobs",
+                                    hold.jobs().stream().map(JobName::value).toList()),
+                            (now, request, in) -> new Event.HoldJoins(
                                     now,
                                     request,
-                                    ((List<?>) in.get("chain_runs"))
+                                    UUID.fromString(Json.text(in, "hold")),
+                                    ((List<?>) in.get("jobs"))
                                             .stream()
-                                                    .map(records -> ChainRunRecords.of(Json.object(records)))
+                                                    .map(job -> new JobName((String) job))
                                                     .toList())),
             once(Event.MarkChainStep.class, Kind.RESUME_CHAIN_RUN)
                     .needs(Role.RUN)

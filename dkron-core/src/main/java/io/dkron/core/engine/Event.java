@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -563,15 +564,14 @@ public sealed interface Event {
     }
 
     /**
-     * Resume chain runs that lead to the same joins, so that each join waits for all of them. Those that were resumed since they
-     * were read are left. If another one is refused, none is resumed. Answered as {@link ResumeChainRun}.
+     * Keep reruns from starting joins until a repair's resumes and backfills are all stored, or until the request's deadline.
+     * Answered by {@link Outcome.Done}.
+     *
+     * @param jobs that the repair starts; none to release the hold
      */
-    record ResumeChainRuns(Instant now, Request request, List<ChainRunRecords> chainRuns) implements Command {
-        public ResumeChainRuns {
-            chainRuns = List.copyOf(chainRuns);
-            if (chainRuns.isEmpty()) {
-                throw new IllegalArgumentException("no chain runs");
-            }
+    record HoldJoins(Instant now, Request request, UUID hold, List<JobName> jobs) implements Command {
+        public HoldJoins {
+            jobs = List.copyOf(jobs);
         }
 
         @Override

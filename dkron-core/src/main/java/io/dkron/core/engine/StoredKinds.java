@@ -14,6 +14,7 @@ import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunJson;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.JoinHold;
 import io.dkron.core.chain.PendingJoin;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.cluster.LeaderRecord;
@@ -252,6 +253,12 @@ public final class StoredKinds {
             .namedBy(PeriodJoin::name)
             .ifDamaged("its job waits for all parents of that period again")
             .readAtTakeover());
+
+    public static final StoredKind<JoinHold> JOIN_HOLDS = register(
+            StoredKind.of("join-hold", "_dkron/join-holds/", LEADER_STATE, Codec.of(JoinHold::write, JoinHold::read))
+                    .namedBy(JoinHold::id)
+                    .ifDamaged("joins do not wait for the rest of this repair")
+                    .readAtTakeover());
 
     /** By the name of a job. */
     public static final StoredKind<HookLog> HOOK_LOGS = register(

@@ -9,17 +9,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a repair starts, and what it leaves although that is not done.
  *
- * @param resumeGroups the resumes of a group lead to the same joins, and must start together
+ * @param resumes oldest instant first
  * @param follows the verdicts whose jobs run after these starts, even if they have succeeded before
  */
-public record RepairPlan(
-        List<List<Resume>> resumeGroups, List<Range> backfills, List<Verdict> follows, List<Left> left) {
-    public List<Resume> resumes() {
-        return resumeGroups.stream().flatMap(List::stream).toList();
+public record RepairPlan(List<Resume> resumes, List<Range> backfills, List<Verdict> follows, List<Left> left) {
+    /** The jobs that its resumes and backfills start. */
+    public List<JobName> startedJobs() {
+        return Stream.concat(
+                        resumes.stream().flatMap(resume -> resume.jobs().stream()),
+                        backfills.stream().map(Range::job))
+                .distinct()
+                .toList();
     }
 
     /**

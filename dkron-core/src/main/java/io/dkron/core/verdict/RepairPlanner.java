@@ -37,7 +37,6 @@ public final class RepairPlanner {
     private final Predicate<Job> suspended;
     private final Set<Verdict> reached = new HashSet<>();
     private final Map<String, RepairPlan.Resume> resumes = new LinkedHashMap<>();
-    private final ResumeGrouper grouper = new ResumeGrouper();
     private final Map<JobName, RepairPlan.Range> backfills = new LinkedHashMap<>();
     private final List<Verdict> follows = new ArrayList<>();
     private final List<RepairPlan.Left> left = new ArrayList<>();
@@ -53,7 +52,10 @@ public final class RepairPlanner {
     /** @param selected the instants to repair, in order, for each job after those of its parents */
     public RepairPlan plan(Map<Job, List<Instant>> selected) {
         selected.forEach((job, instants) -> instants.forEach(at -> add(job, verdicts.ofInstant(job, at))));
-        return new RepairPlan(grouper.group(resumes.values()), List.copyOf(backfills.values()), follows, left);
+        List<RepairPlan.Resume> oldestFirst = resumes.values().stream()
+                .sorted(Comparator.comparing(resume -> resume.verdicts().get(0).at()))
+                .toList();
+        return new RepairPlan(oldestFirst, List.copyOf(backfills.values()), follows, left);
     }
 
     private boolean isWanted(Verdict verdict) {
@@ -84,7 +86,6 @@ public final class RepairPlanner {
         reached.add(verdict);
         if (isFollowing) {
             follows.add(verdict);
-            parents.all().filter(reached::contains).forEach(parent -> grouper.link(verdict, parent));
         }
     }
 

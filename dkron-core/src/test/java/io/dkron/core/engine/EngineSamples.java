@@ -51,6 +51,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** Examples of every command, for the tests that each one is declared, handled and forwarded. */
 public final class EngineSamples {
@@ -149,7 +150,7 @@ public final class EngineSamples {
                         new Suspension("s1", "billing-*", new MaintenanceWindow("é", NOW, Optional.of(NOW), "anna"))),
                 new Event.Resume(NOW, REQUEST, "job:" + JOB),
                 new Event.ResumeChainRun(NOW, REQUEST, failedChainRun(NOW)),
-                new Event.ResumeChainRuns(NOW, REQUEST, List.of(failedChainRun(NOW))),
+                new Event.HoldJoins(NOW, REQUEST, new UUID(1, 2), List.of(JOB)),
                 new Event.MarkChainStep(
                         NOW,
                         REQUEST,

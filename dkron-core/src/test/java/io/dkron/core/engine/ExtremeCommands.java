@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -164,17 +165,10 @@ final class ExtremeCommands {
                     .toList()
                     .forEach(run -> b.send(new Event.ResumeChainRun(b.now(), b.request(), stored.records(run))));
         });
-        add("resume chain runs together", "{}", (b, in) -> {
-            JobName parent = b.newJob("{}");
-            b.save("parent_job", parent.value());
-            b.fail(parent);
-            b.fail(parent);
-            ChainRunRepository stored = new ChainRunRepository(b.bench.store, b.bench.layout.keys());
-            b.send(new Event.ResumeChainRuns(
-                    b.now(),
-                    b.request(),
-                    stored.list("", 10).map(stored::records).toList()));
-        });
+        add(
+                "hold joins",
+                "{}",
+                (b, in) -> b.send(new Event.HoldJoins(b.now(), b.request(), new UUID(1, 2), List.of(b.newJob("{}")))));
         add("mark and cancel steps", "{'id':'a'}", (b, in) -> {
             JobName parent = b.newJob("{}");
             b.save("parent_job", parent.value());

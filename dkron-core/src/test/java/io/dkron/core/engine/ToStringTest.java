@@ -36,6 +36,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +77,7 @@ class ToStringTest {
             Bench.START,
             Duration.ofSeconds(1),
             ZoneOffset.UTC,
+            new UUID(1, 2),
             OptionalInt.empty(),
             OptionalLong.empty(),
             OptionalDouble.empty(),

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -181,25 +182,34 @@ final class VerdictBench {
         return new RepairPlanner(verdicts, caller, Set.of(included), job -> false).plan(selected);
     }
 
-    List<List<ChainRunRecords>> prepare(RepairPlan plan) {
+    /** The commands of a repair, in the order in which a server sends them. */
+    List<Runnable> commands(RepairPlan plan) {
         ResumePreparer preparer = new ResumePreparer(reader.verdicts().forDefaults());
-        return plan.resumeGroups().stream()
-                .map(group -> group.stream()
-                        .map(resume -> preparer.prepare(resume, chains.stored::records))
-                        .toList())
-                .toList();
+        List<Runnable> commands = new ArrayList<>();
+        commands.add(() -> holdJoins(Caller.SYSTEM, plan.startedJobs()));
+        for (RepairPlan.Resume resume : plan.resumes()) {
+            ChainRunRecords records = preparer.prepare(resume, chains.stored::records);
+            commands.add(() -> assertThat(
+                            days.runs.queue.ask(request -> new Event.ResumeChainRun(bench.now, request, records)))
+                    .isInstanceOf(Outcome.Done.class));
+        }
+        plan.backfills()
+                .forEach(range -> commands.add(
+                        () -> backfill(bench.job(range.job().value()), range.request(), "", range.instants())));
+        commands.add(() -> holdJoins(Caller.SYSTEM, List.of()));
+        return commands;
     }
 
-    Outcome resumeAll(List<ChainRunRecords> group) {
-        return days.runs.queue.ask(request -> new Event.ResumeChainRuns(bench.now, request, group));
+    void holdJoins(Caller caller, List<JobName> jobs) {
+        assertThat(days.runs.queue.ask(
+                        request -> new Event.HoldJoins(bench.now, request.by(caller), new UUID(1, 2), jobs)))
+                .isInstanceOf(Outcome.Done.class);
     }
 
     /** Starts it without ending any run. */
     RepairPlan startRepair(int from, int to, VerdictState... included) {
         RepairPlan plan = plan(from, to, Caller.SYSTEM, included);
-        prepare(plan).forEach(group -> assertThat(resumeAll(group)).isInstanceOf(Outcome.Done.class));
-        plan.backfills()
-                .forEach(range -> backfill(bench.job(range.job().value()), range.request(), "", range.instants()));
+        commands(plan).forEach(Runnable::run);
         return plan;
     }
 

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -216,13 +217,18 @@ class VerdictSimulationTest {
         VerdictReader verdicts = reader.verdicts().forDefaults();
         RepairPlan plan = plan(verdicts, withUnknown);
         List<BiFunction<Instant, Request, Event.Command>> starts = new ArrayList<>();
-        for (List<RepairPlan.Resume> group : plan.resumeGroups()) {
-            List<ChainRunRecords> records = group.stream()
-                    .map(resume -> new ResumePreparer(verdicts).prepare(resume, reader.chains()::records))
-                    .toList();
-            starts.add((now, request) -> new Event.ResumeChainRuns(now, request, records));
+        if (plan.startedJobs().isEmpty()) {
+            return starts;
+        }
+        UUID hold = new UUID(0, actions.size());
+        starts.add((now, request) ->
+                new Event.HoldJoins(now, request.part(request.id(), now.plusSeconds(30)), hold, plan.startedJobs()));
+        for (RepairPlan.Resume resume : plan.resumes()) {
+            ChainRunRecords records = new ResumePreparer(verdicts).prepare(resume, reader.chains()::records);
+            starts.add((now, request) -> new Event.ResumeChainRun(now, request, records));
         }
         plan.backfills().forEach(range -> starts.add(backfill(range.job().value(), range.request(), range.instants())));
+        starts.add((now, request) -> new Event.HoldJoins(now, request, hold, List.of()));
         return starts;
     }
 

@@ -12,7 +12,6 @@ import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
@@ -46,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One verdict for a job and an instant, and the repairs that read it. */
 class VerdictTest {
+    private static final String SCOPED = "'overlap':'queue','overlap_scope':'chain'";
     private static final String BY_ROUND = "'join':'all'";
     private static final String GREEN = "success success success success success success";
 
@@ -327,41 +327,32 @@ class VerdictTest {
             pipeline.rerun("rates", day, false);
         }
 
-        List<List<ChainRunRecords>> groups = pipeline.prepare(pipeline.plan(2, 3, Caller.SYSTEM));
-
-        assertThat(groups).hasSize(2);
-        for (int day : List.of(2, 3)) {
-            assertThat(pipeline.during(() -> pipeline.resumeAll(groups.get(day - 2))))
-                    .containsExactlyInAnyOrderElementsOf(VerdictBench.JOBS.stream()
-                            .map(job -> job + " 03-0" + day)
-                            .toList());
-        }
+        assertThat(repairSlowly(2, 3, false))
+                .containsExactlyInAnyOrderElementsOf(VerdictBench.JOBS.stream()
+                        .flatMap(job -> Stream.of(job + " 03-02", job + " 03-03"))
+                        .toList());
     }
 
-    @Test
-    void aGroupOfResumesLeavesOneThatHasBegunAndIsRefusedAsAWhole() {
-        pipeline.diamond(BY_DAY);
-        days.failing.addAll(List.of("extract 03-02", "rates 03-02"));
-        pipeline.until(2, 9);
-        List<ChainRunRecords> group =
-                pipeline.prepare(pipeline.plan(2, 2, Caller.SYSTEM)).get(0);
-        Caller anna = new Caller("anna", List.of(Grant.parse("run:extract").orElseThrow()));
+    /** All that can run ends before the repair's next command arrives. */
+    private List<String> repairSlowly(int from, int to, boolean withNewLeaders) {
+        return pipeline.during(() -> pipeline.commands(pipeline.plan(from, to, Caller.SYSTEM))
+                .forEach(command -> {
+                    command.run();
+                    pipeline.work();
+                    if (withNewLeaders) {
+                        days.runs.restart();
+                    }
+                }));
+    }
 
-        assertThat(days.runs.queue.ask(request -> new Event.ResumeChainRuns(bench.now, request.by(anna), group)))
-                .isEqualTo(new Outcome.Forbidden(Role.RUN, Optional.empty()));
-        assertThat(bench.orders).isEmpty();
-
-        pipeline.resumeAll(group.subList(0, 1));
-        assertThat(pipeline.during(() -> pipeline.resumeAll(group)))
-                .doesNotHaveDuplicates()
-                .hasSameSizeAs(VerdictBench.JOBS);
-        assertThat(pipeline.resumeAll(group)).isInstanceOf(Outcome.NotResumable.class);
+    private void dayWithGaps() {
+        dayWithGaps("'retries':0");
     }
 
     /** Both parents run every six hours. All of 2 March is joined, after two outages. */
-    private void dayWithGaps() {
-        days.runs.save("extract", "'schedule':'0 0 0/6 * * *'");
-        days.runs.save("rates", "'schedule':'0 0 0/6 * * *'");
+    private void dayWithGaps(String fields) {
+        days.runs.save("extract", "'schedule':'0 0 0/6 * * *'", fields);
+        days.runs.save("rates", "'schedule':'0 0 0/6 * * *'", fields);
         days.runs.save("join", "'needs':[{'job':'extract'},{'job':'rates'}]", BY_DAY);
         pipeline.until(1, 23);
         pipeline.outageUntil(2, 5);
@@ -369,6 +360,65 @@ class VerdictTest {
         pipeline.until(2, 11);
         pipeline.outageUntil(2, 17);
         pipeline.until(2, 23);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void aPeriodIsJoinedOnceHoweverSlowlyItsRepairIsStored(boolean scoped, boolean withNewLeaders) {
+        dayWithGaps(scoped ? SCOPED : "'retries':0");
+
+        assertThat(repairSlowly(2, 2, withNewLeaders))
+                .hasSize(6)
+                .containsOnlyOnce("join 03-02")
+                .endsWith("join 03-02");
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLastResumeBelowAnOverlapScopeStartsTheJoinEvenIfItFails(boolean fails) {
+        days.runs.save("extract", "'schedule':'0 0 0/6 * * *'", SCOPED);
+        days.runs.save("join", "'needs':[{'job':'extract'}]", BY_DAY);
+        pipeline.until(1, 23);
+        for (int hour : List.of(1, 7)) {
+            days.failing.add("extract 03-02");
+            pipeline.until(2, hour);
+        }
+        pipeline.until(2, 23);
+
+        List<String> ran = pipeline.during(() -> {
+            pipeline.startRepair(2, 2);
+            pipeline.end(pipeline.chains.take("extract"));
+            if (fails) {
+                days.failing.add("extract 03-02");
+            }
+        });
+
+        assertThat(ran).containsExactly("extract 03-02", "extract 03-02", "join 03-02");
+    }
+
+    @Test
+    void aHoldThatIsNotReleasedExpires() {
+        pipeline.diamond(BY_DAY);
+        pipeline.until(2, 9);
+        pipeline.holdJoins(Caller.SYSTEM, List.of(new JobName("left")));
+
+        assertThat(pipeline.during(() -> pipeline.rerun("rates", 2, false))).containsExactly("rates 03-02");
+        days.runs.restart();
+
+        assertThat(pipeline.during(() -> bench.pass(Duration.ofMinutes(10))))
+                .containsExactly("join 03-02", "publish 03-02");
+    }
+
+    @Test
+    void nobodyHoldsTheJoinsOfAPipelineThatTheyMayNotRun() {
+        pipeline.diamond(BY_DAY);
+        pipeline.until(2, 9);
+        Caller anna = new Caller("anna", List.of(Grant.parse("run:other").orElseThrow()));
+
+        pipeline.holdJoins(anna, List.of(new JobName("left")));
+
+        assertThat(pipeline.during(() -> pipeline.rerun("rates", 2, false))).contains("join 03-02");
     }
 
     @Test

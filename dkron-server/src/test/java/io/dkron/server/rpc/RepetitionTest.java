@@ -41,7 +41,6 @@ class RepetitionTest {
             entry(Event.Suspend.class, Outcome.Done.class),
             entry(Event.CancelQueued.class, Outcome.Done.class),
             entry(Event.ResumeChainRun.class, Outcome.Done.class),
-            entry(Event.ResumeChainRuns.class, Outcome.Done.class),
             entry(Event.MarkChainStep.class, Outcome.Done.class),
             entry(Event.CancelExecutions.class, Outcome.Repeated.class),
             entry(Event.SettleRuns.class, Outcome.Repeated.class),

@@ -50,6 +50,7 @@ public final class ChainRunner implements RunListener, LeaderTask {
     private final Writes writes;
     private final RunAdmission admission;
     private final OpenChainRuns chains;
+    private final JoinHoldRegistry holds;
     private final JoinCoordinator joins;
     private final ResultCorrector corrector;
     private final ParentLocator parents;
@@ -82,12 +83,14 @@ public final class ChainRunner implements RunListener, LeaderTask {
         this.feature = feature;
         chains = new OpenChainRuns(jobs, writes, admission.locks());
         InputResolver inputs = new InputResolver(jobs, sizes);
+        holds = new JoinHoldRegistry(takeover.records(StoredKinds.JOIN_HOLDS).values(), jobs, writes, chains);
         joins = new JoinCoordinator(
                 jobs,
                 new PendingJoins(takeover.records(StoredKinds.PENDING_JOINS).values(), writes),
                 periods,
                 inputs,
                 chains,
+                holds,
                 backfills);
         corrector = joins.newCorrector();
         parents = new ParentLocator(jobs);
@@ -100,6 +103,10 @@ public final class ChainRunner implements RunListener, LeaderTask {
 
     public LeaderTask duplicateRemover() {
         return duplicates;
+    }
+
+    public JoinHoldRegistry joinHolds() {
+        return holds;
     }
 
     public boolean isOpen(String id) {

@@ -39,14 +39,15 @@ final class JoinCoordinator {
             PeriodRegistry periods,
             InputResolver inputs,
             OpenChainRuns chains,
+            JoinHoldRegistry holds,
             BackfillOutlook backfills) {
         this.jobs = jobs;
         this.pending = pending;
         this.periods = periods;
         this.inputs = inputs;
         collector = new EndCollector(pending, periods, inputs);
-        starter = new JoinStarter(jobs, periods, chains);
-        byPeriod = new PeriodJoiner(jobs, periods, collector, chains, backfills);
+        starter = new JoinStarter(jobs, periods, chains, holds);
+        byPeriod = new PeriodJoiner(jobs, periods, collector, starter, chains, backfills);
     }
 
     ResultCorrector newCorrector() {

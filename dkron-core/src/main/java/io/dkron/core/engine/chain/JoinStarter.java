@@ -8,11 +8,12 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Starts the join of a complete period or round, or holds it while a parent is still to end in another chain run. */
-record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains) {
+record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains, JoinHoldRegistry holds) {
     static JoinDecision alreadyJoined() {
         return new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.PERIOD_JOINED));
     }
@@ -23,7 +24,7 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains) {
 
     /**
      * @param counts whether the join waits for that chain run
-     * @param moreToCome a backfill will start another one. That may need the {@code overlap_scope} of this one, which then goes on
+     * @param moreToCome a backfill will start another one
      */
     JoinDecision start(
             JoinArrival arrival,
@@ -34,23 +35,46 @@ record JoinStarter(Jobs jobs, PeriodRegistry periods, OpenChainRuns chains) {
         if (verdict.state() != StepState.READY) {
             return new JoinDecision(verdict);
         }
-        if ((moreToCome && !isScoped(arrival.chain().firstJob()))
-                || chains.all().stream().anyMatch(other -> counts.test(other.run()) && isAwaited(other, arrival))) {
-            periods.put(join.reopened()); // so that only one of the chain runs starts the job
-            return new JoinDecision(StepState.WAITING, StepReason.of(StepReason.RUNS_UNDER_WAY));
+        boolean isRerun = arrival.run().isRerun();
+        JobName first = arrival.chain().firstJob();
+        boolean scoped = isScoped(first);
+        List<OpenChainRun> pending = chains.all().stream()
+                .filter(other -> counts.test(other.run()) && hasPendingParent(other, arrival))
+                .toList();
+        if ((isRerun && holds.isHeld(arrival.job().name()))
+                || (moreToCome && !scoped)
+                || pending.stream().anyMatch(other -> !scoped || !waitsForScope(other, first))) {
+            return postpone(join, StepState.WAITING);
+        }
+        // The others may need the overlap_scope of this chain run. So it goes on, and the last of them starts the job.
+        if (isRerun
+                && (moreToCome || pending.stream().anyMatch(other -> other.run().isRerun()))) {
+            return postpone(join, StepState.DEFERRED);
         }
         periods.put(join.asJoined());
         return new JoinDecision(
                 verdict, () -> periods.put(join.withDeadline(Optional.empty()))); // the skip is its miss
     }
 
-    /** Whether a parent has yet to end in the other chain run. Not if that waits for the {@code overlap_scope} of this one. */
-    private boolean isAwaited(OpenChainRun other, JoinArrival arrival) {
+    private JoinDecision postpone(PeriodJoin join, StepState state) {
+        periods.put(join.reopened()); // so that only one of the chain runs starts the job
+        return new JoinDecision(state, StepReason.of(StepReason.RUNS_UNDER_WAY));
+    }
+
+    /** Whether the period is complete, and a chain run with an {@code overlap_scope} has left its join to the others. */
+    boolean isHandedOver(JoinArrival arrival, PeriodJoin join) {
+        JobName job = arrival.job().name();
+        return byStoredEnds(arrival, join).state() == StepState.READY
+                && jobs.graph().roots(job).stream().anyMatch(root -> isScoped(root.name()))
+                && chains.all().stream()
+                        .noneMatch(other -> other.held().contains(job)
+                                && join.range().contains(other.run().at()));
+    }
+
+    private boolean hasPendingParent(OpenChainRun other, JoinArrival arrival) {
         ChainRun run = other.run();
         return run.finishedAt().isEmpty()
                 && !run.id().equals(arrival.run().id())
-                && !(isScoped(arrival.chain().firstJob())
-                        && waitsForScope(other, arrival.chain().firstJob()))
                 && !new ParentLocator(jobs)
                         .rule(other, arrival.job().definition().needs(), false)
                         .at(JoinRule.Position.PENDING)

@@ -22,7 +22,12 @@ import java.util.stream.Collectors;
 
 /** Joins the runs of a job's parents by its {@code join_period}. */
 record PeriodJoiner(
-        Jobs jobs, PeriodRegistry periods, EndCollector collector, OpenChainRuns chains, BackfillOutlook backfills) {
+        Jobs jobs,
+        PeriodRegistry periods,
+        EndCollector collector,
+        JoinStarter starter,
+        OpenChainRuns chains,
+        BackfillOutlook backfills) {
 
     JoinDecision judge(JoinArrival arrival) {
         return jobs.graph()
@@ -49,7 +54,8 @@ record PeriodJoiner(
         PeriodJoin before = stored.orElseGet(() -> empty.withDeadline(deadline(arrival, range)));
         if (!jobs.graph().completes(run.root(), run.at(), range)) {
             periods.put(before); // so that it is missed if the last instant never ends
-            return before.joined() && corrects(arrival, range)
+            boolean mayStart = before.joined() ? succeeded(arrival) : starter.isHandedOver(arrival, before);
+            return mayStart && isLastRerun(arrival, range)
                     ? start(arrival, JoinStarter.byStoredEnds(arrival, before), before)
                     : new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
         }
@@ -66,13 +72,8 @@ record PeriodJoiner(
     }
 
     private JoinDecision start(JoinArrival arrival, JoinRule.Verdict verdict, PeriodJoin join) {
-        return new JoinStarter(jobs, periods, chains)
-                .start(
-                        arrival,
-                        verdict,
-                        join,
-                        other -> join.range().contains(other.at()),
-                        awaitsBackfill(arrival, join));
+        return starter.start(
+                arrival, verdict, join, other -> join.range().contains(other.at()), awaitsBackfill(arrival, join));
     }
 
     /**
@@ -102,10 +103,14 @@ record PeriodJoiner(
                         isOwn(backfill, chain.run()) && chain.run().at().equals(at));
     }
 
-    /** Whether an earlier instant of the period was run again with success. Of a backfill's, only the last to end counts. */
-    private boolean corrects(JoinArrival arrival, JoinPeriod.Range range) {
+    private static boolean succeeded(JoinArrival arrival) {
+        return arrival.own().values().stream().allMatch(end -> end.state() == StepState.SUCCESS);
+    }
+
+    /** Whether an earlier instant of the period was run again. Of a backfill's, only the last to end counts. */
+    private boolean isLastRerun(JoinArrival arrival, JoinPeriod.Range range) {
         ChainRun run = arrival.run();
-        if (!run.isRerun() || arrival.own().values().stream().anyMatch(end -> end.state() != StepState.SUCCESS)) {
+        if (!run.isRerun()) {
             return false;
         }
         Set<Instant> judged = chains.all().stream()

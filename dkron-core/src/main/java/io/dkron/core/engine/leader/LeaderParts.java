@@ -318,7 +318,7 @@ final class LeaderParts {
                         changes,
                         tasks)
                 .register(handlers, recordRequests);
-        new ChainRunRequests(replies, jobs, chains.resumer(), changes, commits).register(handlers);
+        new ChainRunRequests(replies, jobs, chains.resumer(), chains.joinHolds(), changes, commits).register(handlers);
         new ChainRunCanceller(jobs, commits, runs, admission, chains, changes).register(handlers);
         new RunRequests(replies, jobs, commits, sizes, admission, retention, outbox, changes).register(handlers);
         new CancelRequests(replies, jobs, commits, runs, admission, backfillRequests, applications, changes)

@@ -75,6 +75,7 @@ final class Leadership {
                                 parts.chains.duplicateRemover(),
                                 parts.queue, // what waits comes before what falls due
                                 parts.firing,
+                                parts.chains.joinHolds(),
                                 parts.chains,
                                 parts.backfills, // after all fresh runs
                                 parts.tasks,

@@ -9,6 +9,7 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.chain.ChainResumer;
+import io.dkron.core.engine.chain.JoinHoldRegistry;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.job.ChangeLog;
 import io.dkron.core.engine.notice.RunWatch;
@@ -22,35 +23,34 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Resumes chain runs, and marks their steps as done. Only the jobs that the caller may run by hand start again; the others stay as they are. */
-public record ChainRunRequests(Replies replies, Jobs jobs, ChainResumer resumer, ChangeLog changes, Writes writes) {
+public record ChainRunRequests(
+        Replies replies, Jobs jobs, ChainResumer resumer, JoinHoldRegistry holds, ChangeLog changes, Writes writes) {
     private record Resume(ChainRunRecords records, Optional<JobName> from) {}
 
     public void register(CommandHandlers handlers) {
         handlers.on(Event.ResumeChainRun.class, this::resume);
-        handlers.on(Event.ResumeChainRuns.class, this::resumeAll);
+        handlers.on(Event.HoldJoins.class, this::holdJoins);
         handlers.on(Event.MarkChainStep.class, this::mark);
     }
 
     private Outcome resume(Event.ResumeChainRun event) {
         return whyUnusable(event.records())
                 .or(() -> event.from().flatMap(job -> refusal(event, job)))
-                .orElseGet(() -> resume(event, List.of(resumeOf(event.records(), event.from()))));
+                .orElseGet(() -> resume(event, resumeOf(event.records(), event.from())));
     }
 
-    /** A leader that stored only some of them has not recorded the request, so its repetition resumes the others. */
-    private Outcome resumeAll(Event.ResumeChainRuns event) {
-        List<ChainRunRecords> current = event.chainRuns().stream()
-                .filter(records -> !resumer.isOutdated(records.run()))
+    private Outcome holdJoins(Event.HoldJoins event) {
+        List<JobName> allowed = event.jobs().stream()
+                .filter(job -> jobs.find(job)
+                        .filter(entry -> event.request().caller().may(Role.RUN, entry.definition()))
+                        .isPresent())
                 .toList();
-        return (current.isEmpty() ? event.chainRuns() : current)
-                .stream()
-                        .flatMap(records -> whyUnusable(records).stream())
-                        .findFirst()
-                        .orElseGet(() -> resume(
-                                event,
-                                current.stream()
-                                        .map(records -> resumeOf(records, Optional.empty()))
-                                        .toList()));
+        if (allowed.isEmpty()) {
+            holds.release(event.hold().toString());
+        } else {
+            holds.hold(event.hold().toString(), allowed, event.request().until(), event.now());
+        }
+        return new Outcome.Done();
     }
 
     private Resume resumeOf(ChainRunRecords records, Optional<JobName> from) {
@@ -127,26 +127,20 @@ public record ChainRunRequests(Replies replies, Jobs jobs, ChainResumer resumer,
                 : Optional.empty();
     }
 
-    private Outcome resume(Event.Command event, List<Resume> resumes) {
+    private Outcome resume(Event.Command event, Resume resume) {
         Caller caller = event.request().caller();
-        Optional<Outcome> refused = resumes.stream()
-                .flatMap(resume -> refusal(resume, caller).stream())
-                .findFirst();
+        Optional<Outcome> refused = refusal(resume, caller);
         if (refused.isPresent()) {
             return refused.get();
         }
-        for (Resume resume : resumes) {
-            writes.endStep(); // together they may not fit into a batch
-            JobName first = resumer.restarts(resume.records(), resume.from(), caller)
-                    .get(0)
-                    .name();
-            resumer.resume(resume.records(), resume.from(), caller);
-            changes.note(
-                    event,
-                    new Subject(Subject.RUN, first.value()),
-                    "resumed",
-                    "chain run " + resume.records().run().id());
-        }
+        JobName first =
+                resumer.restarts(resume.records(), resume.from(), caller).get(0).name();
+        resumer.resume(resume.records(), resume.from(), caller);
+        changes.note(
+                event,
+                new Subject(Subject.RUN, first.value()),
+                "resumed",
+                "chain run " + resume.records().run().id());
         replies.done(event, Optional.empty(), OptionalLong.empty());
         return new Outcome.Done();
     }

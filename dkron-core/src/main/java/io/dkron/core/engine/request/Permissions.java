@@ -50,7 +50,7 @@ public final class Permissions {
                         .isPresent()) {
             return Optional.empty();
         } else if ((asked instanceof Event.ResumeChainRun
-                        || asked instanceof Event.ResumeChainRuns
+                        || asked instanceof Event.HoldJoins
                         || asked instanceof Event.CancelChainRun)
                 && caller.may(Role.RUN)) {
             return Optional.empty(); // the handler knows which jobs it concerns

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /** Reads and resumes chain runs. May wait for the store, and throws {@link io.dkron.core.store.StoreException}. Thread-safe. */
@@ -45,9 +46,9 @@ public record ChainRunService(ChainRunRepository stored, LeaderRoute leader) {
         return leader.ask(request, now -> new Event.ResumeChainRun(now, request, records, from));
     }
 
-    /** See {@link Event.ResumeChainRuns}. */
-    public CompletionStage<Outcome> resumeAll(Request request, List<ChainRunRecords> chainRuns) {
-        return leader.ask(request, now -> new Event.ResumeChainRuns(now, request, chainRuns));
+    /** See {@link Event.HoldJoins}. */
+    public CompletionStage<Outcome> holdJoins(Request request, UUID hold, List<JobName> jobs) {
+        return leader.ask(request, now -> new Event.HoldJoins(now, request, hold, jobs));
     }
 
     /** See {@link Event.MarkChainStep}. */

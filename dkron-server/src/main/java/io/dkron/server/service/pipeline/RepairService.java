@@ -12,10 +12,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Carries out the plan of a repair by resumes and backfills. Thread-safe. */
 public record RepairService(ChainRunService chains, BackfillService backfills) {
@@ -24,41 +25,39 @@ public record RepairService(ChainRunService chains, BackfillService backfills) {
     /** One resume or backfill, with the verdicts whose jobs it starts. */
     public record Result(List<Verdict> verdicts, Outcome outcome) {}
 
-    /** One group of resumes. @param verdicts of each of them */
-    private record Start(List<List<Verdict>> verdicts, Supplier<CompletionStage<Outcome>> send) {}
+    private record Start(List<Verdict> verdicts, Supplier<CompletionStage<Outcome>> send) {}
 
     /** Reads the store before it returns. The resumes come first, in the order of the plan. */
     public CompletionStage<List<Result>> start(Request request, RepairPlan plan, VerdictReader verdicts) {
-        Instant until = request.lateOnArrival()
-                ? request.until()
-                : request.until()
-                        .plus(TIME_PER_START.multipliedBy(
-                                plan.resumes().size() + (long) plan.backfills().size()));
-        List<Start> resumes = new ArrayList<>();
-        for (List<RepairPlan.Resume> group : plan.resumeGroups()) {
-            List<ChainRunRecords> records = group.stream()
-                    .map(resume -> new ResumePreparer(verdicts).prepare(resume, chains.stored()::records))
-                    .toList();
-            Request own = request.part(request.id() + "/" + resumes.size(), until);
-            resumes.add(new Start(
-                    group.stream().map(RepairPlan.Resume::verdicts).toList(), () -> chains.resumeAll(own, records)));
+        int count = plan.resumes().size() + plan.backfills().size();
+        if (count == 0) {
+            return CompletableFuture.completedStage(List.of());
         }
-        // Each backfill is sent at once, since a join waits only for those that are stored.
-        List<CompletionStage<List<Result>>> backfilled = new ArrayList<>();
+        Instant until =
+                request.lateOnArrival() ? request.until() : request.until().plus(TIME_PER_START.multipliedBy(count));
+        List<Start> starts = new ArrayList<>();
+        for (RepairPlan.Resume resume : plan.resumes()) {
+            ChainRunRecords records = new ResumePreparer(verdicts).prepare(resume, chains.stored()::records);
+            Request own = request.part(request.id() + "/" + starts.size(), until);
+            starts.add(new Start(resume.verdicts(), () -> chains.resume(own, records, Optional.empty())));
+        }
         for (RepairPlan.Range range : plan.backfills()) {
             Request own = request.part(idOf(range, verdicts), until);
-            backfilled.add(backfills
-                    .repair(own, range.job(), range.request(), range.instants())
-                    .thenApply(outcome -> List.of(new Result(range.verdicts(), outcome))));
+            starts.add(new Start(
+                    range.verdicts(), () -> backfills.repair(own, range.job(), range.request(), range.instants())));
         }
-        CompletionStage<List<Result>> all = inTurn(resumes);
-        for (CompletionStage<List<Result>> more : backfilled) {
-            all = all.thenCombine(
-                    more,
-                    (first, then) ->
-                            Stream.concat(first.stream(), then.stream()).toList());
-        }
-        return all;
+        // A join waits only for the resumes and backfills that are stored. A hold that is not released expires.
+        UUID hold = UUID.randomUUID();
+        Request holding = request.part(request.id() + "/hold", until);
+        Request releasing = request.part(request.id() + "/release", until);
+        return chains.holdJoins(holding, hold, plan.startedJobs())
+                .thenCompose(held -> held.done()
+                        ? inTurn(starts)
+                                .thenCompose(results -> chains.holdJoins(releasing, hold, List.of())
+                                        .thenApply(any -> results))
+                        : CompletableFuture.completedStage(starts.stream()
+                                .map(start -> new Result(start.verdicts(), held))
+                                .toList()));
     }
 
     /** So that the oldest instants get a pool's slots first. */
@@ -67,7 +66,7 @@ public record RepairService(ChainRunService chains, BackfillService backfills) {
         CompletionStage<Void> done = CompletableFuture.completedStage(null);
         for (Start start : starts) {
             done = done.thenCompose(any -> start.send().get())
-                    .thenAccept(outcome -> start.verdicts().forEach(each -> results.add(new Result(each, outcome))));
+                    .thenAccept(outcome -> results.add(new Result(start.verdicts(), outcome)));
         }
         return done.thenApply(any -> results);
     }
