@@ -142,6 +142,7 @@ class LostRunsIT {
         assertThat(visitor.at(".reasons li:has-text('Due tasks are waiting')"))
                 .containsText("dkron job settle spot-mail");
         assertThat(visitor.at(".reasons .settle")).isVisible();
+        assertThat(dkron(0, "task", "list", "spot-mail", "--state", "running")).containsPattern("first +lost");
         visitor.photograph("lost-job");
         visitor.open("/ui/");
         visitor.at("[aria-labelledby=h-lost] li:has-text('spot-mail') .settle").click();
@@ -151,6 +152,7 @@ class LostRunsIT {
         submit();
         String run = claim("b");
         awaitTask("running");
+        assertThat(get(JOB + "/tasks/first").has("lost")).isFalse();
 
         ok("DELETE", JOB + "/tasks/second", "");
         ok("POST", JOB + "/cancel", "");
