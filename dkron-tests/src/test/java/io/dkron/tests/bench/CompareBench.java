@@ -20,10 +20,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Servers with Dkron's API, one after the other: {@code CompareBench URL COMMAND [URL COMMAND]...}. Each command starts a
- * server in a new directory. Each server gets the same round of loads twice: cold, after its start, and warm, after a
+ * server in a new directory. Each server gets the same round of loads twice: cold, with a restart before each load, and warm, after a
  * {@link WarmPhase}. Prints a table, with the ratio of the first server to each of the others.
  */
 public final class CompareBench {
@@ -39,6 +40,8 @@ public final class CompareBench {
     private final Map<String, Double> warm = new LinkedHashMap<>();
     /** The round that is being measured. */
     private Map<String, Double> figures = cold;
+
+    private Process process;
 
     private CompareBench(URI server) throws IOException {
         this.server = server;
@@ -61,11 +64,13 @@ public final class CompareBench {
                 servers.size() == 1
                         ? "| what | cold | warm |\n|---|---|---|"
                         : "| what | cold | ratio | warm | ratio |\n|---|---|---|---|---|");
-        for (String what : servers.get(0).cold.keySet()) {
+        for (String what : Stream.concat(servers.get(0).cold.keySet().stream(), servers.get(0).warm.keySet().stream())
+                .distinct()
+                .toList()) {
             System.out.printf(
                     "| %s | %s | %s |%n",
                     what,
-                    cells(servers, bench -> bench.cold.get(what)),
+                    cells(servers, bench -> bench.cold.getOrDefault(what, Double.NaN)),
                     cells(servers, bench -> bench.warm.getOrDefault(what, Double.NaN)));
         }
     }
@@ -92,29 +97,48 @@ public final class CompareBench {
     }
 
     private void measure(String command) throws IOException, InterruptedException {
-        Path log = directory.resolve("log");
-        long before = System.nanoTime();
-        Process process = new ProcessBuilder("sh", "-c", "exec " + command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
         try {
-            await("the server to lead, see " + log)
-                    .atMost(Duration.ofMinutes(2))
-                    .pollInterval(Duration.ofMillis(20))
-                    .failFast("the server ended, see " + log, () -> !process.isAlive())
-                    .ignoreExceptionsInstanceOf(IOException.class)
-                    .until(this::leads);
+            long before = System.nanoTime();
+            start(command);
             note("start until it leads, s", (System.nanoTime() - before) / 1e9);
             note("resident memory after the start, MB", (double) Memory.resident(process.pid()));
             idle(process.pid());
-            round(process.pid());
+            for (Row row : rows()) {
+                row.measure();
+                stop(); // or each row would warm the code for the next
+                start(command);
+            }
+            deleteJobsOfRows();
             warmUp();
             figures = warm;
-            round(process.pid());
+            for (Row row : rows()) {
+                row.measure();
+            }
+            note("resident memory after the round, MB", (double) Memory.resident(process.pid()));
+            deleteJobsOfRows();
             idle(process.pid());
         } finally {
+            stop();
+        }
+    }
+
+    private void start(String command) throws IOException {
+        Path log = directory.resolve("log");
+        process = new ProcessBuilder("sh", "-c", "exec " + command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start();
+        await("the server to lead, see " + log)
+                .atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofMillis(20))
+                .failFast("the server ended, see " + log, () -> !process.isAlive())
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(this::leads);
+    }
+
+    private void stop() throws InterruptedException {
+        if (process != null) {
             process.destroy();
             if (!process.waitFor(1, TimeUnit.MINUTES)) {
                 process.destroyForcibly().waitFor();
@@ -141,19 +165,28 @@ public final class CompareBench {
         note("idle, % of a core", (ProcessorTime.of(List.of(pid)) - before) * 100 / IDLE.toSeconds());
     }
 
-    /** Leaves no job behind, so that both rounds start alike. */
-    private void round(long pid) throws IOException, InterruptedException {
-        create(16, 1_000);
-        runNow(1);
-        runNow(8);
-        shellRuns();
-        burst(200);
-        create(1, 300);
-        create(64, 1_700);
-        note("reads of one job/s, connections: 16", reads("/v1/jobs/job-16-0", READING));
-        note("list of 3,000 jobs, ms", gets("/v1/jobs", 1, 10).millis(0.5));
-        note("its first page, ms", gets("/v1/jobs?_start=0&_end=20", 1, 20).millis(0.5));
-        note("resident memory after the round, MB", (double) Memory.resident(pid));
+    private interface Row {
+        void measure() throws IOException, InterruptedException;
+    }
+
+    private List<Row> rows() {
+        return List.of(
+                () -> create(16, 1_000),
+                () -> runNow(1),
+                () -> runNow(8),
+                this::shellRuns,
+                () -> burst(200),
+                () -> create(1, 300),
+                () -> create(64, 1_700),
+                () -> note("reads of one job/s, connections: 16", reads("/v1/jobs/job-16-0", READING)),
+                () -> note("list of 3,000 jobs, ms", gets("/v1/jobs", 1, 10).millis(0.5)),
+                () -> note(
+                        "its first page, ms",
+                        gets("/v1/jobs?_start=0&_end=20", 1, 20).millis(0.5)));
+    }
+
+    /** So that both rounds start alike. */
+    private void deleteJobsOfRows() throws InterruptedException {
         delete("job-16-", 1_000);
         delete("job-1-", 300);
         delete("job-64-", 1_700);
