@@ -40,7 +40,8 @@ public enum Feature {
     FILE_MODES("file_mode in the processor files"),
     LOST_RUNS("on_lost, repeating lost runs on request, and keeping the payloads of cancelled tasks"),
     TASK_CONTROLS("running a task now, deleting ended tasks, and successors that move to another partition"),
-    REPAIRS("repairs, continuing a backfill, and resumes that take over later runs");
+    REPAIRS("repairs, continuing a backfill, and resumes that take over later runs"),
+    COMPACT_RECORDS("packed lists of recent runs, and small payloads inside their tasks");
 
     private final String description;
 

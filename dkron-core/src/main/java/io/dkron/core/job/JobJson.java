@@ -178,7 +178,7 @@ public final class JobJson {
     /** As {@link #write}, as the next value of {@code json}. */
     public static void write(JsonOut json, Job job, List<JobName> dependents, Profile profile) {
         if (profile == Profile.STORE) {
-            JobRecord.write(json, job);
+            JobRecord.write(json, job, false);
         } else {
             JobWriter.writeFields(json.startObject(), job, dependents, profile);
             json.endObject();
@@ -188,6 +188,11 @@ public final class JobJson {
     /** The stored form. */
     public static byte[] store(Job job) {
         return write(job, List.of(), Profile.STORE);
+    }
+
+    /** A shorter stored form, which needs {@link io.dkron.core.feature.Feature#COMPACT_RECORDS}. */
+    public static byte[] storePacked(Job job) {
+        return Json.render(json -> JobRecord.write(json, job, true));
     }
 
     /**

@@ -40,23 +40,27 @@ final class JobRecord {
             "live",
             "last_nodes",
             "reruns",
+            "packed_recent",
+            "packed_reruns",
             "missed",
             "tally",
             "watch");
 
+    private static final String PACKED = "packed_";
     private static final Set<String> KNOWN = known();
 
     private JobRecord() {}
 
-    static void write(JsonOut json, Job job) {
+    /** @param packed whether the last groups get the form of {@link RecentGroupsPacker}, which older servers ignore */
+    static void write(JsonOut json, Job job, boolean packed) {
         JobState s = job.state();
         JobWriter.writeFields(json.startObject(), job, List.of(), Profile.STORE);
-        state(json, s);
+        state(json, s, packed);
         s.unknown().forEach((name, value) -> json.name(name).raw(value));
         json.endObject();
     }
 
-    private static void state(JsonOut json, JobState s) {
+    private static void state(JsonOut json, JobState s, boolean packed) {
         json.text("uid", s.uid()).number("revision", s.revision()).time("anchor", s.anchor());
         s.lastDue().ifPresent(t -> json.time("last_due", t));
         s.lastInstant().ifPresent(t -> json.time("last_instant", t));
@@ -81,12 +85,8 @@ final class JobRecord {
         if (!s.watch().equals(JobWatch.NONE)) {
             s.watch().write(json.name("watch"));
         }
-        if (!s.recent().isEmpty()) {
-            RecentGroups.of(s.recent()).write(json.name("recent"));
-        }
-        if (!s.reruns().isEmpty()) {
-            RecentGroups.of(s.reruns()).write(json.name("reruns"));
-        }
+        groups(json, "recent", s.recent(), packed);
+        groups(json, "reruns", s.reruns(), packed);
         if (!s.missed().isEmpty()) {
             json.name("missed").startArray();
             s.missed().forEach(m -> {
@@ -95,6 +95,17 @@ final class JobRecord {
                 json.endObject();
             });
             json.endArray();
+        }
+    }
+
+    private static void groups(JsonOut json, String name, List<RecentGroup> groups, boolean packed) {
+        if (groups.isEmpty()) {
+            return;
+        }
+        if (packed) {
+            json.name(PACKED + name).base64(RecentGroupsPacker.pack(groups));
+        } else {
+            RecentGroups.of(groups).write(json.name(name));
         }
     }
 
@@ -147,8 +158,8 @@ final class JobRecord {
                 in.time("last_error"),
                 in.integer("missed_count", 0, Long.MAX_VALUE, 0),
                 in.integer("skipped_count", 0, Long.MAX_VALUE, 0),
-                recent(in),
-                RecentGroups.read(in.list("reruns")),
+                groups(in, "recent"),
+                groups(in, "reruns"),
                 missed(in),
                 tally(in),
                 in.object("watch").map(JobWatch::read).orElse(JobWatch.NONE),
@@ -177,10 +188,18 @@ final class JobRecord {
         return ids;
     }
 
-    private static List<RecentGroup> recent(JsonFields in) {
-        return in.raw("recent").orElse(Json.NULL) instanceof RecentGroups read
-                ? read
-                : RecentGroups.read(in.list("recent"));
+    private static List<RecentGroup> groups(JsonFields in, String name) {
+        if (in.raw(name).orElse(Json.NULL) instanceof RecentGroups read) {
+            return read;
+        } else if (!in.has(PACKED + name)) {
+            return RecentGroups.read(in.list(name));
+        }
+        try {
+            return RecentGroupsPacker.unpack(Base64.getDecoder().decode(in.text(PACKED + name, "")));
+        } catch (IllegalArgumentException e) {
+            in.wrong(PACKED + name, "is damaged");
+            return List.of();
+        }
     }
 
     private static List<MissedFirings> missed(JsonFields in) {

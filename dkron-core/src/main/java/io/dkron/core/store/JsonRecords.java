@@ -25,6 +25,8 @@ final class JsonRecords {
         }
     };
 
+    static final Codec<Job> PACKED_JOBS = Codec.of(JobJson::storePacked, JOBS::read);
+
     static final ExecutionCodec EXECUTIONS = new ExecutionCodec() {
         @Override
         public byte[] write(Execution execution) {

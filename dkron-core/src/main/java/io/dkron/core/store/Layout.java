@@ -3,22 +3,28 @@ package io.dkron.core.store;
 import io.dkron.core.job.Job;
 import java.util.Objects;
 
-/** The keys and formats of all values in a store. */
-public record Layout(Keys keys, Codec<Job> jobs, ExecutionCodec executions) {
+/**
+ * The keys and formats of all values in a store.
+ *
+ * @param packedJobs writes a shorter form, which {@code jobs} reads too, but older servers do not
+ */
+public record Layout(Keys keys, Codec<Job> jobs, Codec<Job> packedJobs, ExecutionCodec executions) {
     public Layout {
         Objects.requireNonNull(keys, "keys");
         Objects.requireNonNull(jobs, "jobs");
+        Objects.requireNonNull(packedJobs, "packedJobs");
         Objects.requireNonNull(executions, "executions");
     }
 
     /** The usual layout, in JSON and with keys as in Dkron 1.x, below this keyspace. */
     public static Layout json(String keyspace) {
-        return new Layout(new Keys(keyspace), JsonRecords.JOBS, JsonRecords.EXECUTIONS);
+        return new Layout(new Keys(keyspace), JsonRecords.JOBS, JsonRecords.PACKED_JOBS, JsonRecords.EXECUTIONS);
     }
 
     /** The same layout for a process that reads its own commits: see {@link RecentlyWritten}. */
     public Layout forLeaders() {
-        return new Layout(keys, RecentlyWritten.by(jobs), RecentlyWritten.by(executions));
+        RecentlyWritten<Job> recent = new RecentlyWritten<>();
+        return new Layout(keys, recent.around(jobs), recent.around(packedJobs), RecentlyWritten.by(executions));
     }
 
     public JobRepository jobs(Store store) {

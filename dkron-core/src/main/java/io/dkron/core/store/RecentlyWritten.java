@@ -40,20 +40,17 @@ final class RecentlyWritten<T> {
     private final Map<Content, T> values = new LinkedHashMap<>(); // oldest first; guarded by this, as the next field
     private int remembered; // bytes
 
-    private RecentlyWritten() {}
-
     /** This codec, but it remembers what it writes. */
-    static <T> Codec<T> by(Codec<T> codec) {
-        RecentlyWritten<T> recent = new RecentlyWritten<>();
+    Codec<T> around(Codec<T> codec) {
         return new Codec<>() {
             @Override
             public byte[] write(T value) {
-                return recent.remember(Content.of(codec.write(value)), value);
+                return remember(Content.of(codec.write(value)), value);
             }
 
             @Override
             public T read(byte[] bytes) {
-                return recent.take(Content.of(bytes)).orElseGet(() -> codec.read(bytes));
+                return take(Content.of(bytes)).orElseGet(() -> codec.read(bytes));
             }
         };
     }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The record of a task's key. Its payload is a record of its own, so that a change of state writes little.
+ * The record of a task's key. A large payload is a record of its own, so that a change of state writes little.
  *
  * @param epoch a task from an earlier one than its job's is held (protocol P43)
  * @param time while it is scheduled or runs, the time by which it is ordered, see {@link #dueAt}; afterwards, when it ended
@@ -33,15 +33,34 @@ public record Task(
      * @param at when it is due, which is not before it arrived
      * @param asked the time by which it is ordered in its partition; before {@code at} if a past one was asked for
      * @param partition empty for none
-     * @param payloadBytes see {@link TaskPayload#bytes}; 0 if it has no such record
+     * @param payloadBytes see {@link TaskPayload#bytes}; 0 if it has none
+     * @param inlinePayload a small payload, which has no record then
      */
-    public record Work(long sequence, Instant at, Instant asked, String partition, int payloadBytes) {
+    public record Work(
+            long sequence,
+            Instant at,
+            Instant asked,
+            String partition,
+            int payloadBytes,
+            Optional<TaskPayload> inlinePayload) {
         public Work(long sequence, Instant at, String partition, int payloadBytes) {
-            this(sequence, at, at, partition, payloadBytes);
+            this(sequence, at, at, partition, payloadBytes, Optional.empty());
         }
 
         public boolean hasPayload() {
             return payloadBytes > 0;
+        }
+
+        public boolean hasPayloadRecord() {
+            return hasPayload() && inlinePayload.isEmpty();
+        }
+
+        private Work dueAt(Instant time) {
+            return new Work(sequence, time, time, partition, payloadBytes, inlinePayload);
+        }
+
+        private Work withoutInlinePayload() {
+            return new Work(sequence, at, asked, partition, payloadBytes, Optional.empty());
         }
     }
 
@@ -121,6 +140,10 @@ public record Task(
 
     /** Whether it has ended, but keeps its payload for a retry. */
     public boolean isRetriable() {
+        return isRetriable(state, attempts);
+    }
+
+    private static boolean isRetriable(TaskState state, Attempts attempts) {
         return state == TaskState.FAILED || (state == TaskState.CANCELLED && attempts.runCancelled());
     }
 
@@ -137,13 +160,14 @@ public record Task(
 
     /** Due at this earlier time. */
     public Task advancedTo(Instant at) {
-        Work moved = attempts.hasBegun() ? work : new Work(sequence(), at, work.partition(), work.payloadBytes());
+        Work moved = attempts.hasBegun() ? work : work.dueAt(at);
         return new Task(key, moved, state, epoch, at, attempts, successor, requests);
     }
 
     /** In that state, without a successor. */
     public Task become(TaskState next, Instant at, Attempts made) {
-        return new Task(key, work, next, epoch, at, made, Optional.empty(), requests);
+        Work kept = next.ended() && !isRetriable(next, made) ? work.withoutInlinePayload() : work;
+        return new Task(key, kept, next, epoch, at, made, Optional.empty(), requests);
     }
 
     public Task inEpoch(int other) {
@@ -160,10 +184,13 @@ public record Task(
 
     /** The sequences of the payload records that it still needs. */
     public Set<Long> payloads() {
-        return withPayload().stream().map(Work::sequence).collect(Collectors.toSet());
+        return withPayload().stream()
+                .filter(Work::hasPayloadRecord)
+                .map(Work::sequence)
+                .collect(Collectors.toSet());
     }
 
-    /** The size of its {@link #payloads}. */
+    /** The size of the payloads that it still needs. */
     public int payloadBytes() {
         int bytes = 0;
         for (Work each : withPayload()) {

@@ -10,7 +10,14 @@ import java.time.Instant;
  * @param dueAt see {@link Task#dueAt}
  */
 public record TaskIndexEntry(
-        String key, long sequence, int epoch, Instant time, Instant dueAt, String partition, int payloadBytes) {
+        String key,
+        long sequence,
+        int epoch,
+        Instant time,
+        Instant dueAt,
+        String partition,
+        int payloadBytes,
+        boolean inlinePayload) {
     public static TaskIndexEntry of(Task task) {
         return new TaskIndexEntry(
                 task.key(),
@@ -19,12 +26,13 @@ public record TaskIndexEntry(
                 task.time(),
                 task.dueAt(),
                 task.work().partition(),
-                task.payloadBytes());
+                task.payloadBytes(),
+                task.work().inlinePayload().isPresent());
     }
 
     /** It sorts before all tasks, so a partition is handed on before any of its tasks is looked at. */
     public TaskIndexEntry release() {
-        return new TaskIndexEntry("", sequence, epoch, Instant.EPOCH, Instant.EPOCH, partition, 0);
+        return new TaskIndexEntry("", sequence, epoch, Instant.EPOCH, Instant.EPOCH, partition, 0, false);
     }
 
     /** Whether it is the task's present entry. An older server drops {@code dueAt} when it parks one. */
@@ -32,8 +40,8 @@ public record TaskIndexEntry(
         return sequence == task.sequence() && epoch == task.epoch() && time.equals(task.time());
     }
 
-    public boolean hasPayload() {
-        return payloadBytes > 0;
+    public boolean hasPayloadRecord() {
+        return payloadBytes > 0 && !inlinePayload;
     }
 
     public boolean isRelease() {

@@ -78,13 +78,19 @@ public final class TaskJson {
                 .put("asked", unless(work.asked(), work.at()))
                 .put("partition", work.partition())
                 .put("bytes", work.payloadBytes())
+                .put("payload", work.inlinePayload().map(TaskJson::json))
                 .fields;
     }
 
     private static Task.Work work(TaskJsonReader in) {
         Instant at = in.time("at").orElseThrow();
         return new Task.Work(
-                in.number("sequence"), at, in.time("asked").orElse(at), in.text("partition"), in.integer("bytes"));
+                in.number("sequence"),
+                at,
+                in.time("asked").orElse(at),
+                in.text("partition"),
+                in.integer("bytes"),
+                in.object("payload").map(TaskJson::payload));
     }
 
     private static Optional<Instant> unless(Instant time, Instant usual) {
@@ -129,6 +135,7 @@ public final class TaskJson {
                 .put("due", unless(entry.dueAt(), entry.time()))
                 .put("partition", entry.partition())
                 .put("bytes", entry.payloadBytes())
+                .put("inline", entry.inlinePayload())
                 .fields;
     }
 
@@ -141,7 +148,8 @@ public final class TaskJson {
                 time,
                 in.time("due").orElse(time),
                 in.text("partition"),
-                in.integer("bytes"));
+                in.integer("bytes"),
+                in.flag("inline"));
     }
 
     private static Map<String, Object> json(TaskTotals totals) {

@@ -356,14 +356,18 @@ public final class Bench {
 
     /** The same settings with about so many writes in a batch. */
     static EngineSettings batching(EngineSettings usual, int writes) {
-        return changed(usual, writes, usual.taskLimit());
+        return changed(usual, writes, usual.jobsHeap(), usual.taskLimit());
     }
 
     static EngineSettings holding(EngineSettings usual, TaskVolume tasks) {
-        return changed(usual, usual.batchWrites(), tasks);
+        return changed(usual, usual.batchWrites(), usual.jobsHeap(), tasks);
     }
 
-    private static EngineSettings changed(EngineSettings usual, int writes, TaskVolume tasks) {
+    static EngineSettings withJobsHeap(EngineSettings usual, long bytes) {
+        return changed(usual, usual.batchWrites(), bytes, usual.taskLimit());
+    }
+
+    private static EngineSettings changed(EngineSettings usual, int writes, long jobsHeap, TaskVolume tasks) {
         return new EngineSettings(
                 usual.node(),
                 usual.region(),
@@ -376,7 +380,7 @@ public final class Bench {
                 usual.outputLimit(),
                 writes,
                 usual.batchBytes(),
-                usual.jobsHeap(),
+                jobsHeap,
                 usual.notices(),
                 tasks);
     }

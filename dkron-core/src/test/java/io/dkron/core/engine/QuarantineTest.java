@@ -60,6 +60,7 @@ class QuarantineTest {
                             return json.jobs().write(job);
                         },
                         json.jobs()::read),
+                json.packedJobs(),
                 new ExecutionCodec() {
                     @Override
                     public byte[] write(Execution execution) {

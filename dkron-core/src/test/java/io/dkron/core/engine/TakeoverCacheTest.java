@@ -80,7 +80,7 @@ class TakeoverCacheTest {
         });
         Takeover.Result result = TakeoverAttempt.run(
                 store,
-                new Layout(JSON.keys(), counting, JSON.executions()),
+                new Layout(JSON.keys(), counting, JSON.packedJobs(), JSON.executions()),
                 Claim.of("n1", MissedFirings.Reason.NO_LEADER)
                         .knowing(name -> Optional.of(cached).filter(any -> name.equals(NAME))),
                 () -> "random",

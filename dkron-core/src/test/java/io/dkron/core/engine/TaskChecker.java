@@ -226,6 +226,7 @@ final class TaskChecker implements Checker {
         partitions.put(work, task.work().partition());
         askedTimes.put(work, task.work().asked());
         Optional.ofNullable(records.payloads.get(records.names.payload(task.sequence())))
+                .or(task.work()::inlinePayload)
                 .map(payload -> payload.json())
                 .filter(json -> !json.isEmpty())
                 .ifPresent(json -> {

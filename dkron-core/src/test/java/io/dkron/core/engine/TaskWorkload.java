@@ -178,6 +178,11 @@ final class TaskWorkload implements Workload {
         send(job, new TaskRequest.Add(keys.stream().map(this::spec).toList(), replace));
     }
 
+    /** Half of them are too large to be kept in their task. */
+    private static String padded(String id) {
+        return id.hashCode() % 2 == 0 ? id : id + ".".repeat(256);
+    }
+
     /** No two payloads are equal, so each one shows which request it came from. */
     private TaskSpec spec(String key) {
         Optional<Instant> at = Optional.of(cluster.engineTime().plusSeconds(simulation.random.nextInt(-20, 40)))
@@ -190,7 +195,7 @@ final class TaskWorkload implements Workload {
                 simulation.any(List.of("", "", "p", "p", "q")),
                 simulation.oneIn(5)
                         ? TaskPayload.NONE
-                        : new TaskPayload(new TreeMap<>(), "{\"id\":\"" + cluster.uid() + "\"}"));
+                        : new TaskPayload(new TreeMap<>(), "{\"id\":\"" + padded(cluster.uid()) + "\"}"));
     }
 
     private void send(Job job, TaskRequest wanted) {

@@ -55,7 +55,24 @@ class RecentGroupsTest {
 
             assertThat(job.state().recent()).containsExactlyElementsOf(expected);
             assertThat(JobJson.read(JobJson.store(job))).isEqualTo(job);
+            assertThat(JobJson.read(JobJson.storePacked(job))).isEqualTo(job);
         }
+    }
+
+    @Test
+    void thePackedFormNeverChanges() {
+        Job job = stored("[" + ONE + "],'reruns':[" + ONE + "]");
+
+        assertThat(new String(JobJson.storePacked(job), UTF_8).replace('"', '\''))
+                .contains("'packed_recent':'DsC4oJoN8pPr3AMKGA==','packed_reruns':'DsC4oJoN8pPr3AMKGA=='")
+                .doesNotContain("'recent'", "'reruns'");
+        assertThat(JobJson.read(JobJson.storePacked(job))).isEqualTo(job);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"7", "'not base64'", "'Dg=='", "'//////////////8B'", "'AP7//////////wEAAAA='"})
+    void damageOfThePackedFormIsReported(String packed) {
+        assertThatThrownBy(() -> stored("[],'packed_reruns':" + packed)).isInstanceOf(InvalidInputException.class);
     }
 
     @Test

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class RecentlyWrittenTest {
     private final AtomicInteger decoded = new AtomicInteger();
-    private final Codec<String> codec = RecentlyWritten.by(new Codec<>() {
+    private final Codec<String> codec = new RecentlyWritten<String>().around(new Codec<>() {
         @Override
         public byte[] write(String value) {
             return value.getBytes(StandardCharsets.UTF_8);

@@ -64,9 +64,11 @@ class RollingUpgradeIT {
         nextStageUnder("s3");
         endStage(stage);
         assertWorkFinished();
-        // That release has run-lifecycle too, which a run that waits for a restarting server brings into use.
+        // That release has run-lifecycle too, which a run that waits for a restarting server brings into use. Records
+        // get
+        // their compact form once the last server is upgraded.
         assertThat(usedFeatures())
-                .filteredOn(name -> !name.equals("run-lifecycle"))
+                .filteredOn(name -> !List.of("run-lifecycle", "compact-records").contains(name))
                 .isSubsetOf(used);
     }
 

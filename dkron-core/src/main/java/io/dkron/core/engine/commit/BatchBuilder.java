@@ -6,6 +6,8 @@ import io.dkron.core.engine.RemainingWorkJson;
 import io.dkron.core.engine.RequestRecord;
 import io.dkron.core.engine.RequestRecordJson;
 import io.dkron.core.engine.WorkOwner;
+import io.dkron.core.job.Job;
+import io.dkron.core.store.Codec;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
 import java.nio.charset.StandardCharsets;
@@ -184,7 +186,8 @@ final class BatchBuilder {
 
     private byte[] encode(UnitOfWork.Write write) {
         if (write instanceof UnitOfWork.PutJob put) {
-            return WorkOwner.of(put.job().name()).call(() -> layout.jobs().write(put.job()));
+            Codec<Job> codec = put.packed() ? layout.packedJobs() : layout.jobs();
+            return WorkOwner.of(put.job().name()).call(() -> codec.write(put.job()));
         } else if (write instanceof UnitOfWork.PutExecution put) {
             return WorkOwner.of(put.execution().job())
                     .call(() -> layout.executions().write(put.execution()));

@@ -15,6 +15,7 @@ import io.dkron.core.feature.FeatureSet;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobState;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Layout;
@@ -23,6 +24,7 @@ import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -31,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -65,6 +68,7 @@ public final class CommitQueue implements Writes {
     private final Set<String> loose =
             new LinkedHashSet<>(); // keys to delete after the present step, in any number of batches
     private Consumer<JobName> onJobWrite = job -> {};
+    private BooleanSupplier packing = () -> false;
     private UnitOfWork unit = new UnitOfWork();
     private List<RemainingWork> enclosing = List.of();
     private boolean inParts; // the store holds a record of remaining work
@@ -92,6 +96,11 @@ public final class CommitQueue implements Writes {
         onJobWrite = onJobWrite.andThen(listener);
     }
 
+    /** @param allowed is asked in the step that writes a job with a long history */
+    public void packJobsIf(BooleanSupplier allowed) {
+        packing = allowed;
+    }
+
     /** The version that a job was read with. */
     public void known(JobName job, long version) {
         versions.put(job, version);
@@ -99,7 +108,9 @@ public final class CommitQueue implements Writes {
 
     @Override
     public void put(Job job) {
-        unit.writes().put(layout.keys().job(job.name()), new UnitOfWork.PutJob(job));
+        JobState state = job.state();
+        boolean packed = state.recent().size() + state.reruns().size() >= JobState.MAX_RECENT && packing.getAsBoolean();
+        unit.writes().put(layout.keys().job(job.name()), new UnitOfWork.PutJob(job, packed));
         onJobWrite.accept(job.name());
     }
 
@@ -195,6 +206,24 @@ public final class CommitQueue implements Writes {
     @Override
     public void afterCommit(Effect effect) {
         unit.held().add(effect);
+    }
+
+    @Override
+    public void afterStored(Collection<String> keys, Effect effect) {
+        if (busy() || keys.stream().anyMatch(this::isUnstored)) { // a long queue is not worth searching
+            afterCommit(effect);
+        } else {
+            free.add(effect);
+        }
+    }
+
+    private boolean isUnstored(String key) {
+        return unit.writes().containsKey(key)
+                || loose.contains(key)
+                || Stream.concat(parts.stream(), queue.stream())
+                        .anyMatch(each -> each.writes().containsKey(key))
+                || prepared.filter(batch -> batch.writes().containsKey(key)).isPresent()
+                || flight.filter(batch -> batch.writes().containsKey(key)).isPresent();
     }
 
     @Override

@@ -25,7 +25,7 @@ final class UnitOfWork {
         int weight();
     }
 
-    record PutJob(Job job) implements Write {
+    record PutJob(Job job, boolean packed) implements Write {
         @Override
         public int weight() {
             return (int) Math.max(1_500, Math.min(Footprint.of(job.definition()) / 2, 1 << 30));

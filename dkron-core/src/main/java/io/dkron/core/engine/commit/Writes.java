@@ -8,6 +8,7 @@ import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.kind.StoredKind;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -47,6 +48,9 @@ public interface Writes {
 
     /** Performs the effect when everything written so far is stored; at once when it is already. */
     void afterCommit(Effect effect);
+
+    /** Performs the effect when what was written to these keys is stored, which may be before other writes are. */
+    void afterStored(Collection<String> keys, Effect effect);
 
     /**
      * Performs the effect once a commit has shown that this node still leads. For answers that rest on memory alone:

@@ -93,6 +93,7 @@ final class LeaderParts {
     private static final FeatureSet PERIODS = FeatureSet.of(Set.of(Feature.PIPELINE_PERIODS));
     private static final FeatureSet LOST_RUNS = FeatureSet.of(Set.of(Feature.LOST_RUNS));
     private static final FeatureSet TASK_CONTROLS = FeatureSet.of(Set.of(Feature.TASK_CONTROLS));
+    private static final FeatureSet COMPACT_RECORDS = FeatureSet.of(Set.of(Feature.COMPACT_RECORDS));
     private static final FeatureSet REFILLS = FeatureSet.of(Set.of(Feature.WORKER_REFILLS));
 
     private final LeaderContext context;
@@ -142,6 +143,8 @@ final class LeaderParts {
         RunLifecycle lifecycle = new RunLifecycle();
         FeatureSwitch feature = new FeatureSwitch(RUN_LIFECYCLE, members, commits);
         FeatureSwitch lostRuns = new FeatureSwitch(LOST_RUNS, members, commits);
+        FeatureSwitch compactRecords = new FeatureSwitch(COMPACT_RECORDS, members, commits);
+        commits.packJobsIf(compactRecords::tryUse);
         ManagedRecords records = new ManagedRecords(takeover, commits);
         jobs = new Jobs(
                 timetables,
@@ -209,7 +212,8 @@ final class LeaderParts {
                 tickets,
                 uids,
                 lostRuns,
-                new FeatureSwitch(TASK_CONTROLS, members, commits));
+                new FeatureSwitch(TASK_CONTROLS, members, commits),
+                compactRecords);
         firing = new Firing(context, jobs, commits, admission, pending, misses);
         ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
         removal = new Removal(

@@ -14,6 +14,15 @@ public record FeatureSwitch(FeatureSet feature, Members members, CommitQueue com
         return members.supported().containsAll(feature);
     }
 
+    /** Uses the feature in the present step if it {@link #isOn}, and returns whether it is. */
+    public boolean tryUse() {
+        boolean on = isOn();
+        if (on) {
+            use();
+        }
+        return on;
+    }
+
     /** Call in the step that stores such a record. No older server leads from then on. */
     public void use() {
         commits.found(feature);

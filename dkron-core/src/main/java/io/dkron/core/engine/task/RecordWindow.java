@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * The part of the store's task records that the leader has in memory, as they will be once all that was written is stored
- * (protocol P41). The engine does no I/O, so the rest is {@linkplain #load loaded} by an effect. That waits for the writes before
- * it, and those after it are laid over its result.
+ * (protocol P41). The engine does no I/O, so the rest is {@linkplain #load loaded} by an effect. That waits for the earlier writes
+ * to what it reads, and later ones are laid over its result.
  */
 final class RecordWindow {
     private static final int OVERHEAD = 300; // bytes of a cached record beside its value
@@ -151,7 +151,12 @@ final class RecordWindow {
     void load(Query query, Listener listener) {
         long ticket = tickets.getAsLong();
         loads.put(ticket, new Load(query, new HashMap<>(), listener));
-        writes.afterCommit(new Effect.ReadRecords(ticket, query.wanted, query.prefixes));
+        Effect read = new Effect.ReadRecords(ticket, query.wanted, query.prefixes);
+        if (query.wanted.size() == 1 && query.prefixes.isEmpty()) { // so that a single request waits for one commit
+            writes.afterStored(query.wanted, read);
+        } else {
+            writes.afterCommit(read);
+        }
     }
 
     /** Ignores the answers to an earlier leadership. */

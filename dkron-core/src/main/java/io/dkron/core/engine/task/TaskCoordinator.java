@@ -58,7 +58,8 @@ public final class TaskCoordinator implements LeaderTask {
             LongSupplier tickets,
             Supplier<String> uids,
             FeatureSwitch keptPayloads,
-            FeatureSwitch controls) {
+            FeatureSwitch controls,
+            FeatureSwitch inlinePayloads) {
         this.jobs = jobs;
         this.writes = writes;
         window = new RecordWindow(
@@ -66,7 +67,7 @@ public final class TaskCoordinator implements LeaderTask {
                 writes,
                 tickets,
                 Math.min(context.settings().jobsHeap() / WINDOW_SHARE, 32 << 20));
-        ledger = new TaskLedger(takeover, jobs, writes, window);
+        ledger = new TaskLedger(takeover, jobs, writes, window, inlinePayloads);
         TaskReporter reporter = new TaskReporter(jobs, writes, ledger, notifications);
         dispatcher = new TaskDispatcher(jobs, ledger, window, admission, reporter, uids, controls);
         this.admission = admission;

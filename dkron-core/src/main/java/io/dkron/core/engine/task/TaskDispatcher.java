@@ -201,9 +201,9 @@ final class TaskDispatcher {
     }
 
     private void start(JobTasks tasks, JobEntry entry, Task task, Instant nextStart, Instant now) {
-        Optional<TaskPayload> payload = task.work().hasPayload()
+        Optional<TaskPayload> payload = task.work().hasPayloadRecord()
                 ? window.get(StoredKinds.TASK_PAYLOADS, tasks.names.payload(task.sequence()))
-                : Optional.of(TaskPayload.NONE);
+                : Optional.of(task.work().inlinePayload().orElse(TaskPayload.NONE));
         Task.Attempts made = task.attempts();
         if (payload.isEmpty()) {
             TaskResult result =

@@ -3,6 +3,7 @@ package io.dkron.core.engine.task;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.task.PartitionTurn;
@@ -23,18 +24,23 @@ import java.util.TreeMap;
 
 /** Writes each change of a task together with its index entry, its payload and its job's totals (protocol P41). */
 final class TaskLedger {
+    /** A larger payload would cost more in each write of its task than a record of its own does. */
+    private static final int MAX_INLINE_PAYLOAD = 256;
+
     private final Jobs jobs;
     private final Writes writes;
     private final RecordWindow window;
+    private final FeatureSwitch inlinePayloads;
     private final Optional<Instant> restored;
     private final Map<String, JobTasks> byUid = new LinkedHashMap<>();
     private Listener onChange = (tasks, task, created) -> {};
     private TaskVolume used = TaskVolume.NONE;
 
-    TaskLedger(Takeover takeover, Jobs jobs, Writes writes, RecordWindow window) {
+    TaskLedger(Takeover takeover, Jobs jobs, Writes writes, RecordWindow window, FeatureSwitch inlinePayloads) {
         this.jobs = jobs;
         this.writes = writes;
         this.window = window;
+        this.inlinePayloads = inlinePayloads;
         restored = takeover.single(StoredKinds.RESTORED);
         Map<String, JobTasks> byFolder = new HashMap<>();
         for (TaskTotals totals : new TreeMap<>(takeover.records(StoredKinds.TASK_TOTALS)).values()) {
@@ -111,14 +117,17 @@ final class TaskLedger {
 
     /** Stores the payload of new work. A {@link #change} in the same step must use it. */
     Task.Work newWork(JobTasks tasks, TaskSpec spec, Instant arrival) {
+        int bytes = spec.payload().bytes();
+        boolean inline = bytes > 0 && bytes <= MAX_INLINE_PAYLOAD && inlinePayloads.tryUse();
         Task.Work work = new Task.Work(
                 tasks.totals.nextSequence(),
                 spec.dueAt(arrival),
                 spec.orderedAt(arrival),
                 spec.partition(),
-                spec.payload().bytes());
+                bytes,
+                inline ? Optional.of(spec.payload()) : Optional.empty());
         tasks.totals = tasks.totals.withSequenceUsed();
-        if (work.hasPayload()) {
+        if (work.hasPayloadRecord()) {
             window.put(StoredKinds.TASK_PAYLOADS, tasks.names.payload(work.sequence()), spec.payload());
         }
         return work;

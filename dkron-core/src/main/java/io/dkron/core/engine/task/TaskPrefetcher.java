@@ -85,7 +85,7 @@ final class TaskPrefetcher {
             return query.first(StoredKinds.TASK_INDEX, tasks.names.parked(entry), PARKED_PAGE);
         }
         query.record(StoredKinds.TASKS, tasks.names.task(entry.key()));
-        return entry.hasPayload()
+        return entry.hasPayloadRecord()
                 ? query.record(StoredKinds.TASK_PAYLOADS, tasks.names.payload(entry.sequence()))
                 : query;
     }

@@ -118,7 +118,7 @@ final class TaskSweeper {
         window.delete(StoredKinds.TASK_INDEX, expired.name());
         expired.value().ifPresent(entry -> {
             window.delete(StoredKinds.TASKS, tasks.names.task(entry.key()));
-            if (entry.hasPayload()) {
+            if (entry.hasPayloadRecord()) {
                 window.delete(StoredKinds.TASK_PAYLOADS, tasks.names.payload(entry.sequence()));
             }
             ledger.put(tasks, tasks.totals.withoutExpired(state, entry));

@@ -48,7 +48,7 @@ public record TaskService(RecordCache cache, Store store, Keys keys, LeaderRoute
     public Optional<TaskPayload> payload(Job job, Task task) {
         return task.payloads().contains(task.sequence())
                 ? StoredKinds.TASK_PAYLOADS.find(store, keys, names(job).payload(task.sequence()))
-                : Optional.empty();
+                : task.work().inlinePayload();
     }
 
     /** When the job's first task is due that is not held. */
