@@ -66,7 +66,7 @@ final class OutboxDataSource {
 
     private static boolean hasNoOwnTransaction(Object key, Object holder) {
         return key instanceof DataSource other
-                ? !isManaged(other)
+                ? other instanceof TransactionAwareDataSourceProxy || !isManaged(other)
                 : DEPENDENT_HOLDERS.stream().anyMatch(holder.getClass().getName()::startsWith);
     }
 

@@ -10,7 +10,6 @@ import java.util.Iterator;
 import java.util.Optional;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.transaction.ReactiveTransactionManager;
-import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.ClassUtils;
@@ -52,8 +51,8 @@ final class SpringTransactions implements OutboxTransactions {
     public void store(OutboxInsert insert) throws SQLException {
         boolean bound = OutboxDataSource.isInLocalTransaction(insert.database());
         OutboxInsert unbound = insert.through(OutboxDataSource.unbound(insert.database()));
-        if (isActive() && !bound && usesJta() && isUsable(insert, connection -> !connection.getAutoCommit())) {
-            join(insert);
+        if (isActive() && !bound && usesJta() && JtaProbe.hasOpenTransaction(beans)) {
+            storeUnderJta(insert, unbound);
             return;
         }
         boolean isOpen = isActive()
@@ -71,8 +70,22 @@ final class SpringTransactions implements OutboxTransactions {
         } else if (bound && callback.isEmpty()) {
             join(insert);
         } else {
-            throw new SQLException("its data source is not part of the transaction; set dkron.outbox-data-source");
+            throw notInTransaction();
         }
+    }
+
+    private static void storeUnderJta(OutboxInsert insert, OutboxInsert unbound) throws SQLException {
+        if (isUsable(insert, JtaProbe::enlist)) {
+            join(insert);
+        } else if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            PendingActions.current().storeAfterCommit(unbound);
+        } else {
+            throw notInTransaction();
+        }
+    }
+
+    private static SQLException notInTransaction() {
+        return new SQLException("its data source is not part of the transaction; set dkron.outbox-data-source");
     }
 
     private static void join(OutboxInsert insert) throws SQLException {
@@ -158,9 +171,8 @@ final class SpringTransactions implements OutboxTransactions {
         }
     }
 
-    /** JTA enlists connections without Spring's knowledge. */
     private boolean usesJta() {
         return ClassUtils.isPresent("jakarta.transaction.UserTransaction", SpringTransactions.class.getClassLoader())
-                && beans.getBeanNamesForType(JtaTransactionManager.class, true, false).length > 0;
+                && JtaProbe.hasManager(beans);
     }
 }

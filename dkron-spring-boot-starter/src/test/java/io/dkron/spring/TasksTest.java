@@ -41,6 +41,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -279,6 +280,7 @@ class TasksTest {
                         true,
                         () -> commit(PROPAGATION_REQUIRES_NEW, () -> {
                             new JdbcTemplate(database()).execute("SELECT 1");
+                            new JdbcTemplate(new TransactionAwareDataSourceProxy(database)).execute("SELECT 1");
                             tasks.schedule("remind", "kept", null);
                         })));
 
