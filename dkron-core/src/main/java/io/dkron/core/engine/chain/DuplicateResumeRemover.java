@@ -13,6 +13,7 @@ import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Lineage;
 import io.dkron.core.queue.DropReason;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -77,6 +78,7 @@ final class DuplicateResumeRemover implements LeaderTask {
                         entry,
                         group.input(),
                         group.worksFor(),
+                        group.at(),
                         group.executions().iterator().next().trigger(),
                         waiting))
                 .findFirst()
@@ -89,7 +91,7 @@ final class DuplicateResumeRemover implements LeaderTask {
     private Optional<PendingRun> duplicateOfQueued(JobEntry entry, List<OpenChainRun> waiting) {
         return admission.queued(entry.name()).stream()
                 .flatMap(run -> takesOverFor(run, waiting).stream()
-                        .flatMap(at -> duplicatesOf(entry, run.input(), at, run.trigger(), waiting)))
+                        .flatMap(at -> duplicatesOf(entry, run.input(), at, Instant.MAX, run.trigger(), waiting)))
                 .findFirst();
     }
 
@@ -104,7 +106,12 @@ final class DuplicateResumeRemover implements LeaderTask {
     }
 
     private Stream<PendingRun> duplicatesOf(
-            JobEntry entry, RunInput other, Instant worksFor, Trigger trigger, List<OpenChainRun> waiting) {
+            JobEntry entry,
+            RunInput other,
+            Instant worksFor,
+            Instant start,
+            Trigger trigger,
+            List<OpenChainRun> waiting) {
         InstantAxis axis = InstantAxis.of(jobs.graph(), entry.job(), join -> Optional.empty());
         // Without a schedule, runs of the same second share an instant by chance. Only one that names it means that
         // work.
@@ -118,10 +125,14 @@ final class DuplicateResumeRemover implements LeaderTask {
         Optional<Instant> at =
                 axis.instantOf(worksFor, trigger, !other.runClass().isFresh());
         return waiting.stream()
-                .filter(chain -> at.isPresent() && hasNoOlderInputs(entry, other, chain))
-                .filter(chain -> instantOf(axis, chain.run()).equals(at))
+                .filter(chain -> at.isPresent() && instantOf(axis, chain.run()).equals(at))
                 .flatMap(chain -> admission.queued(entry.name()).stream()
-                        .filter(run -> run.input().chain().equals(chain.id())))
+                        .filter(run -> run.input().chain().equals(chain.id()))
+                        .filter(run -> hasNoOlderInputs(entry, other, chain)
+                                || (trigger == Trigger.MANUAL
+                                        && !other.alone()
+                                        && run.input().upstream().isEmpty()
+                                        && doesSameByItself(entry, start, chain))))
                 .filter(run -> jobs.graph()
                         .hasParams(entry.job(), other.params(), run.input().params()));
     }
@@ -135,6 +146,19 @@ final class DuplicateResumeRemover implements LeaderTask {
         Optional<OpenChainRun> own = chains.find(other.chain());
         return entry.definition().parents().stream()
                 .allMatch(parent -> groupOf(Optional.of(queued), parent) <= groupOf(own, parent));
+    }
+
+    /** Whether a follower's run by hand begins after the parents of the queued one have ended, and reaches the same jobs. */
+    private boolean doesSameByItself(JobEntry entry, Instant start, OpenChainRun queued) {
+        Set<JobName> reached = Lineage.reachable(List.of(entry.name()), jobs::childrenOf);
+        return entry.definition().parents().stream()
+                        .allMatch(parent -> queued.step(parent)
+                                .flatMap(ChainStep::run)
+                                .flatMap(ChainStep.Run::finishedAt)
+                                .filter(start::isAfter)
+                                .isPresent())
+                && reached.stream()
+                        .allMatch(job -> job.equals(entry.name()) || reached.containsAll(jobs.parentsOf(job)));
     }
 
     private static long groupOf(Optional<OpenChainRun> chain, JobName job) {
