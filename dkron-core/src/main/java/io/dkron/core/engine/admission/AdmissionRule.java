@@ -118,7 +118,7 @@ record AdmissionRule(
             return withoutQueue(entry, waits.keySet());
         }
         QueuedRun draft = queue.draft(entry, run, lane, now);
-        if (queue.isFullFor(entry, draft)) {
+        if (queue.isFullFor(entry, draft, locks.isResumed(run))) {
             // An execution can wait for a worker too, so a deployment does not cost runs at a small queue_limit.
             boolean onlyWorkers =
                     Set.of(WaitReason.NO_WORKER, WaitReason.WORKERS_UNKNOWN).containsAll(waits.keySet());

@@ -83,6 +83,11 @@ public final class ChainLocks {
         return scoped(own == null ? run.job() : own.root()).isPresent();
     }
 
+    boolean isResumed(PendingRun run) {
+        Chain own = byId.get(run.input().chain());
+        return own != null && own.run().resumes() > 0;
+    }
+
     /** The jobs whose resumed runs may have to be judged again after a change of this root. */
     List<JobName> resumedJobs(JobName root) {
         return byRoot.containsKey(root)

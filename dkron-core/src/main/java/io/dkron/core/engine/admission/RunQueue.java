@@ -103,14 +103,20 @@ final class RunQueue {
                 : Optional.empty();
     }
 
-    /** Whether the run exceeds the limit of its job or that of the whole queue. A backfill has a limit of its own. */
-    boolean isFullFor(JobEntry entry, QueuedRun run) {
+    /**
+     * Whether the run exceeds the limit of its job or that of the whole queue. A backfill has a limit of its own.
+     *
+     * @param resumed it belongs to a resume. A repair starts hundreds at once, which are limited only by the whole queue
+     */
+    boolean isFullFor(JobEntry entry, QueuedRun run, boolean resumed) {
         if (run.lane() == Lane.BACKFILL) {
             return false;
         }
         Optional<QueuedRun> leaving = superseded(entry, run.lane());
         long more = run.footprint() - leaving.map(QueuedRun::footprint).orElse(0L);
-        return isAtOwnLimit(entry, run.lane(), leaving.isPresent() ? 1 : 0)
+        boolean exempt =
+                resumed && run.lane() == Lane.RERUN && entry.definition().get(JobFields.QUEUE_LIMIT) > 0;
+        return (!exempt && isAtOwnLimit(entry, run.lane(), leaving.isPresent() ? 1 : 0))
                 || (leaving.isEmpty() && !MAX_RUNS.admits(runs, holder(run), 1))
                 || (more > 0 && !maxBytes.admits(bytes, holder(run), more));
     }
