@@ -37,6 +37,7 @@ final class JobRecord {
             "reset_due",
             "last_group",
             "last_number",
+            "last_alone",
             "live",
             "last_nodes",
             "reruns",
@@ -67,6 +68,9 @@ final class JobRecord {
         s.clockReset()
                 .ifPresent(reset -> json.number("reset_term", reset.term()).time("reset_due", reset.lastDue()));
         json.number("last_group", s.lastGroup()).number("last_number", s.lastNumber());
+        if (s.lastAlone() != 0) {
+            json.number("last_alone", s.lastAlone());
+        }
         if (!s.live().isEmpty()) {
             json.textsOrNull("live", s.live());
         }
@@ -148,6 +152,7 @@ final class JobRecord {
                 in.time("reset_due").map(due -> new ClockReset(in.integer("reset_term", 0, Long.MAX_VALUE, 0), due)),
                 in.integer("last_group", 0, Long.MAX_VALUE, 0),
                 in.integer("last_number", 0, Long.MAX_VALUE, 0),
+                in.integer("last_alone", 0, Long.MAX_VALUE, 0),
                 live(in),
                 in.list("last_nodes").stream().map(Object::toString).toList(),
                 status == JobStatus.RUNNING && !ours ? JobStatus.NONE : status,

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param clockReset empty unless the clock was set back over a due instant
  * @param lastGroup the number of the newest group, 0 if there was none; the next one is greater
  * @param lastNumber the highest number of any execution or group of this name; new numbers are greater
+ * @param lastAlone the newest group that started no followers, and so is in no chain run; 0 for none
  * @param live the executions of all unfinished groups, which are the only ones that a new leader needs to read
  * @param lastNodes where the newest group ran; kept only for a job with {@code place: same}
  * @param recent up to 20 groups, newest last
@@ -44,6 +45,7 @@ public record JobState(
         Optional<ClockReset> clockReset,
         long lastGroup,
         long lastNumber,
+        long lastAlone,
         List<ExecutionId> live,
         List<String> lastNodes,
         JobStatus status,
@@ -95,6 +97,7 @@ public record JobState(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                0,
                 0,
                 0,
                 List.of(),
@@ -152,6 +155,7 @@ public record JobState(
         private Optional<ClockReset> clockReset;
         private long lastGroup;
         private long lastNumber;
+        private long lastAlone;
         private List<ExecutionId> live;
         private List<String> lastNodes;
         private JobStatus status;
@@ -178,6 +182,7 @@ public record JobState(
             clockReset = from.clockReset;
             lastGroup = from.lastGroup;
             lastNumber = from.lastNumber;
+            lastAlone = from.lastAlone;
             live = from.live;
             lastNodes = from.lastNodes;
             status = from.status;
@@ -237,6 +242,11 @@ public record JobState(
 
         public Builder lastNumber(long value) {
             lastNumber = value;
+            return this;
+        }
+
+        public Builder lastAlone(long group) {
+            lastAlone = group;
             return this;
         }
 
@@ -334,6 +344,7 @@ public record JobState(
                     clockReset,
                     lastGroup,
                     lastNumber,
+                    lastAlone,
                     live,
                     lastNodes,
                     status,

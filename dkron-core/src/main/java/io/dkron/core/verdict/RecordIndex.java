@@ -14,6 +14,7 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.RecentGroup;
+import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -198,15 +199,19 @@ final class RecordIndex {
         });
     }
 
-    /** The group of the job's newest run for an older instant whose executions are gone; 0 for none. */
+    /** Up to this group, the job may have had a run without its followers whose executions are gone; 0 if it has had none. */
     long forgottenRerun(Job job) {
         return forgottenReruns.computeIfAbsent(job.name(), name -> {
             Set<Long> kept = executions(job).stream().map(Execution::group).collect(Collectors.toSet());
+            long alone = job.state().lastAlone();
+            Instant horizon =
+                    alone == 0 ? Instant.MIN : RetentionHorizon.of(job, executions(job), Optional.empty(), source);
+            long earlier = horizon.isAfter(Instant.EPOCH) ? Math.min(alone, Nanos.of(horizon)) : 0;
+            // Older leaders note only the last reruns.
             return job.state().reruns().stream()
                     .mapToLong(RecentGroup::group)
                     .filter(group -> !kept.contains(group))
-                    .max()
-                    .orElse(0);
+                    .reduce(kept.contains(alone) ? earlier : alone, Math::max);
         });
     }
 

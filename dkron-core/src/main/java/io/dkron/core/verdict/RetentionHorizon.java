@@ -9,11 +9,13 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.RetentionLimits;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,13 +29,9 @@ final class RetentionHorizon {
 
     static Instant of(Job job, List<Execution> executions, Optional<Instant> restored, VerdictSource source) {
         RetentionLimits keep = job.definition().get(JobFields.KEEP);
-        int limit = keep.runs().orElse(source.archive().executionsKept());
-        Stream<Instant> byCount = executions.stream()
-                .filter(each -> each.state().settled() && each.runClass().servesSchedule())
-                .collect(Collectors.groupingBy(each -> each.runClass().retainedWith()))
-                .values()
-                .stream()
-                .flatMap(ofClass -> oldestOfFull(ofClass, limit, keep.runs().isPresent()).stream());
+        Stream<Instant> byCount = byClass(executions)
+                .flatMap(ofClass ->
+                        oldestOfFull(ofClass, keep.runs(), source.archive().executionsKept()).stream());
         Stream<Instant> byAge = keep.age().map(source.now()::minus).stream();
         Stream<Instant> byRollback = job.state().missed().stream()
                 .filter(miss -> miss.reason() == MissedFirings.Reason.ROLLBACK)
@@ -44,17 +42,19 @@ final class RetentionHorizon {
                 .orElse(Instant.MIN);
     }
 
-    /** The time since which all failures are known. A success without a run proves nothing before it, since one may have followed. */
+    /** The time since which all failures are known. A success proves nothing before it, since one may have followed. */
     static Instant ofFailures(Job job, List<Execution> executions, VerdictSource source) {
         RetentionLimits keep = job.definition().get(JobFields.KEEP);
-        int limit = keep.failures().orElse(source.archive().executionsKept());
-        Stream<Instant> byCount = executions.stream()
-                .filter(each ->
-                        each.state() == ExecutionState.FAILED && each.runClass().servesSchedule())
-                .collect(Collectors.groupingBy(each -> each.runClass().retainedWith()))
-                .values()
-                .stream()
-                .flatMap(ofClass -> oldestOfFull(ofClass, limit, keep.failures().isPresent()).stream());
+        int defaultLimit = source.archive().executionsKept();
+        Stream<Instant> byCount = byClass(executions).flatMap(ofClass -> {
+            List<Execution> failed = ofClass.stream()
+                    .filter(each -> each.state() == ExecutionState.FAILED)
+                    .toList();
+            // A failure goes only once neither limit keeps it.
+            return oldestOfFull(failed, keep.failures(), defaultLimit).stream()
+                    .flatMap(failure -> oldestOfFull(ofClass, keep.runs(), defaultLimit).stream()
+                            .map(run -> Collections.min(List.of(failure, run))));
+        });
         return Stream.concat(byCount, keep.age().map(source.now()::minus).stream())
                 .max(Comparator.naturalOrder())
                 .orElse(Instant.MIN);
@@ -86,13 +86,21 @@ final class RetentionHorizon {
         return group.stream().map(Execution::origin).distinct().count();
     }
 
+    private static Stream<List<Execution>> byClass(List<Execution> executions) {
+        return executions.stream()
+                .filter(each -> each.state().settled() && each.runClass().servesSchedule())
+                .collect(Collectors.groupingBy(each -> each.runClass().retainedWith()))
+                .values()
+                .stream();
+    }
+
     /** The start of the oldest run or execution that the limit keeps; empty if it is not reached. A late retry counts as new. */
-    private static Optional<Instant> oldestOfFull(List<Execution> executions, int limit, boolean countsRuns) {
-        Stream<Long> starts = countsRuns
+    private static Optional<Instant> oldestOfFull(List<Execution> executions, OptionalInt runs, int defaultLimit) {
+        Stream<Long> starts = runs.isPresent()
                 ? executions.stream().map(Execution::group).distinct()
                 : executions.stream().map(each -> each.id().number());
         return starts.sorted(Comparator.reverseOrder())
-                .skip(limit - 1L)
+                .skip(runs.orElse(defaultLimit) - 1L)
                 .findFirst()
                 .map(Nanos::instant);
     }

@@ -149,6 +149,8 @@ final class VerdictRule {
         Instant started = Nanos.instant(run.group());
         if (run.isLost() || run.state() == StepState.UNKNOWN) {
             return verdict(VerdictState.UNKNOWN, run.isLost() ? StepReason.LOST : "");
+        } else if (run.state() == StepState.SUCCESS && started.isBefore(facts.failureHorizon())) {
+            return verdict(VerdictState.UNKNOWN, Verdict.EXPIRED);
         } else if (run.state() == StepState.SUCCESS && mayBeStale(run)) {
             return verdict(VerdictState.UNKNOWN, Verdict.PARENT_EXPIRED);
         } else if (run.state() == StepState.SUCCESS) {

@@ -701,6 +701,7 @@ class JobJsonTest {
                     time().map(due -> new ClockReset(1 + random.nextInt(99), due)),
                     random.nextLong() >>> 1,
                     random.nextLong() >>> 1,
+                    random.nextLong() >>> 1,
                     live,
                     live.stream().map(ExecutionId::node).toList(),
                     JobStatus.values()[random.nextInt(6)],

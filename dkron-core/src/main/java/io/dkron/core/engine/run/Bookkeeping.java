@@ -39,6 +39,9 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
                 isOutdated(entry, group)
                         ? entry.state().with().addRerun(begun)
                         : entry.state().with().status(JobStatus.RUNNING).addRecent(begun, JobState.MAX_RECENT));
+        if (group.input().alone() && group.runClass().servesSchedule()) {
+            entry.set(entry.state().with().lastAlone(group.number()));
+        }
         if (trigger != Trigger.SCHEDULE) {
             Instant newest = entry.state()
                     .lastInstant()
