@@ -2,6 +2,7 @@ package io.dkron.core.chain;
 
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,9 @@ import java.util.TreeMap;
  * @param until when it ends by itself, since the server that stores the repair may fail
  */
 public record JoinHold(String id, List<JobName> roots, Instant until) {
+    /** A longer repair renews it. */
+    public static final Duration LENGTH = Duration.ofMinutes(1);
+
     public JoinHold {
         roots = List.copyOf(roots);
     }

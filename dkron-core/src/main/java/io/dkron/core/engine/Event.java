@@ -564,7 +564,7 @@ public sealed interface Event {
     }
 
     /**
-     * Keep reruns from starting joins until a repair's resumes and backfills are all stored, or until the request's deadline.
+     * Keep reruns from starting joins until a repair's resumes and backfills are all stored, for {@link io.dkron.core.chain.JoinHold#LENGTH} at most.
      * Answered by {@link Outcome.Done}.
      *
      * @param jobs that the repair starts; none to release the hold

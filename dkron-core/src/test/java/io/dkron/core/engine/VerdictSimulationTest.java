@@ -221,8 +221,7 @@ class VerdictSimulationTest {
             return starts;
         }
         UUID hold = new UUID(0, actions.size());
-        starts.add((now, request) ->
-                new Event.HoldJoins(now, request.part(request.id(), now.plusSeconds(30)), hold, plan.startedJobs()));
+        starts.add((now, request) -> new Event.HoldJoins(now, request, hold, plan.startedJobs()));
         for (RepairPlan.Resume resume : plan.resumes()) {
             ChainRunRecords records = new ResumePreparer(verdicts).prepare(resume, reader.chains()::records);
             starts.add((now, request) -> new Event.ResumeChainRun(now, request, records));

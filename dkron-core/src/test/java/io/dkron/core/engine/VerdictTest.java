@@ -406,7 +406,7 @@ class VerdictTest {
         assertThat(pipeline.during(() -> pipeline.rerun("rates", 2, false))).containsExactly("rates 03-02");
         days.runs.restart();
 
-        assertThat(pipeline.during(() -> bench.pass(Duration.ofMinutes(10))))
+        assertThat(pipeline.during(() -> bench.pass(Duration.ofMinutes(1))))
                 .containsExactly("join 03-02", "publish 03-02");
     }
 
@@ -517,6 +517,70 @@ class VerdictTest {
         });
 
         assertThat(ran).containsExactlyInAnyOrder("extract 03-02", "left 03-02", "extract 03-03", "left 03-03");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,2", "true,4"})
+    void aQueuedResumeGivesWayToItsOwnJobRunByHandUnlessThatLacksResults(boolean withResults, int runs) {
+        days.runs.queue.pool("db", 1);
+        days.runs.save("extract", daily(2));
+        days.runs.save("left", "'parent_job':'extract'", "'pools':{'db':1}");
+        days.runs.save("publish", "'parent_job':'left'");
+        if (!withResults) {
+            pipeline.withoutResult.add("extract");
+        }
+        days.failing.addAll(List.of("left 03-02", "left 03-03"));
+        pipeline.until(3, 9);
+
+        List<String> ran = pipeline.during(() -> {
+            pipeline.startRepair(2, 3);
+            pipeline.chains.run("left", RunInput.NONE.withAt(march(3, 2)));
+        });
+
+        assertThat(ran).filteredOn(run -> run.endsWith("03-03")).hasSize(runs);
+        assertThat(pipeline.verdict("left", 3).state())
+                .isEqualTo(withResults ? VerdictState.STALE : VerdictState.SUCCESS);
+    }
+
+    @Test
+    void aRepairLosesNoResumeAtTheQueueLimit() {
+        days.runs.save("extract", daily(2));
+        days.runs.save("left", "'parent_job':'extract'", "'overlap':'queue','queue_limit':1");
+        days.failing.addAll(List.of("left 03-02", "left 03-03", "left 03-04"));
+        pipeline.until(4, 9);
+
+        assertThat(pipeline.repair(2, 4)).containsExactly("left 03-02", "left 03-03", "left 03-04");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,UNKNOWN", "5,FAILED"})
+    void aSuccessDoesNotComeBackOnceALaterFailureIsDeleted(int keptRuns, VerdictState expected) {
+        days.runs.save("extract", daily(2));
+        days.runs.save("left", "'parent_job':'extract'", "'keep':{'runs':" + keptRuns + ",'failures':1}");
+        pipeline.until(3, 9);
+        days.failing.addAll(List.of("left 03-02", "left 03-04"));
+        pipeline.rerun("left", 2, false);
+
+        pipeline.until(4, 9);
+
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(expected);
+        assertThat(pipeline.verdict("left", 3).state())
+                .isEqualTo(keptRuns == 1 ? VerdictState.UNKNOWN : VerdictState.SUCCESS);
+    }
+
+    @Test
+    void aStaleFollowerDoesNotTurnGreenOnceItsParentsRerunIsDeleted() {
+        days.runs.save("extract", daily(2), "'keep':{'runs':1}");
+        days.runs.save("left", "'parent_job':'extract'");
+        pipeline.until(2, 9);
+        pipeline.chains.run("extract", RunInput.NONE.withAt(march(2, 2)).withAlone(true));
+        pipeline.work();
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.STALE);
+
+        pipeline.until(3, 9);
+
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.UNKNOWN);
+        assertThat(pipeline.verdict("left", 3).state()).isEqualTo(VerdictState.SUCCESS);
     }
 
     @Test

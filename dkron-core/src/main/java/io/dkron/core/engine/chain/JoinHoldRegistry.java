@@ -7,12 +7,9 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderTask;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -20,8 +17,6 @@ import java.util.stream.Stream;
 
 /** The holds of the repairs that are being stored. Each change is written in the present step. */
 public final class JoinHoldRegistry implements LeaderTask {
-    private static final Duration MAX_HOLD = Duration.ofMinutes(10);
-
     private final Jobs jobs;
     private final Writes writes;
     private final OpenChainRuns chains;
@@ -35,11 +30,9 @@ public final class JoinHoldRegistry implements LeaderTask {
     }
 
     /** Holds the joins that share a first job with one of these jobs. */
-    public void hold(String id, Collection<JobName> started, Instant until, Instant now) {
+    public void hold(String id, Collection<JobName> started, Instant now) {
         JoinHold hold = new JoinHold(
-                id,
-                started.stream().flatMap(this::rootsOf).distinct().sorted().toList(),
-                Collections.min(List.of(until, now.plus(MAX_HOLD))));
+                id, started.stream().flatMap(this::rootsOf).distinct().sorted().toList(), now.plus(JoinHold.LENGTH));
         byId.put(id, hold);
         writes.put(StoredKinds.JOIN_HOLDS, id, hold);
     }
@@ -66,7 +59,8 @@ public final class JoinHoldRegistry implements LeaderTask {
             return false;
         }
         Optional<JoinHold> expired = byId.values().stream()
-                .filter(hold -> !hold.until().isAfter(now) || hold.until().isAfter(now.plus(MAX_HOLD.multipliedBy(2))))
+                .filter(hold ->
+                        !hold.until().isAfter(now) || hold.until().isAfter(now.plus(JoinHold.LENGTH.multipliedBy(2))))
                 .findFirst();
         expired.ifPresent(hold -> release(hold.id()));
         return expired.isPresent();

@@ -48,7 +48,7 @@ public record ChainRunRequests(
         if (allowed.isEmpty()) {
             holds.release(event.hold().toString());
         } else {
-            holds.hold(event.hold().toString(), allowed, event.request().until(), event.now());
+            holds.hold(event.hold().toString(), allowed, event.now());
         }
         return new Outcome.Done();
     }

@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -46,26 +45,23 @@ public record RepairService(ChainRunService chains, BackfillService backfills) {
             starts.add(new Start(
                     range.verdicts(), () -> backfills.repair(own, range.job(), range.request(), range.instants())));
         }
-        // A join waits only for the resumes and backfills that are stored. A hold that is not released expires.
-        UUID hold = UUID.randomUUID();
-        Request holding = request.part(request.id() + "/hold", until);
-        Request releasing = request.part(request.id() + "/release", until);
-        return chains.holdJoins(holding, hold, plan.startedJobs())
+        JoinHolder holder = new JoinHolder(chains, request, plan.startedJobs(), System::nanoTime);
+        return holder.hold()
                 .thenCompose(held -> held.done()
-                        ? inTurn(starts)
-                                .thenCompose(results -> chains.holdJoins(releasing, hold, List.of())
-                                        .thenApply(any -> results))
+                        ? inTurn(starts, holder)
+                                .thenCompose(results -> holder.release().thenApply(any -> results))
                         : CompletableFuture.completedStage(starts.stream()
                                 .map(start -> new Result(start.verdicts(), held))
                                 .toList()));
     }
 
     /** So that the oldest instants get a pool's slots first. */
-    private static CompletionStage<List<Result>> inTurn(List<Start> starts) {
+    private static CompletionStage<List<Result>> inTurn(List<Start> starts, JoinHolder holder) {
         List<Result> results = new ArrayList<>();
         CompletionStage<Void> done = CompletableFuture.completedStage(null);
         for (Start start : starts) {
-            done = done.thenCompose(any -> start.send().get())
+            done = done.thenCompose(any -> holder.hold())
+                    .thenCompose(held -> held.done() ? start.send().get() : CompletableFuture.completedStage(held))
                     .thenAccept(outcome -> results.add(new Result(start.verdicts(), outcome)));
         }
         return done.thenApply(any -> results);
