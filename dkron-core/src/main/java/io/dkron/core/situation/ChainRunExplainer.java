@@ -46,14 +46,19 @@ public final class ChainRunExplainer {
         if (!isBroken(run) || run.steps() != steps.size() || isRepeated(run, steps)) {
             return List.of();
         }
-        ChainRunRecords records = forResume(new ChainRunRecords(run, List.copyOf(steps)), Optional.empty());
+        ChainRunRecords records = forResume(new ChainRunRecords(run, List.copyOf(steps)));
         return plan(records).restart().stream().map(ChainStep::job).toList();
     }
 
-    /** The records with the later runs for the same instant. If those left nothing to do, a resume is meant to repeat them. */
-    public ChainRunRecords forResume(ChainRunRecords stored, Optional<JobName> from) {
-        ResumePreparer preparer = new ResumePreparer(verdicts.forChain(stored.run()));
-        return from.isEmpty() && preparer.isRepaired(stored) ? stored : preparer.prepare(stored);
+    /** The records with the later runs for the same instant. */
+    public ChainRunRecords forResume(ChainRunRecords stored) {
+        return new ResumePreparer(verdicts.forChain(stored.run())).prepare(stored);
+    }
+
+    /** Whether it did not succeed, and all that it left undone has succeeded for its instant since. */
+    public boolean isRepaired(ChainRun run, Collection<ChainStep> steps) {
+        return isBroken(run)
+                && new ResumePreparer(verdicts.forChain(run)).isRepaired(new ChainRunRecords(run, List.copyOf(steps)));
     }
 
     /** Whether this caller's resume would get to the step. It reads no store, and so ignores whether the work was repeated. */
@@ -95,7 +100,7 @@ public final class ChainRunExplainer {
                                     .apply(run.root())
                                     .filter(root -> reader.hasSuccessor(root, run) || isMadeUp(root, run))
                                     .isPresent()
-                            || new ResumePreparer(reader).isRepaired(new ChainRunRecords(run, List.copyOf(steps)));
+                            || isRepaired(run, steps);
                 });
     }
 

@@ -129,7 +129,7 @@ final class VerdictBench {
 
     Outcome resume(ChainRun run, String... from) {
         Optional<JobName> start = Stream.of(from).map(JobName::new).findFirst();
-        return resume(explainer().forResume(chains.stored.records(run), start), start);
+        return resume(explainer().forResume(chains.stored.records(run)), start);
     }
 
     private Outcome resume(ChainRunRecords records, Optional<JobName> from) {
@@ -137,7 +137,7 @@ final class VerdictBench {
     }
 
     Outcome mark(ChainRun run, String job) {
-        ChainRunRecords records = explainer().forResume(chains.stored.records(run), Optional.of(new JobName(job)));
+        ChainRunRecords records = explainer().forResume(chains.stored.records(run));
         return days.runs.queue.ask(
                 request -> new Event.MarkChainStep(bench.now, request, records, new JobName(job), "by hand"));
     }

@@ -199,7 +199,7 @@ class VerdictSimulationTest {
     private void resume(Optional<JobName> from) {
         if (!chainRuns().isEmpty()) {
             ChainRunRecords records = new ChainRunExplainer(reader.facts(Caller.SYSTEM), reader)
-                    .forResume(reader.chains().records(simulation.any(chainRuns())), from);
+                    .forResume(reader.chains().records(simulation.any(chainRuns())));
             cluster.send((now, request) -> new Event.ResumeChainRun(now, request, records, from));
         }
     }

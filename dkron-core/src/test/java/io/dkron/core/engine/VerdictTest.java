@@ -920,7 +920,7 @@ class VerdictTest {
         days.failing.addAll(List.of("left 03-02", "right 03-02"));
         pipeline.until(2, 9);
         Supplier<Boolean> needsUpgrade = () -> pipeline.explainer()
-                .forResume(pipeline.chains.stored.records(days.chain("extract", march(2, 2))), Optional.empty())
+                .forResume(pipeline.chains.stored.records(days.chain("extract", march(2, 2))))
                 .reflectsLaterRuns();
         assertThat(needsUpgrade.get()).isFalse();
 

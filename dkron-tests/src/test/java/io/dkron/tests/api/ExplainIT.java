@@ -251,7 +251,10 @@ class ExplainIT {
         assertThat(send("GET", "chain-steps?search=why-", "").findValuesAsText("resumable"))
                 .containsExactly("false");
         assertThat(send("GET", first, "").at("/made_up/0").asText()).isEqualTo("2024-02-29T02:00:00Z");
-        assertThat(as(admin, "POST", path + "/resume", "").header("Warning").orElseThrow())
+        Api.Answer again = as(admin, "POST", path + "/resume", "");
+        assertThat(again.status()).isEqualTo(409);
+        assertThat(again.text()).contains("Later runs have done all its work");
+        assertThat(as(admin, "POST", path + "/resume", "{'from':'why-middle'}").header("Warning").orElseThrow())
                 .contains("repeats its work");
     }
 

@@ -96,6 +96,10 @@ final class ChainRunView {
         return state() != ChainRun.State.SUCCESS && explainer.isRepeated(run, stored);
     }
 
+    boolean isRepaired() {
+        return explainer.isRepaired(run, stored);
+    }
+
     List<String> resumeWarnings(Optional<JobName> from) {
         return Stream.concat(
                         isRepeated()

@@ -171,6 +171,12 @@ public class ChainRunsResource {
         Call call = Call.of(http);
         Optional<JobName> from = ResumeBody.from(Bodies.read(body, MAX_BODY));
         ChainRunView view = visible(call, id);
+        if (from.isEmpty() && view.isRepaired()) {
+            return CompletableFuture.completedStage(OutcomeMapper.of(
+                    call,
+                    new Outcome.NotResumable(
+                            "Later runs have done all its work for this instant. To repeat a job, name it with from.")));
+        }
         List<String> warnings = view.resumeWarnings(from);
         if (call.query().flag("dry_run")) {
             List<String> restarts = from.map(List::of).orElseGet(view::restarts).stream()
@@ -182,7 +188,7 @@ public class ChainRunsResource {
                             .build());
         }
         Request request = Headers.request(call);
-        CompletionStage<Outcome> resumed = chains.resume(request, records(view.run(), from), from);
+        CompletionStage<Outcome> resumed = chains.resume(request, records(view.run()), from);
         return Failures.answered(call, resumed.thenApply(outcome -> {
             if (outcome instanceof Outcome.Invalid invalid) {
                 throw ApiProblem.fields(ProblemType.VALIDATION, invalid.problems());
@@ -214,7 +220,7 @@ public class ChainRunsResource {
         ChainRunView view = visible(call, id);
         JobName name = view.step(new JobName(job)).map(ChainStep::job).orElseThrow(() -> noStep(job));
         Request request = Headers.request(call);
-        return accepted(call, id, chains.mark(request, records(view.run(), Optional.of(name)), name, reason));
+        return accepted(call, id, chains.mark(request, records(view.run()), name, reason));
     }
 
     @POST
@@ -235,10 +241,10 @@ public class ChainRunsResource {
                 : ApiProblem.of(ProblemType.NOT_FOUND, "The chain run has no such step.");
     }
 
-    private ChainRunRecords records(ChainRun run, Optional<JobName> from) {
+    private ChainRunRecords records(ChainRun run) {
         return situations
                 .chainRunExplainer(Caller.SYSTEM)
-                .forResume(chains.stored().records(run), from);
+                .forResume(chains.stored().records(run));
     }
 
     private static CompletionStage<Response> accepted(Call call, String id, CompletionStage<Outcome> asked) {
