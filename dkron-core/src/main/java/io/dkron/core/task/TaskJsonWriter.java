@@ -6,12 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Builds an object without the fields that are empty, 0 or false. */
 final class TaskJsonWriter {
-    private static final Set<Object> DEFAULTS = Set.of("", 0L, 0, false, Map.of(), List.of());
-
     final Map<String, Object> fields = new LinkedHashMap<>();
 
     TaskJsonWriter put(String name, Object value) {
@@ -19,9 +16,21 @@ final class TaskJsonWriter {
             optional.ifPresent(present -> put(name, present));
         } else if (value instanceof Instant time) {
             fields.put(name, Nanos.of(time)); // parsing a time's text would take longer than all other fields
-        } else if (!DEFAULTS.contains(value)) {
+        } else if (!isDefault(value)) {
             fields.put(name, value);
         }
         return this;
+    }
+
+    /** No lookup in a set, which would hash whole lists and maps. */
+    private static boolean isDefault(Object value) {
+        if (value instanceof String text) {
+            return text.isEmpty();
+        } else if (value instanceof Number number) {
+            return number.longValue() == 0;
+        } else if (value instanceof Boolean flag) {
+            return !flag;
+        }
+        return (value instanceof Map<?, ?> map && map.isEmpty()) || (value instanceof List<?> list && list.isEmpty());
     }
 }

@@ -26,15 +26,20 @@ public record TaskNames(String folder) {
 
     /** Keys that count up stay neighbours, so that a commit of many tasks rewrites few pages of the store. */
     public String task(String key) {
-        StringBuilder name = new StringBuilder();
-        for (byte each : key.getBytes(StandardCharsets.UTF_8)) {
+        byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
+        char[] name = new char[MAX_ESCAPED + 3];
+        int length = 0;
+        for (int i = 0; i < bytes.length && length <= MAX_ESCAPED; i++) {
+            byte each = bytes[i];
             if (each > 0 && Character.isLetterOrDigit(each)) {
-                name.append((char) each);
+                name[length++] = (char) each;
             } else {
-                name.append('-').append(HexFormat.of().toHexDigits(each));
+                name[length++] = '-';
+                name[length++] = HexFormat.of().toHighHexDigit(each);
+                name[length++] = HexFormat.of().toLowHexDigit(each);
             }
         }
-        return folder + (name.length() <= MAX_ESCAPED ? name : "-h" + hash(key));
+        return folder + (length <= MAX_ESCAPED ? new String(name, 0, length) : "-h" + hash(key));
     }
 
     public String payload(long sequence) {

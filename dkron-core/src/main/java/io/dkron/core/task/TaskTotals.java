@@ -70,7 +70,11 @@ public record TaskTotals(
     }
 
     public long all() {
-        return counts.values().stream().mapToLong(Long::longValue).sum();
+        long sum = 0;
+        for (long count : counts.values()) { // no stream: each change of a task asks this twice
+            sum += count;
+        }
+        return sum;
     }
 
     public TaskVolume volume() {

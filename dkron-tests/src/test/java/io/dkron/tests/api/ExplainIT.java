@@ -254,7 +254,9 @@ class ExplainIT {
         Api.Answer again = as(admin, "POST", path + "/resume", "");
         assertThat(again.status()).isEqualTo(409);
         assertThat(again.text()).contains("Later runs have done all its work");
-        assertThat(as(admin, "POST", path + "/resume", "{'from':'why-middle'}").header("Warning").orElseThrow())
+        assertThat(as(admin, "POST", path + "/resume", "{'from':'why-middle'}")
+                        .header("Warning")
+                        .orElseThrow())
                 .contains("repeats its work");
     }
 

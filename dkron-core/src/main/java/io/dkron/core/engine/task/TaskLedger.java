@@ -136,11 +136,12 @@ final class TaskLedger {
     /** @param before empty if the key is new */
     void change(JobTasks tasks, Optional<Task> before, Task after) {
         before.ifPresent(old -> leave(tasks, old, after));
-        window.put(StoredKinds.TASKS, tasks.names.task(after.key()), after);
+        String name = tasks.names.task(after.key());
         if (after.state() == TaskState.RUNNING) {
             tasks.running.put(after.key(), after);
-            writes.put(StoredKinds.RUNNING_TASKS, tasks.names.task(after.key()), after);
+            window.putRunning(name, after);
         } else {
+            window.put(StoredKinds.TASKS, name, after);
             window.put(StoredKinds.TASK_INDEX, indexName(tasks, after), TaskIndexEntry.of(after));
         }
         put(

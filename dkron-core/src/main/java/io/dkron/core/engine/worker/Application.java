@@ -129,8 +129,12 @@ final class Application {
     boolean hasRoomForTask(String method, Stream<String> ahead) {
         List<Worker> ready = readyFor(method);
         long slots = ready.stream().mapToLong(this::freeSlots).sum();
+        List<String> first = ahead.toList();
+        if (first.size() + waiting.size() < slots) { // spares each start a pass over all that wait
+            return true;
+        }
         Map<String, Boolean> competes = new HashMap<>();
-        return Stream.concat(ahead, waiting.stream().map(run -> run.method))
+        return Stream.concat(first.stream(), waiting.stream().map(run -> run.method))
                         .filter(other -> competes.computeIfAbsent(
                                 other, any -> ready.stream().anyMatch(worker -> worker.has(other))))
                         .limit(slots)

@@ -172,10 +172,11 @@ public class ChainRunsResource {
         Optional<JobName> from = ResumeBody.from(Bodies.read(body, MAX_BODY));
         ChainRunView view = visible(call, id);
         if (from.isEmpty() && view.isRepaired()) {
-            return CompletableFuture.completedStage(OutcomeMapper.of(
-                    call,
-                    new Outcome.NotResumable(
-                            "Later runs have done all its work for this instant. To repeat a job, name it with from.")));
+            return CompletableFuture.completedStage(
+                    OutcomeMapper.of(
+                            call,
+                            new Outcome.NotResumable(
+                                    "Later runs have done all its work for this instant. To repeat a job, name it with from.")));
         }
         List<String> warnings = view.resumeWarnings(from);
         if (call.query().flag("dry_run")) {
