@@ -40,6 +40,7 @@ final class RecordWindow {
     private final Map<String, Head> heads =
             new LinkedHashMap<>(16, 0.75f, true); // by prefix, least recently used first
     private final Map<Long, Load> loads = new HashMap<>();
+    private final Set<StoredKind<?>> listedKinds = new HashSet<>();
     private long recordBytes;
     private long headBytes;
 
@@ -54,6 +55,7 @@ final class RecordWindow {
         }
 
         Query first(StoredKind<?> kind, String prefix, int count) {
+            listedKinds.add(kind);
             prefixes.put(kind.prefix(keys) + prefix, count);
             return this;
         }
@@ -250,6 +252,9 @@ final class RecordWindow {
             cache(key, value);
         }
         loads.values().forEach(load -> load.later().put(key, value));
+        if (!listedKinds.contains(kind)) { // most writes are of kinds that are only read by key
+            return;
+        }
         for (int end = kind.prefix(keys).length(); end < key.length(); end++) {
             if (key.charAt(end) == '/' || key.charAt(end) == '-') { // prefixes end with one of these
                 Optional.ofNullable(heads.get(key.substring(0, end + 1))).ifPresent(head -> {
