@@ -42,6 +42,7 @@ final class QueueChecker implements Checker {
     private final Map<String, QueuedRun> queue = new HashMap<>();
     private final Map<String, Pool> pools = new HashMap<>();
     private final Map<String, Long> groupByRun = new HashMap<>(); // by job uid and cause
+    private final Set<String> resumed = new HashSet<>(); // chain runs, which queue_limit spares
     private final Map<String, JobName> requested = new HashMap<>(); // by id in the queue
     private final Map<String, OrphanedRun> orphans = new HashMap<>();
     private final Set<String> forced = new HashSet<>();
@@ -74,6 +75,9 @@ final class QueueChecker implements Checker {
 
     @Override
     public void applied(ObservedCommit commit) {
+        commit.written(StoredKinds.OPEN_CHAIN_RUNS).values().stream()
+                .filter(chain -> chain.resumes() > 0)
+                .forEach(chain -> resumed.add(chain.id()));
         balance.clear();
         orphans.putAll(commit.written(StoredKinds.ORPHANED_RUNS));
         commit.deleted(StoredKinds.ORPHANED_RUNS).forEach(orphans::remove);
@@ -134,6 +138,8 @@ final class QueueChecker implements Checker {
                 .filter(each -> each.run().jobUid().equals(run.run().jobUid()))
                 .filter(each -> each.lane() != Lane.BACKFILL)
                 .filter(each -> (each.lane() == Lane.RERUN) == (run.lane() == Lane.RERUN)) // each has the limit
+                .filter(each -> each.lane() != Lane.RERUN
+                        || !resumed.contains(each.run().input().chain()))
                 .count();
         commit.steady(name, run.run().jobUid())
                 .filter(job -> run.lane() != Lane.BACKFILL)
