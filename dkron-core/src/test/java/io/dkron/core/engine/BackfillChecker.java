@@ -11,6 +11,7 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -67,9 +68,14 @@ final class BackfillChecker implements Checker {
                         .map(backfills::get)
                         .filter(backfill -> backfill.cursor().stopped().isEmpty())
                         .ifPresent(backfill -> queuedBeforeStop.add(id)));
-        commit.starts().forEach(this::noteOtherRun);
         commit.written(StoredKinds.BACKFILL_PLANS).forEach(this::checkPlan);
-        commit.starts().forEach(first -> backfillOf(first).ifPresent(backfill -> checkStart(backfill, first, commit)));
+        // In their order, since a run that began later in the same batch has taken nothing over.
+        commit.starts().stream()
+                .sorted(Comparator.comparingLong(Execution::group))
+                .forEach(first -> {
+                    backfillOf(first).ifPresent(backfill -> checkStart(backfill, first, commit));
+                    noteOtherRun(first);
+                });
         for (String id : commit.deleted(StoredKinds.BACKFILLS)) {
             Backfill deleted = backfills.remove(id);
             if (deleted != null && commit.job(deleted.job(), deleted.jobUid()).isPresent()) {
