@@ -53,17 +53,22 @@ final class InputChecker implements Checker {
                     .filter(job -> first.trigger() == Trigger.DEPENDENT)
                     .ifPresent(job -> checkInstants(first, intended.apply(job)));
         }
-        if (sourcesAreScheduled()) {
-            commit.steps().forEach((name, step) -> {
-                String chain = name.substring(0, name.indexOf('/'));
-                Instant at = chains.find(chain).orElseThrow().at();
-                note(JobGenerator.ROUND_JOIN, startOf(JobGenerator.ROUND, at), step, chain);
-                if (step.job().equals(JobGenerator.PERIOD_JOIN)
-                        || isLastOfHour(step.job().value(), at)) {
-                    note(JobGenerator.PERIOD_JOIN, startOf(HOUR, at), step, chain);
-                }
-            });
-        }
+        boolean scheduled = sourcesAreScheduled();
+        commit.steps().forEach((name, step) -> {
+            // Without schedules nothing new is owed, but a held join can still start, and any run can be a period's
+            // last.
+            if (!scheduled && step.state() == StepState.SUCCESS) {
+                return;
+            }
+            String chain = name.substring(0, name.indexOf('/'));
+            Instant at = chains.find(chain).orElseThrow().at();
+            note(JobGenerator.ROUND_JOIN, startOf(JobGenerator.ROUND, at), step, chain);
+            if (!scheduled
+                    || step.job().equals(JobGenerator.PERIOD_JOIN)
+                    || isLastOfHour(step.job().value(), at)) {
+                note(JobGenerator.PERIOD_JOIN, startOf(HOUR, at), step, chain);
+            }
+        });
     }
 
     private void checkInherited(Execution first) {
