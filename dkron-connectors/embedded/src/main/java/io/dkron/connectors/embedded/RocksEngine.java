@@ -30,6 +30,8 @@ final class RocksEngine implements StoreEngine {
     private static final int QUIET_CHECKPOINTS = 10;
     /** Less than this is not worth a flush or a compaction. */
     private static final long SMALL = 2L << 20;
+    /** Writes wait for a compaction, which takes under a second up to this size. */
+    private static final long MAX_COMPACTED = 64L << 20;
     /** What a deletion is taken to free. */
     private static final int TYPICAL_RECORD = 512;
     /** The files are compacted once one in so many of their entries is a deletion. */
@@ -216,7 +218,7 @@ final class RocksEngine implements StoreEngine {
         writtenSinceCheckpoint = 0;
         return quietCheckpoints >= QUIET_CHECKPOINTS
                 && connection.isWritable()
-                && (writtenSinceFlush > SMALL || hasManyDeletions());
+                && (writtenSinceFlush > SMALL || (size() <= MAX_COMPACTED && hasManyDeletions()));
     }
 
     private boolean hasManyDeletions() {
@@ -229,16 +231,14 @@ final class RocksEngine implements StoreEngine {
         return deletions * TYPICAL_RECORD > SMALL && deletions * ENTRIES_PER_DELETION > entries;
     }
 
-    /** Leaves the work to RocksDB's own threads, which refuse that only while the store consists of a few flushed buffers. */
+    /** RocksDB compacts by itself once its files have deletions for tens of megabytes, which may be all of a small store. */
     @Override
     public void shrinkSome() {
         if (writtenSinceFlush > SMALL) {
             writtenSinceFlush = 0;
             connection.flush(false);
-        } else if (connection.call(RocksDB::getLiveFilesMetaData).stream().allMatch(file -> file.level() == 0)) {
-            connection.run(RocksDB::compactRange);
         } else {
-            connection.run(RocksDB::suggestCompactRange);
+            connection.run(RocksDB::compactRange);
         }
     }
 

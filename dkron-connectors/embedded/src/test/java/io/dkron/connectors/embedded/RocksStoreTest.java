@@ -225,18 +225,24 @@ class RocksStoreTest {
         assertThatThrownBy(() -> store.writeImage(doing(store::close))).hasMessageContaining("closed");
     }
 
-    /** @param size of a value; the larger one needs several levels */
+    /**
+     * @param size of a value; the larger one needs several levels
+     * @param flushes four make RocksDB move the records to its last level
+     */
     @ParameterizedTest
-    @ValueSource(ints = {300, 3_000})
-    void theSpaceOfDeletedRecordsComesBack(int size) {
+    @CsvSource({"300,1", "300,4", "3000,1"})
+    void theSpaceOfDeletedRecordsComesBack(int size, int flushes) {
         Random random = new Random(Seeds.get());
         List<String> keys =
                 Stream.generate(() -> "k/" + random.nextLong()).limit(30_000).toList();
-        try (EmbeddedStore store = open()) {
-            for (String key : keys) {
-                byte[] value = new byte[size];
-                random.nextBytes(value);
-                store.apply(store.applied() + 1, new Batch().put(key, value));
+        int each = keys.size() / flushes;
+        for (int from = 0; from < keys.size(); from += each) {
+            try (EmbeddedStore store = open()) {
+                for (String key : keys.subList(from, from + each)) {
+                    byte[] value = new byte[size];
+                    random.nextBytes(value);
+                    store.apply(store.applied() + 1, new Batch().put(key, value));
+                }
             }
         }
         try (EmbeddedStore store = open()) {
