@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The packed form of a job's last groups, a fifth of their JSON. Each group is five zigzag varints: its number less that of the
+ * The packed form of a job's last groups. Each group is five zigzag varints: its number less that of the
  * one before; the second and the nanosecond of its start, less those of its number; its status; and the nanoseconds it took.
  * Differences may wrap around, which reading undoes.
  */

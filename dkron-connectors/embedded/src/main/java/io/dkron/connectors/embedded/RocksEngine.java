@@ -30,7 +30,7 @@ final class RocksEngine implements StoreEngine {
     private static final int QUIET_CHECKPOINTS = 10;
     /** Less than this is not worth a flush or a compaction. */
     private static final long SMALL = 2L << 20;
-    /** Writes wait for a compaction, which takes under a second up to this size. */
+    /** Writes wait for a manual compaction, so larger stores get none. */
     private static final long MAX_COMPACTED = 64L << 20;
     /** What a deletion is taken to free. */
     private static final int TYPICAL_RECORD = 512;
