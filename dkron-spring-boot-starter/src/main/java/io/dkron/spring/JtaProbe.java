@@ -3,7 +3,6 @@ package io.dkron.spring;
 import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.UserTransaction;
-import java.sql.Connection;
 import java.sql.SQLException;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.transaction.jta.JtaTransactionManager;
@@ -31,11 +30,5 @@ final class JtaProbe {
         } catch (SystemException e) {
             throw new SQLException("the status of the JTA transaction is unknown", e);
         }
-    }
-
-    /** Atomikos and Narayana enlist a connection only with its first statement, and report auto-commit until then. */
-    static boolean enlist(Connection connection) throws SQLException {
-        connection.createStatement().close();
-        return !connection.getAutoCommit();
     }
 }

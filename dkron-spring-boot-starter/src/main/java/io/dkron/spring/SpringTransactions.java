@@ -1,5 +1,6 @@
 package io.dkron.spring;
 
+import io.dkron.worker.internal.EnlistmentProbe;
 import io.dkron.worker.internal.OutboxInsert;
 import io.dkron.worker.internal.OutboxTransactions;
 import java.lang.StackWalker.StackFrame;
@@ -9,6 +10,7 @@ import java.sql.SQLException;
 import java.util.Iterator;
 import java.util.Optional;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
@@ -20,6 +22,7 @@ final class SpringTransactions implements OutboxTransactions {
     private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private final ListableBeanFactory beans;
+    private final EnlistmentProbe enlistment = new EnlistmentProbe();
 
     SpringTransactions(ListableBeanFactory beans) {
         this.beans = beans;
@@ -70,22 +73,21 @@ final class SpringTransactions implements OutboxTransactions {
         } else if (bound && callback.isEmpty()) {
             join(insert);
         } else {
-            throw notInTransaction();
+            throw EnlistmentProbe.notInTransaction();
         }
     }
 
-    private static void storeUnderJta(OutboxInsert insert, OutboxInsert unbound) throws SQLException {
-        if (isUsable(insert, JtaProbe::enlist)) {
+    private void storeUnderJta(OutboxInsert insert, OutboxInsert unbound) throws SQLException {
+        if (isUsable(
+                insert,
+                connection ->
+                        enlistment.isEnlisted(insert.database(), DataSourceUtils.getTargetConnection(connection)))) {
             join(insert);
         } else if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
             PendingActions.current().storeAfterCommit(unbound);
         } else {
-            throw notInTransaction();
+            throw EnlistmentProbe.notInTransaction();
         }
-    }
-
-    private static SQLException notInTransaction() {
-        return new SQLException("its data source is not part of the transaction; set dkron.outbox-data-source");
     }
 
     private static void join(OutboxInsert insert) throws SQLException {

@@ -13,7 +13,6 @@ import java.sql.SQLException;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -52,6 +51,7 @@ class JtaTasksTest {
                         }
                         return switch (method.getName()) {
                             case "close" -> null;
+                            case "rollback" -> throw new SQLException("not allowed in a global transaction");
                             case "equals" -> proxy == arguments[0];
                             default -> method.invoke(branch, arguments);
                         };
@@ -142,9 +142,10 @@ class JtaTasksTest {
         assertThat(app.server.taskChanges).containsExactly("PUT first", "PUT callback");
     }
 
-    @Test
-    void aDataSourceThatIsNotEnlistedIsRefused() {
-        DkronTasks tasks = start(true, false);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDataSourceThatIsNotEnlistedIsRefused(boolean autoCommit) {
+        DkronTasks tasks = start(autoCommit, false);
 
         assertThatIllegalStateException()
                 .isThrownBy(() -> transactions.executeWithoutResult(status -> tasks.schedule("remind", "a", null)))

@@ -1,5 +1,6 @@
 package io.dkron.cdi.internal;
 
+import io.dkron.worker.internal.EnlistmentProbe;
 import io.dkron.worker.internal.OutboxInsert;
 import io.dkron.worker.internal.OutboxTransactions;
 import jakarta.enterprise.inject.Instance;
@@ -8,6 +9,7 @@ import jakarta.transaction.Status;
 import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.lang.System.Logger.Level;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
+import javax.sql.DataSource;
 
 /** Runs actions after the commit of a JTA transaction. It has no scope, so that no container discovers it without JTA. */
 final class JtaTransactions implements OutboxTransactions {
@@ -27,6 +30,7 @@ final class JtaTransactions implements OutboxTransactions {
     private static final Duration STORE_TIMEOUT = Duration.ofMinutes(1);
 
     private final Instance<TransactionSynchronizationRegistry> beans;
+    private final EnlistmentProbe enlistment = new EnlistmentProbe();
     private volatile Optional<TransactionSynchronizationRegistry> found = Optional.empty();
 
     @Inject
@@ -54,7 +58,18 @@ final class JtaTransactions implements OutboxTransactions {
         if (status == Status.STATUS_COMMITTED) {
             storeOnAnotherThread(insert);
         } else if (status != Status.STATUS_MARKED_ROLLBACK) { // a pool may give such a transaction no connection
+            if (status == Status.STATUS_ACTIVE) {
+                requireEnlisted(insert.database());
+            }
             insert.storeIn(this);
+        }
+    }
+
+    private void requireEnlisted(DataSource database) throws SQLException {
+        try (Connection connection = database.getConnection()) {
+            if (!enlistment.isEnlisted(database, connection)) {
+                throw EnlistmentProbe.notInTransaction();
+            }
         }
     }
 
