@@ -542,10 +542,11 @@ class VerdictTest {
                 .isEqualTo(withResults ? VerdictState.STALE : VerdictState.SUCCESS);
     }
 
-    @Test
-    void aRepairLosesNoResumeAtTheQueueLimit() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aRepairLosesNoResumeAtTheQueueLimit(int limit) {
         days.runs.save("extract", daily(2));
-        days.runs.save("left", "'parent_job':'extract'", "'overlap':'queue','queue_limit':1");
+        days.runs.save("left", "'parent_job':'extract'", "'overlap':'queue','queue_limit':" + limit);
         days.failing.addAll(List.of("left 03-02", "left 03-03", "left 03-04"));
         pipeline.until(4, 9);
 

@@ -114,8 +114,7 @@ final class RunQueue {
         }
         Optional<QueuedRun> leaving = superseded(entry, run.lane());
         long more = run.footprint() - leaving.map(QueuedRun::footprint).orElse(0L);
-        boolean exempt =
-                resumed && run.lane() == Lane.RERUN && entry.definition().get(JobFields.QUEUE_LIMIT) > 0;
+        boolean exempt = resumed && run.lane() == Lane.RERUN;
         return (!exempt && isAtOwnLimit(entry, run.lane(), leaving.isPresent() ? 1 : 0))
                 || (leaving.isEmpty() && !MAX_RUNS.admits(runs, holder(run), 1))
                 || (more > 0 && !maxBytes.admits(bytes, holder(run), more));
