@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,10 +199,13 @@ public final class ApiClient {
     }
 
     private Answer send(Call call, Optional<Reading> reading) {
+        boolean connected = false;
         try {
             HttpURLConnection connection = open(call, READ_MS);
+            connection.setDoOutput(call.body().length > 0);
+            connection.connect();
+            connected = true;
             if (call.body().length > 0) {
-                connection.setDoOutput(true);
                 connection.getOutputStream().write(call.body());
             }
             if (reading.isPresent() && connection.getResponseCode() == 200) {
@@ -210,6 +215,10 @@ public final class ApiClient {
                 return new Answer(200, Map.of(), new byte[0]);
             }
             return answer(connection);
+        } catch (ConnectException | SocketTimeoutException e) { // the JDK connects again when a connection breaks
+            throw connected && call.writes()
+                    ? ApiException.unconfirmed(endpoint, e)
+                    : ApiException.unreachable(endpoint, e);
         } catch (IOException e) {
             throw ApiException.unreachable(endpoint, e);
         }

@@ -28,13 +28,20 @@ public final class ApiException extends RuntimeException {
 
     /** The server did not answer, or not with HTTP. */
     static ApiException unreachable(Endpoint endpoint, Exception cause) {
+        return withoutAnswer(cause, "no answer from " + endpoint + Silence.why(endpoint, cause));
+    }
+
+    /** The server accepted the connection for a change, and then went away or stayed silent. */
+    static ApiException unconfirmed(Endpoint endpoint, Exception cause) {
+        return withoutAnswer(
+                cause,
+                "no answer from " + endpoint
+                        + " after the request was sent; it may have taken effect, in whole or in part");
+    }
+
+    private static ApiException withoutAnswer(Exception cause, String message) {
         String why = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-        ApiException failure = new ApiException(
-                Optional.empty(),
-                "unreachable",
-                why,
-                List.of(),
-                "no answer from " + endpoint + Silence.why(endpoint, cause));
+        ApiException failure = new ApiException(Optional.empty(), "unreachable", why, List.of(), message);
         failure.initCause(cause);
         return failure;
     }

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +56,23 @@ class ApiClientTest {
         assertThat(keys).containsExactly(server.header("Idempotency-Key").orElseThrow());
         assertThat(server.header("Dkron-Key-Retention")).contains("short");
         assertThat(server.job("a").disabled()).isTrue();
+    }
+
+    @Test
+    void aChangeMayHaveTakenEffectIfTheServerDiesAfterReadingIt() throws IOException {
+        ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ApiClient client =
+                new ApiClient(Endpoint.open(URI.create("http://127.0.0.1:" + listener.getLocalPort())), waits::add);
+        Call change = Call.post(Call.job("a", "/toggle"));
+        CompletableFuture<ApiException> first =
+                CompletableFuture.supplyAsync(() -> catchThrowableOfType(ApiException.class, () -> client.ask(change)));
+        try (Socket connection = listener.accept();
+                listener) { // the listener closes first
+            assertThat(connection.getInputStream().read()).isEqualTo('P');
+        }
+
+        assertThat(first.join()).hasMessageContaining("may have taken effect");
+        assertThatThrownBy(() -> client.ask(change)).hasMessageContaining("is a server running there");
     }
 
     @Test
