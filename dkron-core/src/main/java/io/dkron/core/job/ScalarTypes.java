@@ -295,7 +295,10 @@ final class ScalarTypes {
 
         /** Such as {@code must be skip, once or all}. */
         final String expected() {
-            List<String> words = schema().choices().stream().map(Choice::value).toList();
+            List<String> words = schema().choices().stream()
+                    .map(Choice::value)
+                    .map(word -> word.isEmpty() ? "empty" : word)
+                    .toList();
             int last = words.size() - 1;
             return "must be " + String.join(", ", words.subList(0, last)) + " or " + words.get(last);
         }

@@ -1,6 +1,7 @@
 package io.dkron.core.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dkron.core.job.ValueSchema.Type;
 import io.dkron.core.json.Json;
@@ -147,6 +148,15 @@ class JobFieldsTest {
         byte[] patch = Json.write(Map.of("Expect", Map.of("Longest", "3h")));
         assertThat(JobJson.merge(job, patch, V4).definition().expect().longest())
                 .isEqualTo("3h");
+    }
+
+    @Test
+    void anErrorNamesTheEmptyChoice() {
+        Map<String, Object> body = base();
+        body.put("overlap", "never");
+
+        assertThatThrownBy(() -> JobJson.parse(Json.write(body), V4))
+                .hasMessageContaining("must be empty, skip, queue_one");
     }
 
     /** A valid job to which each example can be added. */
