@@ -40,7 +40,7 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
             return byName.apply(step.job()).filter(job -> job.state().uid().equals(step.uid()));
         }
 
-        List<JobName> parents(JobName name) {
+        public List<JobName> parents(JobName name) {
             return byName.apply(name).map(job -> job.definition().parents()).orElse(List.of());
         }
     }

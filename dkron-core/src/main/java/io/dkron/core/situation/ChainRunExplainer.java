@@ -14,6 +14,7 @@ import io.dkron.core.job.Lineage;
 import io.dkron.core.verdict.ResumePreparer;
 import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.core.verdict.VerdictReader;
+import io.dkron.core.verdict.VerdictState;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +44,12 @@ public final class ChainRunExplainer {
 
     /** The jobs that this caller's resume would start. Empty if none would, or if the work was repeated since. */
     public List<JobName> restarts(ChainRun run, Collection<ChainStep> steps) {
-        if (!isBroken(run) || run.steps() != steps.size() || isRepeated(run, steps)) {
+        return run.steps() != steps.size() || isRepeated(run, steps) ? List.of() : plannedRestarts(run, steps);
+    }
+
+    /** Like {@link #restarts}, but also if later runs have taken up the work. They may have failed too. */
+    public List<JobName> plannedRestarts(ChainRun run, Collection<ChainStep> steps) {
+        if (!isBroken(run) || run.steps() != steps.size()) {
             return List.of();
         }
         ChainRunRecords records = forResume(new ChainRunRecords(run, List.copyOf(steps)));
@@ -55,8 +61,28 @@ public final class ChainRunExplainer {
         return new ResumePreparer(verdicts.forChain(stored.run())).prepare(stored);
     }
 
+    /** Why this caller's resume must name a job: it would repeat what later runs have done or are doing. */
+    public Optional<String> duplicateWork(ChainRun run, Collection<ChainStep> steps) {
+        if (isRepaired(run, steps)) {
+            return Optional.of("Later runs have done all its work for this instant.");
+        }
+        Set<JobName> running = steps.stream()
+                .flatMap(step -> jobs.of(step).stream())
+                .filter(job -> verdicts.forChain(run)
+                        .of(job, run)
+                        .filter(verdict -> verdict.state() == VerdictState.RUNNING)
+                        .isPresent())
+                .map(Job::name)
+                .collect(Collectors.toSet());
+        return plannedRestarts(run, steps).stream()
+                .filter(restart -> Lineage.reachable(List.of(restart), jobs::parents).stream()
+                        .anyMatch(running::contains))
+                .findFirst()
+                .map(job -> "A later run of " + job + ", or of a job above it, is running for this instant.");
+    }
+
     /** Whether it did not succeed, and all that it left undone has succeeded for its instant since. */
-    public boolean isRepaired(ChainRun run, Collection<ChainStep> steps) {
+    private boolean isRepaired(ChainRun run, Collection<ChainStep> steps) {
         return isBroken(run)
                 && new ResumePreparer(verdicts.forChain(run)).isRepaired(new ChainRunRecords(run, List.copyOf(steps)));
     }

@@ -121,6 +121,30 @@ class StepExplainerTest {
     }
 
     @Test
+    void aResumeMustNameAJobWhileALaterRunDoesItsWork() {
+        bench.save("root");
+        bench.follower("left", "root");
+        bench.follower("right", "root");
+        bench.run("root", RERUN);
+        bench.succeed("root");
+        bench.fail("left", "right");
+        ChainRun chain = bench.newestChainRun().run();
+        List<ChainStep> steps = List.copyOf(bench.newestChainRun().steps().values());
+        assertThat(bench.chainRunExplainer().duplicateWork(chain, steps)).isEmpty();
+
+        bench.run("root", RERUN);
+        assertThat(bench.chainRunExplainer().duplicateWork(chain, steps)).isPresent();
+        bench.succeed("root");
+        bench.succeed("left");
+        assertThat(bench.chainRunExplainer().duplicateWork(chain, steps).orElseThrow())
+                .startsWith("A later run of right");
+
+        bench.fail("right");
+        assertThat(bench.chainRunExplainer().duplicateWork(chain, steps)).isEmpty();
+        assertThat(bench.chainRunExplainer().plannedRestarts(chain, steps)).containsExactly(new JobName("right"));
+    }
+
+    @Test
     void aFollowerSaysThatItsParentWasCancelledInARetry() {
         pipeline("'retries':1,'retry_delay':'1h','retry_max_delay':'1h'");
         bench.run("extract");

@@ -96,8 +96,13 @@ final class ChainRunView {
         return state() != ChainRun.State.SUCCESS && explainer.isRepeated(run, stored);
     }
 
-    boolean isRepaired() {
-        return explainer.isRepaired(run, stored);
+    Optional<String> duplicateWork() {
+        return explainer.duplicateWork(run, stored);
+    }
+
+    /** Unlike {@link #restarts}, also for a resume that is not offered. */
+    List<JobName> plannedRestarts() {
+        return explainer.plannedRestarts(run, stored);
     }
 
     List<String> resumeWarnings(Optional<JobName> from) {

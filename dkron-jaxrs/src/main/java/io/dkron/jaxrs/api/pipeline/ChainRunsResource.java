@@ -171,16 +171,14 @@ public class ChainRunsResource {
         Call call = Call.of(http);
         Optional<JobName> from = ResumeBody.from(Bodies.read(body, MAX_BODY));
         ChainRunView view = visible(call, id);
-        if (from.isEmpty() && view.isRepaired()) {
-            return CompletableFuture.completedStage(
-                    OutcomeMapper.of(
-                            call,
-                            new Outcome.NotResumable(
-                                    "Later runs have done all its work for this instant. To repeat a job, name it with from.")));
+        Optional<Outcome> refusal = (from.isEmpty() ? view.duplicateWork() : Optional.<String>empty())
+                .map(why -> new Outcome.NotResumable(why + " To repeat a job, name it with from (--from)."));
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedStage(OutcomeMapper.of(call, refusal.get()));
         }
         List<String> warnings = view.resumeWarnings(from);
         if (call.query().flag("dry_run")) {
-            List<String> restarts = from.map(List::of).orElseGet(view::restarts).stream()
+            List<String> restarts = from.map(List::of).orElseGet(view::plannedRestarts).stream()
                     .filter(job -> view.step(job).isPresent() || from.isEmpty())
                     .map(JobName::value)
                     .toList();
@@ -194,7 +192,8 @@ public class ChainRunsResource {
             if (outcome instanceof Outcome.Invalid invalid) {
                 throw ApiProblem.fields(ProblemType.VALIDATION, invalid.problems());
             }
-            if (outcome instanceof Outcome.Forbidden refusal && refusal.job().isEmpty()) {
+            if (outcome instanceof Outcome.Forbidden forbidden
+                    && forbidden.job().isEmpty()) {
                 throw ApiProblem.of(ProblemType.FORBIDDEN, "This needs the role run for a job that is left to resume.");
             }
             if (!outcome.done()) {

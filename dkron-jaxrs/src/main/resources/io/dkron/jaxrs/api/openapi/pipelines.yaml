@@ -206,7 +206,7 @@ paths:
     post:
       operationId: resumeChainRun
       summary: Continue a chain run at what failed, with the earlier results
-      description: Without `from`, the response is 409 if later runs have done all its work for that instant.
+      description: Without `from`, the response is 409 if later runs have done all its work for that instant, or are doing it.
       x-role: run
       parameters:
         - $ref: '#/components/parameters/IdInPath'
