@@ -1,14 +1,11 @@
 package io.dkron.peers;
 
 import com.github.kagkarlsson.scheduler.Scheduler;
-import com.github.kagkarlsson.scheduler.task.CompletionHandler.OnCompleteReschedule;
 import com.github.kagkarlsson.scheduler.task.SchedulableInstance;
 import com.github.kagkarlsson.scheduler.task.TaskInstance;
 import com.github.kagkarlsson.scheduler.task.helper.CustomTask;
 import com.github.kagkarlsson.scheduler.task.helper.OneTimeTask;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
-import com.github.kagkarlsson.scheduler.task.schedule.Schedule;
-import com.github.kagkarlsson.scheduler.task.schedule.Schedules;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,10 +36,11 @@ final class DbSchedulerPeer implements Peer {
     DbSchedulerPeer(String url) throws SQLException {
         database = new Database(url, THREADS);
         database.execute(TABLE);
-        Schedule eachSecond = Schedules.cron("* * * * * *");
         every = Tasks.custom("every", Void.class).execute((task, context) -> {
             Runs.ran(context.getExecution().executionTime.toEpochMilli());
-            return new OnCompleteReschedule<>(eachSecond);
+            // Its cron schedule "* * * * * *" keeps the fraction of the second, so each period would grow by the poll's
+            // delay.
+            return (done, operations) -> operations.reschedule(done, secondAfter(done.getTimeDone()));
         });
         scheduler = Scheduler.create(database.source(), once, every)
                 .threads(THREADS)
@@ -78,10 +76,14 @@ final class DbSchedulerPeer implements Peer {
 
     @Override
     public boolean everySecond(int first, int end) {
-        Instant next = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+        Instant next = secondAfter(Instant.now());
         scheduler.scheduleBatch(IntStream.range(first, end)
                 .<SchedulableInstance<?>>mapToObj(i -> SchedulableInstance.of(every.instance("" + i), next)));
         return true;
+    }
+
+    private static Instant secondAfter(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
     }
 
     @Override
