@@ -22,7 +22,7 @@ public final class EnlistmentProbe {
     /** The error for a data source that is not enlisted. */
     public static SQLException notInTransaction() {
         return new SQLException(
-                "its data source is not part of the transaction; name one that is in dkron.outbox-data-source");
+                "its data source is not part of the transaction; set dkron.outbox-data-source to one that is");
     }
 
     /**
