@@ -107,6 +107,7 @@ public final class CompareBench {
                 row.measure();
                 stop(); // or each row would warm the code for the next
                 start(command);
+                Clock.sleepUntil(Instant.now().plus(SETTLE)); // the original leads before it can run jobs
             }
             deleteJobsOfRows();
             warmUp();
