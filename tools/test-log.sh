@@ -1,14 +1,25 @@
 # shellcheck shell=bash
-# Reads Maven's output for ./test, which defines say. It uses no Python, which the short level does not require.
+# Reads Maven's output for ./test and ./dkron, which define say. It uses no Python, which the short level does not require.
+# The locale is C because the tools of macOS otherwise fail at bytes that are not UTF-8.
 
-# Prints a line for each module and each test class of the output on standard input.
+# show_progress [PREFIX]: prints a line for each module and each test class of the output on standard input, and the lines
+# that start with PREFIX. No flag makes every sed or awk pass lines on at once.
 show_progress() {
-    sed -un 's/^\[INFO\] Building \(Dkron[^[]*[^[ ]\) .*\[\(.*\)\]$/test: \2 \1/p; s/^\[[A-Z]*\].* Tests run: \(.*\) -- in \(.*\)$/test:     \2: \1/p; s/^\[[A-Z]*\].* Tests run: \(.*\) <<<.* -- in \(.*\)$/test:     \2: \1/p' >&2
+    local line module='^\[INFO\] Building (Dkron[^[]*[^[ ]) .*\[(.*)\]$' class='^\[[A-Z]*\].* Tests run: (.*) -- in (.*)$'
+    { LC_ALL=C grep -a --line-buffered -E "Building Dkron|Tests run: ${1:+|^$1}" || true; } | while IFS= read -r line; do
+        if [[ $line =~ $module ]]; then
+            say "${BASH_REMATCH[2]} ${BASH_REMATCH[1]}"
+        elif [[ $line =~ $class ]]; then
+            say "    ${BASH_REMATCH[2]}: ${BASH_REMATCH[1]}"
+        elif [[ -n ${1:-} && $line = "$1"* ]]; then
+            echo "$line" >&2
+        fi
+    done
 }
 
 # count_tests LOG: prints how many tests passed and how many failed, from the summary of each module.
 count_tests() {
-    awk -F '[:,] ' '/ Tests run: [0-9]+, Failures: [0-9]+, Errors: [0-9]+, Skipped: [0-9]+$/ {
+    LC_ALL=C awk -F '[:,] ' '/ Tests run: [0-9]+, Failures: [0-9]+, Errors: [0-9]+, Skipped: [0-9]+$/ {
         failed += $(NF - 4) + $(NF - 2)
         passed += $(NF - 6) - $(NF - 4) - $(NF - 2) - $NF
     } END { print passed + 0, failed + 0 }' "$1"
@@ -17,7 +28,7 @@ count_tests() {
 # check_node_starts LOG LIMIT: starting nodes is the largest cost of the tests, and unlike seconds it is the same on any machine.
 check_node_starts() {
     local starts
-    starts=$(sed -n 's/.*nodes started by the tests: \([0-9]*\).*/\1/p' "$1" | tail -n 1)
+    starts=$(LC_ALL=C sed -n 's/.*nodes started by the tests: \([0-9]*\).*/\1/p' "$1" | tail -n 1)
     if ((${starts:-0} > $2)); then
         say "the tests started $starts nodes, but this level allows $2; use a shared node, or move a test to a longer level"
         return 1

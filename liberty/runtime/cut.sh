@@ -10,7 +10,7 @@ set -euo pipefail
 zip=$1 target=$2
 shift 2
 features=$(grep -oh '<feature>[^<]*</feature>' "$@" | sort -u)
-key=$(printf '%s\n%s\n' "$(basename "$zip")" "$features" | sha256sum | cut -c1-12)
+key=$(printf '%s\n%s\n' "$(basename "$zip")" "$features" | cksum | cut -d ' ' -f 1)
 mkdir -p "$target"
 target=$(cd "$target" && pwd)
 cut=$target/wlp-$key
