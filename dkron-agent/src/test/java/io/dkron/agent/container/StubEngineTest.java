@@ -26,6 +26,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,10 +37,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StubEngineTest {
     private static final String STARTED = "\"StartedAt\":\"2026-01-02T03:04:05.123456789Z\"";
 
-    @TempDir
     private Path directory;
 
     private final List<String> calls = new CopyOnWriteArrayList<>();
+
+    /** Mounts are compared by their real paths, and on macOS the temporary directory is behind a link. */
+    @BeforeEach
+    void resolveDirectory(@TempDir Path temporary) throws IOException {
+        directory = temporary.toRealPath();
+    }
 
     private ServerSocketChannel listen() throws IOException {
         return ServerSocketChannel.open(StandardProtocolFamily.UNIX)

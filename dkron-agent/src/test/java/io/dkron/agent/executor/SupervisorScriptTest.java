@@ -14,9 +14,12 @@ import java.nio.file.Path;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The supervising script where {@code /bin/sh} is bash, as on Red Hat and its kin, whatever it is here. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
 class SupervisorScriptTest {
     @TempDir
     Path directory;

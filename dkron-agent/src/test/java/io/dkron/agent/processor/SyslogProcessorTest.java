@@ -36,6 +36,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +73,7 @@ class SyslogProcessorTest {
 
     @Test
     @DisplayName("Jobs 6, syslog: datagrams of RFC 3164 to the local socket: CRON, INFO, tag [dkron], a line each")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the logger of util-linux")
     void theLocalSocketOfDatagramsGetsAMessageALine() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/perl")), "perl receives datagrams");
         Path socket = directory.resolve("log");
@@ -94,6 +97,7 @@ class SyslogProcessorTest {
 
     @Test
     @DisplayName("Jobs 6, syslog: a local socket that is a stream is written too")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the logger of util-linux")
     void theLocalSocketMayBeAStream() throws Exception {
         Path socket = directory.resolve("stream");
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -117,6 +121,7 @@ class SyslogProcessorTest {
 
     @Test
     @DisplayName("Jobs 6, syslog: without a syslog the failure says where")
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the logger of util-linux")
     void whereThereIsNoSyslogItFails() {
         Path socket = directory.resolve("none");
         assertThatThrownBy(() -> new SyslogProcessor().process(context("x", Map.of("address", "unix://" + socket))))

@@ -17,6 +17,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node stops between accepting runs and starting them. */
@@ -27,6 +29,7 @@ class GracefulStopTest {
     private Path directory;
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void acceptedProcessesStartBeforeTheNodeForgetsTheirSecrets() throws Exception {
         Path hold = Files.createFile(directory.resolve("hold"));
         String command = "echo $KEY >>lines; while [ -e hold ]; do sleep 0.05; done";
@@ -63,6 +66,7 @@ class GracefulStopTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aProcessThatDoesNotStartInTimeIsLeftToTheNextStart() {
         RunOrder order = shell("echo once");
         try (TestNode node = busyNode(Duration.ZERO)) {

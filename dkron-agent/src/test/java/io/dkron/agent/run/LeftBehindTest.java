@@ -19,10 +19,13 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Services that a job started and that print on after its end. */
 @Timeout(90)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
 class LeftBehindTest {
     private static final String TICKS = "while :; do echo tick; sleep 0.02; done";
     private static final int MOST = 1 << 20;

@@ -22,10 +22,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Outputs that stay after their results, of real runs. */
 @Timeout(90)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
 class OutputArchiveTest {
     private static final LogLimits FOR_EVER = new LogLimits(Optional.empty(), Optional.empty());
 

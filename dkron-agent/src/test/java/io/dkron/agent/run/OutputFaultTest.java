@@ -22,10 +22,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs that print or fork too much. */
 @Timeout(90)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
 class OutputFaultTest {
     private static final int MOST = 4 << 20;
 

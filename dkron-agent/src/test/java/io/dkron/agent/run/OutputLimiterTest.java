@@ -10,9 +10,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When outputs are cut. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "outputs are cut with fallocate")
 class OutputLimiterTest {
     private static final int MOST = 1 << 16;
 

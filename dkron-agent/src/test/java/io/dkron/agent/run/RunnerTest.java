@@ -28,6 +28,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class RunnerTest {
@@ -35,6 +37,7 @@ class RunnerTest {
     Path directory;
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void p1ALowerTermIsRefusedAlsoAfterARestart() {
         try (TestNode node = new TestNode(directory)) {
             assertThat(node.runner.run(new Fence("c1", 5), List.of(shell("true"))))
@@ -56,6 +59,7 @@ class RunnerTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void p2OneKeyRunsOnceAndEqualIdsOfTwoJobsBothRun() {
         try (TestNode node = new TestNode(directory)) {
             RunOrder order = shell("echo x >> " + directory.resolve("count"));
@@ -78,6 +82,7 @@ class RunnerTest {
 
     /** P11: who lost its journal does not know whether it ran that before. */
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void anOrderForAJournalThatTheNodeDoesNotHaveIsRefused() throws Exception {
         try (TestNode node = new TestNode(directory)) {
             RunOrder order = shell("true");
@@ -100,6 +105,7 @@ class RunnerTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void ofMoreRunsThanMayBeUnderWayTheRestIsRefusedAndTakenOnceThereIsRoom() {
         RunnerSettings two = new RunnerSettings(
                 directory.resolve("runs"),
@@ -151,6 +157,7 @@ class RunnerTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aStopThatWaitsKillsWhatDoesNotEnd() {
         RunOrder order = shell("sleep 600");
         try (TestNode node = new TestNode(directory)) {
@@ -162,6 +169,7 @@ class RunnerTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aStopThatLeavesRunsFindsThemAgainAndEndsWhatRunsInside() {
         RunOrder order = shell("sleep 2; echo done");
         RunOrder inside = TestNode.order("inside");

@@ -23,6 +23,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class SecretRunTest {
@@ -52,6 +54,7 @@ class SecretRunTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void theProcessHasTheValueAndItsOutputHasNot() {
         try (TestNode node = new TestNode(directory)) {
             String lines = "first line\n'second' $line\\\n";
@@ -70,6 +73,7 @@ class SecretRunTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aPartlyEncodedValueIsMaskedInTheOutputOfAProcess() {
         try (TestNode node = new TestNode(directory)) {
             RunReport report =
@@ -79,6 +83,7 @@ class SecretRunTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void nothingOfItIsInFilesWhileItRuns() throws IOException {
         try (TestNode node = new TestNode(directory)) {
             RunOrder order = order(
@@ -102,6 +107,7 @@ class SecretRunTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aRunWithoutItsSecretsDoesNotStart() {
         try (TestNode node = new TestNode(directory)) {
             RunReport report = node.run(TestNode.shell("echo started", "env_secrets", "A=db"));
@@ -111,6 +117,7 @@ class SecretRunTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aProcessKeepsItsSecretsWhenTheNodeRestarts() throws IOException {
         RunOrder order = order(
                 "until [ -e '" + directory.resolve("go") + "' ]; do sleep 0.05; done; echo \"$A ${#A}\"",
@@ -129,6 +136,7 @@ class SecretRunTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aRunThatHadNotBegunBeforeTheRestartFails() {
         RunOrder order = order("echo started", "A=db", Map.of("db", "hunter22"));
         try (Journal journal = Journal.open(directory.resolve("journal"), InstantSource.system())) {

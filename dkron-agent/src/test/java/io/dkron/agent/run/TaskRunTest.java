@@ -28,6 +28,8 @@ import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How the key and the payload of a task get to a process. */
@@ -39,6 +41,7 @@ class TaskRunTest {
     private Path directory;
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aProcessReadsThePayloadFromAPrivateFileThatEndsWithTheRun() {
         String large = "[" + PAYLOAD + ",\"" + "é".repeat(32_000) + "\"]";
         RunOrder order = task(shell(SHOW, "cwd", "/"), large);
@@ -64,6 +67,7 @@ class TaskRunTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aTaskWithoutPayloadReadsNullAndOtherRunsHaveNoFile() {
         try (TestNode node = new TestNode(directory)) {
             assertThat(text(node.run(task(shell("cat $DKRON_PAYLOAD"), "")))).isEqualTo("null");
@@ -73,6 +77,7 @@ class TaskRunTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aTaskThatWasAcceptedBeforeARestartStartsWithItsPayload() {
         RunOrder order = task(shell("cat $DKRON_PAYLOAD"), PAYLOAD);
         try (Journal journal = Journal.open(directory.resolve("journal"), InstantSource.system())) {

@@ -27,6 +27,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The variables that a process gets, and the result that it writes. */
@@ -64,6 +66,7 @@ class VariablesAndResultTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void valuesArriveUnchangedAsVariablesAndAsWords() {
         try (TestNode node = new TestNode(directory)) {
             RunOrder script = shell(
@@ -79,6 +82,7 @@ class VariablesAndResultTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void theJobsOwnVariablesWin() {
         try (TestNode node = new TestNode(directory)) {
             assertThat(text(node.run(shell("echo $DKRON_ATTEMPT", "env", "DKRON_ATTEMPT=own")
@@ -88,6 +92,7 @@ class VariablesAndResultTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aResultIsReportedUnchangedButForSecretsAlsoAfterAFailure() {
         RunOrder order = shell(
                         "printf 'v<<END\\n%s\\nEND\\npw=x%s\\n' \"$DKRON_PARAM_V\" \"$A\" >\"$DKRON_RESULT\"; exit 3",
@@ -103,6 +108,7 @@ class VariablesAndResultTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void theLinesOfASecretDoNotBecomeValues() {
         RunOrder order = shell("echo \"settings=$A\" >\"$DKRON_RESULT\"", "env_secrets", "A=x")
                 .with(new SecretValues(Map.of("x", "USER=pay\nPASSWORD=tulip"), ""));
@@ -112,6 +118,7 @@ class VariablesAndResultTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void thereIsNoFileUnlessTheProcessWritesOne() {
         try (TestNode node = new TestNode(directory)) {
             RunReport report = node.run(shell("[ -n \"$DKRON_RESULT\" ] && [ ! -e \"$DKRON_RESULT\" ]"));
@@ -139,12 +146,14 @@ class VariablesAndResultTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aResultSurvivesARestartOfTheNode() throws IOException {
         assertThat(acrossRestart("echo a=$DKRON_ATTEMPT >\"$DKRON_RESULT\"", "").result())
                 .isEqualTo(ResultValues.of(Map.of("a", "2")));
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void aResultThatCannotBeMaskedAfterARestartIsDropped() throws IOException {
         RunReport report = acrossRestart("echo a=$A >\"$DKRON_RESULT\"", "A=x");
         assertThat(report.state()).isEqualTo(ExecutionState.SUCCESS);
@@ -176,6 +185,7 @@ class VariablesAndResultTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void resultsOfTwoParentsThatBecomeOneVariableGetAWarning() {
         SortedMap<String, SortedMap<String, String>> upstream = new TreeMap<>();
         upstream.put("load", new TreeMap<>(Map.of("eu_rows", "1", "rows", "3")));
@@ -192,6 +202,7 @@ class VariablesAndResultTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void theRetryFileCountsOnlyForAFailureAndOnlyIfItIsRegular() {
         try (TestNode node = new TestNode(directory)) {
             assertThat(node.run(shell("echo never >$DKRON_RETRY; false"))
@@ -218,6 +229,7 @@ class VariablesAndResultTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "ShellExecutor needs Linux")
     void theRetryFileSurvivesARestartOfTheNodeEvenWithSecrets() throws IOException {
         RunReport report = acrossRestart("echo 90s >$DKRON_RETRY; false", "A=x");
         assertThat(report.details().retryAt()).contains(report.finishedAt().plusSeconds(90));

@@ -14,12 +14,15 @@ import java.time.Instant;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** The smallest proof of a cluster. It needs no root, unlike the faults of {@link ClusterFaultsIT}. */
 @Tag("short")
 @ResourceLock(Cluster.ONE_AT_A_TIME)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "each server needs a loopback address of its own")
 class FailoverIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 

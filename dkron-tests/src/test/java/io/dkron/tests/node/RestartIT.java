@@ -24,10 +24,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stops, kills and returns of a node: of one for all tests, but where it needs settings of its own. */
 @Tag("short")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "elsewhere the outcome of a run is unknown after a restart")
 class RestartIT {
     private static final Duration LONG = Duration.ofSeconds(60);
 
