@@ -38,6 +38,9 @@ public record Member(
     /** Has the value {@code false} on a node with {@code run-jobs: false}; other nodes lack it. */
     public static final String RUN_JOBS_TAG = "dkron_run_jobs";
 
+    /** The operating system: {@code linux}, {@code macos} or {@code windows}. Older nodes lack it. */
+    public static final String OS_TAG = "dkron_os";
+
     /** Holds the node's setting {@code slots}; a node without that limit lacks it. */
     public static final String SLOTS_TAG = "dkron_slots";
 

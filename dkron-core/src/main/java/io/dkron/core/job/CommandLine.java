@@ -21,6 +21,8 @@ public record CommandLine(List<String> words, List<String> unexpanded) {
     private static final Pattern EXPANSION =
             Pattern.compile("\\$(?:\\w{1,40}|[?$#@*!-]|\\{[^}]{0,40}\\}?|\\()|`|\\*|(?<!\\S)~");
 
+    private static final Pattern CMD_EXPANSION = Pattern.compile("%[A-Za-z_]\\w{2,80}%");
+
     public CommandLine {
         words = List.copyOf(words);
         unexpanded = List.copyOf(unexpanded);
@@ -28,7 +30,15 @@ public record CommandLine(List<String> words, List<String> unexpanded) {
 
     /** Splits the line. Empty if it is invalid, after one call of {@code complain} with the reason and what to do. */
     public static Optional<CommandLine> parse(String line, Consumer<String> complain) {
-        Splitter splitter = new Splitter(line);
+        return parse(new Splitter(line, false), complain);
+    }
+
+    /** As {@link #parse}, but as on Windows, backslashes are literal unless a double quote follows them. */
+    public static Optional<CommandLine> parseForWindows(String line, Consumer<String> complain) {
+        return parse(new Splitter(line, true), complain);
+    }
+
+    private static Optional<CommandLine> parse(Splitter splitter, Consumer<String> complain) {
         Optional<String> fault = splitter.split();
         fault.ifPresent(complain);
         return fault.isPresent() ? Optional.empty() : Optional.of(new CommandLine(splitter.words, splitter.unexpanded));
@@ -37,15 +47,17 @@ public record CommandLine(List<String> words, List<String> unexpanded) {
     /** One pass over a line. */
     private static final class Splitter {
         private final String line;
+        private final boolean windows;
         private final Matcher expansion;
         private final List<String> words = new ArrayList<>();
         private final List<String> unexpanded = new ArrayList<>();
         private final StringBuilder word = new StringBuilder();
         private int at;
 
-        Splitter(String line) {
+        Splitter(String line, boolean windows) {
+            this.windows = windows;
             this.line = line;
-            this.expansion = EXPANSION.matcher(line).useTransparentBounds(true);
+            this.expansion = (windows ? CMD_EXPANSION : EXPANSION).matcher(line).useTransparentBounds(true);
         }
 
         /** @return what is wrong, if anything */
@@ -77,7 +89,26 @@ public record CommandLine(List<String> words, List<String> unexpanded) {
             word.setLength(0);
         }
 
+        /** Takes a run of backslashes. Before a quote each pair gives one, and a single one makes the quote literal. */
+        private void takeWindowsBackslashes() {
+            int end = at;
+            while (end < line.length() && line.charAt(end) == '\\') {
+                end++;
+            }
+            int count = end - at;
+            boolean beforeQuote = line.startsWith("\"", end);
+            word.append("\\".repeat(beforeQuote ? count / 2 : count));
+            at = end - 1;
+            if (beforeQuote && count % 2 == 1) {
+                word.append(line.charAt(++at));
+            }
+        }
+
         private Optional<String> take(char c) {
+            if (windows && c == '\\') {
+                takeWindowsBackslashes();
+                return Optional.empty();
+            }
             switch (c) {
                 case '\'', '"' -> {
                     return quoted(c);
@@ -104,6 +135,10 @@ public record CommandLine(List<String> words, List<String> unexpanded) {
                 char c = line.charAt(at);
                 if (c == quote) {
                     return Optional.empty();
+                }
+                if (windows && quote == '"' && c == '\\') {
+                    takeWindowsBackslashes();
+                    continue;
                 }
                 if (quote == '"') {
                     if (c == '\\') {

@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import io.dkron.core.cluster.Member;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.text.GoBool;
 import java.util.List;
@@ -26,6 +27,8 @@ final class ShellDoubts {
         String command = config.getOrDefault("command", "");
         if (command.isBlank()) {
             doubts.add(COMMAND, "no command" + FAILS);
+        } else if (job.tags().getOrDefault(Member.OS_TAG, "").matches("windows(:.*)?")) {
+            forWindows(command, config, doubts);
         } else if (GoBool.isTrue(config.getOrDefault("shell", "false"))) {
             int line = ShellScript.strayReturn(command);
             if (line > 0) {
@@ -39,6 +42,17 @@ final class ShellDoubts {
                     .ifPresent(split -> unshelled(split, doubts));
         }
         ShellEnv.doubts(config.getOrDefault("env", ""), text -> doubts.add("executor_config.env", text));
+    }
+
+    private static void forWindows(String command, Map<String, String> config, Problems doubts) {
+        if (!GoBool.isTrue(config.getOrDefault("shell", "false"))) {
+            CommandLine.parseForWindows(command, why -> doubts.add(COMMAND, "command: " + why + FAILS))
+                    .ifPresent(split -> unshelled(split, doubts));
+        }
+        for (String key : List.of("su", "mem_limit")) {
+            doubts.unless(
+                    config.getOrDefault(key, "").isEmpty(), "executor_config." + key, key + " needs Linux" + FAILS);
+        }
     }
 
     /** Warns of parts of the command that need a shell. */

@@ -84,4 +84,19 @@ class ShellDoubtsTest {
         assertThat(ShellScript.unixLines(mixed)).isEqualTo(mixed);
         assertThat(doubts(mixed, "true")).singleElement().asString().startsWith("line 2 of the command ends with");
     }
+
+    @Test
+    void aJobForWindowsIsJudgedByTheRulesOfWindows() {
+        JobDefinition job = JobDefinition.named("a")
+                .executor("shell")
+                .tags(Map.of("dkron_os", "windows:1"))
+                .executorConfig(Map.of("command", "robocopy %TEMP% *.log D:\\", "su", "anna"))
+                .build();
+
+        assertThat(JobRules.doubts(job, "shell"::equals))
+                .extracting(Problem::message)
+                .satisfiesExactly(
+                        text -> assertThat(text).contains("nothing expands %TEMP%:"),
+                        text -> assertThat(text).contains("su needs Linux"));
+    }
 }
