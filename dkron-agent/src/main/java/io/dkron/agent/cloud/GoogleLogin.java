@@ -2,6 +2,7 @@ package io.dkron.agent.cloud;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dkron.agent.platform.Platform;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonOut;
 import java.io.ByteArrayOutputStream;
@@ -42,7 +43,7 @@ public record GoogleLogin(CloudClient client, Optional<String> file) {
     private Optional<Tree> account() throws IOException {
         Optional<Path> found = file.or(() -> client.variable("GOOGLE_APPLICATION_CREDENTIALS"))
                 .map(Path::of)
-                .or(() -> client.variable("HOME")
+                .or(() -> client.variable(Platform.homeVariable())
                         .map(home -> Path.of(home, ".config/gcloud/application_default_credentials.json"))
                         .filter(Files::exists));
         try {

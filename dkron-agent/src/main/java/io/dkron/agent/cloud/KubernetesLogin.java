@@ -1,7 +1,9 @@
 package io.dkron.agent.cloud;
 
+import io.dkron.agent.disk.PrivateFiles;
 import io.dkron.agent.executor.call.BadConfigException;
 import io.dkron.agent.executor.call.CallTls;
+import io.dkron.agent.platform.Platform;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.JoinQuery;
 import java.io.IOException;
@@ -24,7 +26,7 @@ record KubernetesLogin(String server, SSLContext tls, String token, String names
         Optional<Path> file = query.get("kubeconfig")
                 .or(() -> client.variable("KUBECONFIG"))
                 .map(Path::of)
-                .or(() -> client.variable("HOME")
+                .or(() -> client.variable(Platform.homeVariable())
                         .map(home -> Path.of(home, ".kube/config"))
                         .filter(Files::exists));
         return file.isPresent() ? ofFile(file.get().toAbsolutePath()) : ofPod(client, ACCOUNT);
@@ -81,7 +83,7 @@ record KubernetesLogin(String server, SSLContext tls, String token, String names
         if (data.isEmpty()) {
             return Optional.of(owner.text(key)).filter(name -> !name.isEmpty()).map(file::resolveSibling);
         }
-        Path copy = Files.createTempFile("dkron-", ".pem"); // for its owner alone
+        Path copy = PrivateFiles.temporary("dkron-", ".pem");
         copies.add(copy);
         return Optional.of(Files.write(copy, Base64.getMimeDecoder().decode(data)));
     }

@@ -1,5 +1,6 @@
 package io.dkron.agent.config;
 
+import io.dkron.agent.platform.Platform;
 import io.dkron.core.config.ListText;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.SettingSource;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A configuration file, read whole: JSON, TOML, YAML or properties by its ending. Keys are the names of the settings,
@@ -41,7 +43,10 @@ public final class ConfigFile implements SettingSource {
      * @param work the working directory
      */
     public static Optional<Path> findDefault(Path home, Path work) {
-        return findIn(List.of(Path.of("/etc/dkron"), home.resolve(".dkron"), work.resolve("config")));
+        return findIn(Stream.concat(
+                        Platform.systemConfigFolder().stream(),
+                        Stream.of(home.resolve(".dkron"), work.resolve("config")))
+                .toList());
     }
 
     static Optional<Path> findIn(List<Path> folders) {

@@ -1,12 +1,11 @@
 package io.dkron.agent.disk;
 
+import io.dkron.agent.platform.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** Small text files that are replaced as a whole, and that only the node's own user may read. */
@@ -27,9 +26,7 @@ public final class DurableText {
             }
             out.force(true);
         }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-            folder.force(true);
-        }
+        Platform.files().replace(fresh, file);
+        Platform.files().forceDirectory(file.toAbsolutePath().getParent());
     }
 }

@@ -1,5 +1,7 @@
 package io.dkron.agent.disk;
 
+import io.dkron.agent.platform.FileOperations;
+import io.dkron.agent.platform.Platform;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -14,9 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -26,11 +25,7 @@ import java.util.Set;
  */
 public final class PrivateFiles {
     private static final Logger LOG = System.getLogger(PrivateFiles.class.getName());
-    private static final Set<PosixFilePermission> OWNERS = PosixFilePermissions.fromString("rwx------");
-    private static final FileAttribute<?> FOLDER = PosixFilePermissions.asFileAttribute(OWNERS);
-    private static final FileAttribute<?> FILE =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-
+    private static final FileOperations FILES = Platform.files();
     private static final Set<StandardOpenOption> WHOLE =
             EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
 
@@ -42,8 +37,8 @@ public final class PrivateFiles {
      */
     public static void folder(Path folder) throws IOException {
         if (!Files.isDirectory(folder)) {
-            Files.createDirectories(folder, FOLDER);
-        } else if (isOpen(folder)) {
+            Files.createDirectories(folder, FILES.privateDirectory());
+        } else if (FILES.isOpenToOthers(folder)) {
             closeAll(folder);
         }
     }
@@ -56,7 +51,7 @@ public final class PrivateFiles {
             } catch (FileAlreadyExistsException e) {
                 return file; // somebody was faster
             }
-        } else if (isOpen(file)) {
+        } else if (FILES.isOpenToOthers(file)) {
             closeAll(file);
         }
         return file;
@@ -64,7 +59,7 @@ public final class PrivateFiles {
 
     /** Writes a whole file, also on a thread that is interrupted. */
     public static void write(Path file, byte[] bytes) throws IOException {
-        try (SeekableByteChannel out = Files.newByteChannel(file, WHOLE, FILE)) {
+        try (SeekableByteChannel out = Files.newByteChannel(file, WHOLE, FILES.privateFile())) {
             for (ByteBuffer left = ByteBuffer.wrap(bytes); left.hasRemaining(); ) {
                 out.write(left);
             }
@@ -75,11 +70,22 @@ public final class PrivateFiles {
 
     /** Makes an empty file. @throws FileAlreadyExistsException if it is there */
     public static void create(Path file) throws IOException {
-        Files.createFile(file, FILE);
+        // Only in a sparse file does NTFS free the part of an output that was cut.
+        Files.newByteChannel(
+                        file,
+                        EnumSet.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.SPARSE),
+                        FILES.privateFile())
+                .close();
     }
 
-    private static boolean isOpen(Path path) throws IOException {
-        return !OWNERS.containsAll(Files.getPosixFilePermissions(path));
+    /** Makes an empty file with a name of its own. */
+    public static Path temporary(Path folder, String prefix, String suffix) throws IOException {
+        return Files.createTempFile(folder, prefix, suffix, FILES.privateFile());
+    }
+
+    /** As the other method, in the system's folder for temporary files. */
+    public static Path temporary(String prefix, String suffix) throws IOException {
+        return Files.createTempFile(prefix, suffix, FILES.privateFile());
     }
 
     /** The folder itself comes last: if this ends in the middle, the next start goes on. */
@@ -118,20 +124,15 @@ public final class PrivateFiles {
         } catch (IOException e) {
             LOG.log(
                     Level.WARNING,
-                    "other users may read secrets of jobs here, and this node may not change that; run chmod -R go= "
-                            + top,
+                    "other users may read secrets of jobs here, and this node may not change that; run "
+                            + FILES.closeCommand(top),
                     e);
         }
     }
 
     private static void close(Path path) throws IOException {
         try {
-            Set<PosixFilePermission> now = Files.getPosixFilePermissions(path);
-            Set<PosixFilePermission> owners = EnumSet.copyOf(OWNERS);
-            owners.retainAll(now);
-            if (!owners.equals(now)) {
-                Files.setPosixFilePermissions(path, owners);
-            }
+            FILES.closeToOthers(path);
         } catch (NoSuchFileException e) {
             return; // as above
         }

@@ -1,5 +1,6 @@
 package io.dkron.agent.executor;
 
+import io.dkron.agent.platform.CannotRunException;
 import io.dkron.agent.process.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ final class Accounts {
     private final Map<String, Answer> known = new ConcurrentHashMap<>();
 
     /** @param text {@code user} or {@code user:group}, each by name or number */
-    Account find(String text) throws ShellCommand.CannotRunException {
+    Account find(String text) throws CannotRunException {
         int colon = text.indexOf(':');
         String user = colon < 0 ? text : text.substring(0, colon);
         String group = text.substring(user.length()).replaceFirst(":", "");
@@ -49,11 +50,11 @@ final class Accounts {
                 account = Optional.of(new Account(user, user, "", List.of(), "/")); // a number needs no entry
             }
             if (account.isEmpty()) {
-                throw new ShellCommand.CannotRunException("user: unknown user " + user);
+                throw new CannotRunException("user: unknown user " + user);
             }
             return group.isEmpty() ? account.get() : account.get().in(group(group));
         } catch (IOException e) {
-            throw new ShellCommand.CannotRunException("su " + text + ": " + e.getMessage());
+            throw new CannotRunException("su " + text + ": " + e.getMessage());
         }
     }
 
@@ -67,10 +68,10 @@ final class Accounts {
                 fields[5].isEmpty() ? "/" : fields[5]);
     }
 
-    private String group(String name) throws IOException, ShellCommand.CannotRunException {
+    private String group(String name) throws IOException, CannotRunException {
         Optional<String> number = ask(GROUP, name).map(lines -> lines.get(0).split(":", -1)[2]);
         if (number.isEmpty() && !name.matches("\\d+")) {
-            throw new ShellCommand.CannotRunException("group: unknown group " + name);
+            throw new CannotRunException("group: unknown group " + name);
         }
         return number.orElse(name);
     }

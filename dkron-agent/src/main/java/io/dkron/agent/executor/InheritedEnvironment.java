@@ -1,5 +1,6 @@
 package io.dkron.agent.executor;
 
+import io.dkron.agent.platform.Platform;
 import io.dkron.agent.process.SecretVariables;
 import io.dkron.core.execution.RunVariables;
 import java.util.List;
@@ -34,6 +35,7 @@ record InheritedEnvironment(Optional<String> locale, String files) {
         Map<String, String> inherited = new TreeMap<>(environment);
         SecretVariables.removeFrom(inherited);
         return inherited.entrySet().stream()
+                .filter(variable -> !variable.getKey().startsWith("=")) // cmd.exe's directory of each drive
                 .filter(variable -> !SHELLS_NAME.matcher(variable.getKey()).matches())
                 .map(variable -> Map.entry(variable.getKey(), variable.getValue()))
                 .toList();
@@ -53,6 +55,12 @@ record InheritedEnvironment(Optional<String> locale, String files) {
                 environment.put("LC_ALL", before);
             }
         });
+        if (Platform.hasPosixProcesses()) {
+            addCronVariables(environment);
+        }
+    }
+
+    private static void addCronVariables(Map<String, String> environment) {
         String home = System.getProperty("user.home", "?");
         String user = System.getProperty("user.name", "?");
         environment.putIfAbsent("HOME", home.equals("?") ? "/" : home); // Java's value for a user without an entry

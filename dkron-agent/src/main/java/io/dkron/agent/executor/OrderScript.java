@@ -1,5 +1,6 @@
 package io.dkron.agent.executor;
 
+import io.dkron.agent.platform.PosixInterpreter;
 import io.dkron.agent.process.Programs;
 import io.dkron.core.execution.RunVariables;
 import java.io.IOException;
@@ -27,12 +28,12 @@ final class OrderScript {
     OrderScript(Path setsid, boolean expands) {
         this.setsid = setsid;
         this.expands = expands;
-        this.chroot = SystemPrograms.find("chroot").map(Path::toString).orElse("chroot");
+        this.chroot = PosixInterpreter.find("chroot").map(Path::toString).orElse("chroot");
     }
 
     /** With the programs of this machine. @throws IOException when {@code $PATH} does not have {@code setsid} */
     static OrderScript ofThisMachine() throws IOException {
-        Path setsid = SystemPrograms.find("setsid")
+        Path setsid = PosixInterpreter.find("setsid")
                 .orElseThrow(() -> new IOException("setsid not found in $PATH; install util-linux"));
         return new OrderScript(setsid, expands());
     }

@@ -1,7 +1,6 @@
 package io.dkron.agent.executor;
 
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.job.SecretUse;
 import io.dkron.core.job.SecretValues;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -31,14 +30,14 @@ record SecretScript(String text, List<String> wrapped) {
 
     /** @throws IOException if they are too large */
     static SecretScript of(RunOrder order) throws IOException {
-        Map<String, String> variables = SecretUse.variables(order.config());
+        Map<String, String> variables = ShellCommand.secrets(order);
         if (variables.isEmpty()) {
             return NONE;
         }
         List<String> wrapped = new ArrayList<>();
         StringBuilder text = new StringBuilder("_dk_export() {\n");
         variables.forEach((variable, secret) -> {
-            String value = order.secrets().byName().getOrDefault(secret, "");
+            String value = secret;
             String name = variable;
             if (!ShellCommand.exportable(variable)) {
                 name = "_dk_s" + (wrapped.size() + 1);

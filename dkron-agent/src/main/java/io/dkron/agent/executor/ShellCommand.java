@@ -1,20 +1,26 @@
 package io.dkron.agent.executor;
 
 import io.dkron.agent.executor.Accounts.Account;
+import io.dkron.agent.platform.CannotRunException;
+import io.dkron.agent.platform.CommandInterpreter;
+import io.dkron.agent.platform.Platform;
+import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.RunVariables;
+import io.dkron.core.executor.ConfigKey;
+import io.dkron.core.executor.RunContext;
 import io.dkron.core.job.ByteSize;
-import io.dkron.core.job.CommandLine;
-import io.dkron.core.job.ParameterUse;
+import io.dkron.core.job.SecretUse;
 import io.dkron.core.job.ShellEnv;
-import io.dkron.core.job.ShellScript;
 import io.dkron.core.text.GoBool;
 import io.dkron.core.time.GoDuration;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +37,7 @@ import java.util.stream.Stream;
  * @param env added to the inherited environment; of equal names the last counts
  * @param payload what stands on its input
  * @param user whom to run it as, if not as the node's own user
- * @param scripts files that it names and that may be scripts
+ * @param program where PATH has it, if that was looked up
  */
 record ShellCommand(
         String text,
@@ -42,34 +48,54 @@ record ShellCommand(
         Optional<Account> user,
         Optional<Duration> timeout,
         OptionalLong memory,
-        List<Path> scripts) {
+        Optional<Path> program) {
+    static final List<ConfigKey> KEYS = List.of(
+            new ConfigKey("command", true, false, "What to run."),
+            new ConfigKey(
+                    "shell",
+                    false,
+                    false,
+                    "Run it by /bin/sh -c, or by cmd.exe on Windows; otherwise it is split into words."),
+            new ConfigKey(
+                    "env",
+                    false,
+                    true,
+                    "K=V,K2=V2, added to the environment; or a JSON object, for values with commas."),
+            new ConfigKey(
+                    "env_secrets",
+                    false,
+                    false,
+                    "VARIABLE=NAME,… or a JSON object: variables that hold secrets, by their names."),
+            new ConfigKey("cwd", false, false, "Working directory."),
+            new ConfigKey("payload", false, false, "Its standard input, in base64."),
+            new ConfigKey("su", false, false, "user or user:group to run as; the node must run as root."),
+            new ConfigKey("timeout", false, false, "Time limit, such as 30s; the process is stopped after it."),
+            new ConfigKey(
+                    "mem_limit",
+                    false,
+                    false,
+                    "Limit of resident memory, such as 512MB; the process is stopped above it."),
+            new ConfigKey(
+                    "code_page", false, false, "On Windows, the code page of output that is not UTF-8, such as 1252."));
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
-    private static final int MAX_ARGUMENT = 128 * 1024; // the kernel's MAX_ARG_STRLEN
 
-    /** The configuration cannot be run on this machine; the message is the execution's error. */
-    static final class CannotRunException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        CannotRunException(String message) {
-            super(message);
-        }
-    }
-
-    /** @param params values of the job's parameters, by name */
-    static ShellCommand of(SortedMap<String, String> config, String job, Map<String, String> params, Accounts accounts)
+    /** @param directory the run's own */
+    static ShellCommand of(RunOrder order, Path directory, Accounts accounts, CommandInterpreter interpreter)
             throws CannotRunException {
         try {
-            return read(config, job, params, accounts);
+            return read(order, directory, accounts, interpreter);
         } catch (InvalidPathException e) {
             throw new CannotRunException("\"" + e.getInput() + "\" cannot be the name of a file: " + e.getReason()
-                    + ". If it is one, the node runs in a locale without these characters: start it with"
-                    + " LC_ALL=C.UTF-8");
+                    + (Platform.hasPosixProcesses()
+                            ? ". If it is one, the node runs in a locale without these characters: start it with LC_ALL=C.UTF-8"
+                            : ""));
         }
     }
 
-    private static ShellCommand read(
-            SortedMap<String, String> config, String job, Map<String, String> params, Accounts accounts)
+    private static ShellCommand read(RunOrder order, Path directory, Accounts accounts, CommandInterpreter interpreter)
             throws CannotRunException {
+        SortedMap<String, String> config = order.config();
         String command = config.getOrDefault("command", "");
         if (command.isBlank()) {
             throw new CannotRunException("shell: Command missing");
@@ -79,48 +105,60 @@ record ShellCommand(
         Optional<Account> user = su.isEmpty() ? Optional.empty() : Optional.of(accounts.find(su));
         List<Map.Entry<String, String>> own = environment(config.getOrDefault("env", ""));
         Path cwd = directory(config.getOrDefault("cwd", ""));
-        Program program = shell ? script(command) : program(command, params, cwd, own);
-        List<String> argv = program.argv();
-        for (String word : argv) {
-            if (word.indexOf('\0') >= 0) {
-                throw new CannotRunException("fork/exec " + argv.get(0) + ": invalid argument");
-            }
-            if (word.length() >= MAX_ARGUMENT || word.getBytes(StandardCharsets.UTF_8).length >= MAX_ARGUMENT) {
-                throw new CannotRunException("fork/exec " + argv.get(0) + ": argument list too long");
-            }
-        }
-        List<Map.Entry<String, String>> env = new ArrayList<>();
+        CommandInterpreter.Invocation program = interpreter.resolve(
+                new CommandInterpreter.Request(command, shell, cwd, own, order.variables(), secrets(order), directory));
+        List<Map.Entry<String, String>> env = new ArrayList<>(program.env().entrySet());
         user.ifPresent(account -> env.addAll(ofUser(account)));
         if (!shell) {
             env.addAll(InheritedEnvironment.NOT_EXPORTED);
         }
         env.addAll(own);
-        env.add(Map.entry("ENV_JOB_NAME", job));
+        env.add(Map.entry("ENV_JOB_NAME", order.job().value()));
         return new ShellCommand(
                 command,
-                argv,
+                program.argv(),
                 env,
                 cwd,
                 payload(config.getOrDefault("payload", "")),
                 user,
                 timeout(config.getOrDefault("timeout", "")),
                 memory(config.getOrDefault("mem_limit", "")),
-                ScriptInspection.named(command, cwd, program.file()));
+                program.file());
     }
 
-    /** With these variables, except for those that the job sets. */
-    ShellCommand withDefaults(Map<String, String> variables) {
+    /** The values of the run's secrets, by variable. They are no part of {@link #env}, which may be written to a file. */
+    static Map<String, String> secrets(RunOrder order) {
+        Map<String, String> values = new LinkedHashMap<>(SecretUse.variables(order.config()));
+        values.replaceAll((variable, secret) -> order.secrets().byName().getOrDefault(secret, ""));
+        return values;
+    }
+
+    /** With the variables that describe the run, except for those that the job sets. */
+    ShellCommand withRunVariables(RunContext context) {
+        Map<String, String> variables =
+                new HashMap<>(context.order().variables().environment());
+        context.traceParent().ifPresent(span -> variables.put("TRACEPARENT", span));
+        if (user.isEmpty()) { // another user reaches the files in another way; see OrderScript
+            variables.put(
+                    RunVariables.RESULT, context.resultFile().toAbsolutePath().toString());
+            variables.put(
+                    RunVariables.RETRY, context.retryFile().toAbsolutePath().toString());
+        }
         return new ShellCommand(
                 text,
                 argv,
-                Stream.concat(Map.copyOf(variables).entrySet().stream(), env.stream())
-                        .toList(),
+                Stream.concat(variables.entrySet().stream(), env.stream()).toList(),
                 cwd,
                 payload,
                 user,
                 timeout,
                 memory,
-                scripts);
+                program);
+    }
+
+    /** Files that it names and that may be scripts. */
+    List<Path> scripts() {
+        return ScriptInspection.named(text, cwd, program);
     }
 
     /** As cron and su set them. A login shell that refuses to run commands, as many services have, would break jobs. */
@@ -130,57 +168,6 @@ record ShellCommand(
                 Map.entry("USER", account.name()),
                 Map.entry("LOGNAME", account.name()),
                 Map.entry("SHELL", "/bin/sh"));
-    }
-
-    /** @param file where PATH has it, if that was looked up */
-    private record Program(List<String> argv, Optional<Path> file) {
-        @Override
-        public String toString() {
-            return "Program";
-        }
-    }
-
-    private static Program script(String command) {
-        String first = command.strip().split("\\s", 2)[0];
-        return new Program(
-                List.of("/bin/sh", "-c", ShellScript.unixLines(command)),
-                first.endsWith(".sh") ? SystemPrograms.find(first) : Optional.empty());
-    }
-
-    private static Program program(
-            String command, Map<String, String> params, Path cwd, List<Map.Entry<String, String>> env)
-            throws CannotRunException {
-        StringBuilder fault = new StringBuilder();
-        List<String> words = CommandLine.parse(command, fault::append)
-                .orElseThrow(() -> new CannotRunException(fault.toString()))
-                .words();
-        if (words.isEmpty() || words.get(0).isEmpty()) {
-            throw new CannotRunException("shell: Command missing");
-        }
-        String program = words.get(0);
-        List<String> argv = new ArrayList<>(ParameterUse.words(words, params));
-        if (program.indexOf('/') >= 0) {
-            checkProgram(program, cwd.resolve(program));
-            return new Program(argv, Optional.empty());
-        }
-        Optional<Path> found = SystemPrograms.find(program);
-        if (found.isEmpty()) {
-            throw new CannotRunException("exec: \"" + program + "\": executable file not found in $PATH");
-        }
-        boolean ownPath = env.stream().anyMatch(e -> e.getKey().equals("PATH"));
-        if (ownPath || program.startsWith("-")) {
-            argv.set(0, found.get().toString()); // the search is in the node's PATH, not in the job's
-        }
-        return new Program(argv, found);
-    }
-
-    private static void checkProgram(String program, Path at) throws CannotRunException {
-        if (!Files.exists(at)) {
-            throw new CannotRunException("fork/exec " + program + ": no such file or directory");
-        }
-        if (Files.isDirectory(at) || !Files.isExecutable(at)) {
-            throw new CannotRunException("fork/exec " + program + ": permission denied");
-        }
     }
 
     private static List<Map.Entry<String, String>> environment(String text) throws CannotRunException {
@@ -231,7 +218,7 @@ record ShellCommand(
         }
     }
 
-    private static Optional<Duration> timeout(String text) throws CannotRunException {
+    static Optional<Duration> timeout(String text) throws CannotRunException {
         if (text.isEmpty()) {
             return Optional.empty();
         }

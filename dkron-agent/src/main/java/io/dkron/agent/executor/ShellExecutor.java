@@ -1,7 +1,8 @@
 package io.dkron.agent.executor;
 
+import io.dkron.agent.platform.CannotRunException;
+import io.dkron.agent.platform.PosixInterpreter;
 import io.dkron.core.execution.RunOrder;
-import io.dkron.core.execution.RunVariables;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.ConfigKey;
 import io.dkron.core.executor.Executor;
@@ -13,9 +14,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -55,28 +54,7 @@ public final class ShellExecutor implements Executor, AutoCloseable {
 
     @Override
     public List<ConfigKey> keys() {
-        return List.of(
-                new ConfigKey("command", true, false, "What to run."),
-                new ConfigKey("shell", false, false, "Run it by /bin/sh -c; otherwise it is split into words."),
-                new ConfigKey(
-                        "env",
-                        false,
-                        true,
-                        "K=V,K2=V2, added to the environment; or a JSON object, for values with commas."),
-                new ConfigKey(
-                        "env_secrets",
-                        false,
-                        false,
-                        "VARIABLE=NAME,… or a JSON object: variables that hold secrets, by their names."),
-                new ConfigKey("cwd", false, false, "Working directory."),
-                new ConfigKey("payload", false, false, "Its standard input, in base64."),
-                new ConfigKey("su", false, false, "user or user:group to run as; the node must run as root."),
-                new ConfigKey("timeout", false, false, "Time limit, such as 30s; the process is stopped after it."),
-                new ConfigKey(
-                        "mem_limit",
-                        false,
-                        false,
-                        "Limit of resident memory, such as 512MB; the process is stopped above it."));
+        return ShellCommand.KEYS;
     }
 
     @Override
@@ -106,7 +84,7 @@ public final class ShellExecutor implements Executor, AutoCloseable {
             shells.submit(run);
             run.arm(Duration.ZERO);
             return run;
-        } catch (ShellCommand.CannotRunException | IOException e) {
+        } catch (CannotRunException | IOException e) {
             String why = e instanceof IOException ? "shell: cannot start a process: " + e.getMessage() : e.getMessage();
             return failed(context, files, Reason.NOT_STARTED, why);
         }
@@ -176,25 +154,15 @@ public final class ShellExecutor implements Executor, AutoCloseable {
         return start(context, true); // a supervisor from before the restart may still have the run in its pipe
     }
 
-    private ShellCommand command(RunContext context) throws ShellCommand.CannotRunException {
-        RunOrder order = context.order();
-        ShellCommand command = ShellCommand.of(
-                order.config(), order.job().value(), order.variables().params(), accounts);
-        Map<String, String> variables = new HashMap<>(order.variables().environment());
-        context.traceParent().ifPresent(span -> variables.put("TRACEPARENT", span));
-        if (command.user().isEmpty()) { // another user reaches the files in another way; see OrderScript
-            variables.put(
-                    RunVariables.RESULT, context.resultFile().toAbsolutePath().toString());
-            variables.put(
-                    RunVariables.RETRY, context.retryFile().toAbsolutePath().toString());
-        }
-        return command.withDefaults(variables);
+    private ShellCommand command(RunContext context) throws CannotRunException {
+        return ShellCommand.of(context.order(), context.directory(), accounts, new PosixInterpreter())
+                .withRunVariables(context);
     }
 
     private ShellRun adopted(RunContext context, RunFiles files) {
         try {
             return run(context, files, command(context), Optional.empty());
-        } catch (ShellCommand.CannotRunException e) { // the machine changed since: the run itself goes on
+        } catch (CannotRunException e) { // the machine changed since: the run itself goes on
             return new ShellRun(
                     context,
                     files,

@@ -274,18 +274,10 @@ final class ShellRun implements Run {
         String error = status.map(ShellRun::describe).orElse(unknown);
         ExecutionState state = error.isEmpty() ? ExecutionState.SUCCESS : ExecutionState.FAILED;
         Termination termination = status.map(ShellRun::termination).orElse(Termination.of(Reason.NOT_STARTED));
-        // After a stop, 0 proves nothing: a script with a trap exits without having done its work.
-        if (stopped.isPresent()) {
-            state = stopped.get() == Reason.CANCELLED ? ExecutionState.CANCELLED : ExecutionState.FAILED;
-            termination = new Termination(stopped, termination.exitCode());
-            error = switch (stopped.get()) {
-                case CANCELLED -> "cancelled";
-                case NODE_STOPPED -> "node stopped";
-                default -> error.isEmpty() ? note : error;
-            };
-        }
         Instant start = startedAt(at);
-        result.complete(new RunResult(state, start, at.isBefore(start) ? start : at, error, termination));
+        RunResult ended = new RunResult(state, start, at.isBefore(start) ? start : at, error, termination);
+        result.complete(stopped.map(reason -> new StopCause(reason, note).applyTo(ended))
+                .orElse(ended));
     }
 
     private static Termination termination(RunFiles.Status status) {
@@ -313,16 +305,8 @@ final class ShellRun implements Run {
 
     @Override
     public void stop(StopReason reason) {
-        String note = reason == StopReason.TIMEOUT
-                ? "shell: Job '" + text + "' execution time exceeding defined timeout "
-                        + io.dkron.core.time.GoDuration.format(timeout.orElse(Duration.ZERO)) + ". Job was killed"
-                : "";
-        Reason why = switch (reason) {
-            case CANCEL -> Reason.CANCELLED;
-            case TIMEOUT -> Reason.TIMEOUT;
-            case NODE_STOP -> Reason.NODE_STOPPED;
-        };
-        stop(why, note, context.killGrace());
+        StopCause cause = StopCause.of(reason, text, timeout);
+        stop(cause.reason(), cause.remark(), context.killGrace());
     }
 
     /** It uses more memory than it may. */

@@ -1,5 +1,6 @@
 package io.dkron.agent.executor;
 
+import io.dkron.agent.platform.PosixInterpreter;
 import io.dkron.agent.process.Programs;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,7 +32,7 @@ final class SupervisorLauncher {
 
     /** Runs inherit the priority of their supervisor, so it costs them no further program. */
     private static List<String> shell(int nice) {
-        Optional<Path> program = SystemPrograms.find("nice");
+        Optional<Path> program = PosixInterpreter.find("nice");
         if (nice > 0 && program.isEmpty()) {
             LOG.log(Level.WARNING, "job-nice is not applied: nice not found in $PATH; install coreutils");
         }

@@ -2,9 +2,7 @@ package io.dkron.agent.executor;
 
 import io.dkron.agent.process.Programs;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Programs of this machine by which runs are started. Stateless. */
@@ -12,21 +10,6 @@ final class SystemPrograms {
     private static final int MOST_SECONDS = 10;
 
     private SystemPrograms() {}
-
-    /** Where the node's PATH has a program of that name. */
-    static Optional<Path> find(String name) {
-        if (name.indexOf('\0') < 0 && name.indexOf('/') < 0) {
-            for (String directory :
-                    System.getenv().getOrDefault("PATH", "/usr/bin:/bin").split(":")) {
-                Path at = Path.of(directory.isEmpty() ? "." : directory).resolve(name);
-                if (at.toFile().canExecute()
-                        && !Files.isDirectory(at)) { // Files.isExecutable throws inside for each miss
-                    return Optional.of(at.toAbsolutePath());
-                }
-            }
-        }
-        return Optional.empty();
-    }
 
     /** Makes a named pipe. @param mode its permissions, in octal */
     static void mkfifo(Path path, String mode) throws IOException {

@@ -1,5 +1,6 @@
 package io.dkron.agent.gossip;
 
+import io.dkron.agent.platform.Platform;
 import io.dkron.core.access.GroupGrant;
 import io.dkron.core.access.KubernetesPolicy;
 import io.dkron.core.cluster.Member;
@@ -117,6 +118,7 @@ public final class SelfMember {
         tags.put("dc", settings.string(Setting.DATACENTER));
         tags.put("region", settings.string(Setting.REGION));
         tags.putIfAbsent("role", "dkron");
+        tags.putIfAbsent(Member.OS_TAG, Platform.name());
         tags.putAll(startTags);
         if (settings.integer(Setting.SLOTS) > 0) {
             tags.put(Member.SLOTS_TAG, Integer.toString(settings.integer(Setting.SLOTS)));

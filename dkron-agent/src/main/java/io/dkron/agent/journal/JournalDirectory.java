@@ -1,6 +1,7 @@
 package io.dkron.agent.journal;
 
 import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.platform.Platform;
 import java.io.File;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -67,9 +68,7 @@ final class JournalDirectory implements AutoCloseable {
 
     /** Forces the names of new files to the disk. */
     void forceNames() throws IOException {
-        try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        Platform.files().forceDirectory(path);
     }
 
     /**

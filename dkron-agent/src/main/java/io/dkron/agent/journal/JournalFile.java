@@ -2,6 +2,7 @@ package io.dkron.agent.journal;
 
 import io.dkron.agent.disk.Checksum;
 import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.platform.Platform;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -207,17 +208,11 @@ final class JournalFile implements AutoCloseable {
      * @throws IOException when it was not put there: this file goes on
      */
     void replaceBy(JournalFile other) throws IOException {
-        Files.move(other.path, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        // From here on the name belongs to the other file: records appended to the old one would be lost.
-        FileChannel old = channel;
+        channel.close(); // Windows replaces no open file. If the rename fails, the next use opens it again.
+        Platform.files().replace(other.path, path);
         channel = other.channel;
         end = other.end;
         named = false;
-        try {
-            old.close();
-        } catch (IOException e) { // it is no longer read
-            LOG.log(Level.DEBUG, "old journal not closed file=" + path, e);
-        }
     }
 
     /**
@@ -239,9 +234,7 @@ final class JournalFile implements AutoCloseable {
      */
     private void forceName() throws IOException {
         if (!named) {
-            try (FileChannel directory = FileChannel.open(path.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-                directory.force(true);
-            }
+            Platform.files().forceDirectory(path.toAbsolutePath().getParent());
             named = true;
         }
     }

@@ -1,5 +1,6 @@
 package io.dkron.agent.node;
 
+import io.dkron.agent.platform.Platform;
 import io.dkron.agent.process.Installation;
 import io.dkron.agent.rpc.RpcSecurity;
 import io.dkron.agent.run.Runner;
@@ -107,7 +108,8 @@ public record AgentSettings(
                                 folders.add(file.resolveSibling("plugins"));
                             }
                         },
-                        () -> folders.add(Path.of("/etc/dkron/plugins")));
+                        () -> Platform.systemConfigFolder()
+                                .ifPresent(system -> folders.add(system.resolve("plugins"))));
         return List.copyOf(folders);
     }
 

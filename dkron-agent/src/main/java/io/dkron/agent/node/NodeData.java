@@ -13,12 +13,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -26,8 +23,9 @@ import java.util.UUID;
  * which is created with the directory and stays the same when name or address change.
  */
 public final class NodeData implements AutoCloseable {
-    private static final Set<PosixFilePermission> OWNER = EnumSet.of(
-            PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
+    /** Beyond the process id in the file, since Windows lets nobody else read a locked part. */
+    private static final long LOCKED_BYTE = 1_024;
+
     /** The launcher locks the same file, so both ways to start a node exclude each other. */
     private static final String LOCK = "node.lock";
 
@@ -117,10 +115,8 @@ public final class NodeData implements AutoCloseable {
         if (Files.isDirectory(directory)) {
             return;
         }
-        Files.createDirectories(directory);
-        if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.setPosixFilePermissions(directory, OWNER);
-        }
+        Files.createDirectories(Objects.requireNonNullElse(directory.getParent(), directory));
+        PrivateFiles.folder(directory);
     }
 
     private static FileChannel locked(Path directory) throws IOException {
@@ -129,7 +125,7 @@ public final class NodeData implements AutoCloseable {
                 FileChannel.open(PrivateFiles.file(file), StandardOpenOption.READ, StandardOpenOption.WRITE);
         FileLock lock;
         try {
-            lock = channel.tryLock();
+            lock = channel.tryLock(LOCKED_BYTE, 1, false);
         } catch (OverlappingFileLockException e) {
             lock = null; // this process holds it already, through another node
         }

@@ -1,9 +1,12 @@
 package io.dkron.agent.plugin;
 
 import io.dkron.agent.executor.NoopExecutor;
+import io.dkron.agent.executor.PortableShellExecutor;
+import io.dkron.agent.executor.ShellExecutor;
 import io.dkron.agent.executor.broker.Broker;
 import io.dkron.agent.executor.broker.BrokerExecutor;
 import io.dkron.agent.log.VisibleText;
+import io.dkron.agent.platform.Platform;
 import io.dkron.core.executor.Executor;
 import io.dkron.core.processor.Processor;
 import java.io.IOException;
@@ -57,6 +60,10 @@ public final class PluginLoader {
      */
     public static Plugins load(Path directory, List<Path> further) {
         PluginLoader loader = new PluginLoader();
+        Executor shell = Platform.hasProcFileSystem()
+                ? new ShellExecutor()
+                : new PortableShellExecutor(Platform.newInterpreter());
+        loader.executors.put(shell.name(), shell);
         loader.take(PluginLoader.class.getClassLoader(), "the node");
         if (Boolean.getBoolean(NoopExecutor.SWITCH)) {
             Executor noop = new NoopExecutor();

@@ -3,6 +3,7 @@ package io.dkron.agent.plugin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dkron.agent.log.VisibleText;
+import io.dkron.agent.platform.Platform;
 import io.dkron.agent.process.DaemonThreads;
 import io.dkron.agent.process.Programs;
 import io.dkron.core.config.HostPort;
@@ -16,6 +17,7 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -31,9 +33,9 @@ final class PluginProcess implements AutoCloseable {
     private static final int START_SECONDS = 60;
     private static final int END_SECONDS = 2;
     private static final int LONGEST_LINE = 4_000;
-    /** Beside the program a shell waits for the end of its input, which is ours, and then kills the whole group. */
+    /** Beside the program a shell waits for the end of its input, which is ours, and then kills it. */
     private static final String BOUND =
-            "exec 3<&0; (read -r _ <&3; rm -rf \"$1\"; kill -9 0) >/dev/null 2>&1 & exec \"$0\" </dev/null 3<&-";
+            "exec 3<&0; (read -r _ <&3; rm -rf \"$1\"; kill -9 %s) >/dev/null 2>&1 & exec \"$0\" </dev/null 3<&-";
 
     private final String name;
     private final Path sockets;
@@ -42,12 +44,18 @@ final class PluginProcess implements AutoCloseable {
 
     PluginProcess(Path file) throws IOException {
         name = file.getFileName().toString();
+        if (!Platform.hasPosixProcesses()) {
+            throw new IOException("plug-in programs do not run on Windows; use a jar, or a node on Linux");
+        }
         if (!Files.isExecutable(file)) {
             throw new IOException("it is no executable file; see chmod +x");
         }
         sockets = Files.createTempDirectory("dkron-plugin"); // for this user alone
-        ProcessBuilder program = Programs.command(
-                "setsid", "/bin/sh", "-c", BOUND, file.toAbsolutePath().toString(), sockets.toString());
+        // Without setsid, the process group is that of the node.
+        ProcessBuilder program = Platform.hasProcFileSystem()
+                ? Programs.command("setsid", "/bin/sh", "-c", BOUND.formatted("0"))
+                : Programs.command("/bin/sh", "-c", BOUND.formatted("$$"));
+        program.command().addAll(List.of(file.toAbsolutePath().toString(), sockets.toString()));
         program.environment().keySet().removeIf(Set.of("PLUGIN_CLIENT_CERT", "PLUGIN_MULTIPLEX_GRPC")::contains);
         program.environment()
                 .putAll(Map.of(

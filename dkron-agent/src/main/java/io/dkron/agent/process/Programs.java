@@ -1,6 +1,7 @@
 package io.dkron.agent.process;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -16,7 +17,7 @@ public final class Programs {
 
     /** As the other method. */
     public static ProcessBuilder command(List<String> words) {
-        ProcessBuilder program = new ProcessBuilder(words);
+        ProcessBuilder program = new ProcessBuilder(new ArrayList<>(words));
         SecretVariables.removeFrom(program.environment());
         return program;
     }

@@ -1,5 +1,6 @@
 package io.dkron.agent.run;
 
+import io.dkron.agent.platform.Platform;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,6 +27,9 @@ final class OpenOutputs {
      * @param parents the directories that hold them
      */
     static Map<Path, String> find(List<Path> parents) throws IOException {
+        if (!Platform.hasProcFileSystem()) {
+            return Map.of(); // only the node writes to the files there
+        }
         Map<String, Path> roots = new HashMap<>();
         for (Path parent : parents) {
             roots.put(parent.toRealPath() + "/", parent);

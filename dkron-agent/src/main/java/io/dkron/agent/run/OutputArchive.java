@@ -2,6 +2,7 @@ package io.dkron.agent.run;
 
 import io.dkron.agent.disk.DurableText;
 import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.platform.Platform;
 import io.dkron.core.execution.LogLimits;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
@@ -12,7 +13,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -141,7 +141,7 @@ final class OutputArchive {
             Log log = new Log(directory.resolve(run.getFileName() + "-" + number), mark, file.kept());
             RunDirectories.deleteAllBut(run, Set.of("output", OutputFile.CUT));
             DurableText.replace(run.resolve(MARK), mark.text(log.kept()));
-            Files.move(run, log.directory(), StandardCopyOption.ATOMIC_MOVE);
+            Platform.files().replace(run, log.directory());
             growing.put(log.directory(), new OutputFile(log.directory(), mostOf(log.limits())));
             add(log);
             shrink(log.job());

@@ -1,6 +1,7 @@
 package io.dkron.agent.run;
 
 import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.platform.Platform;
 import io.dkron.agent.process.Programs;
 import io.dkron.core.execution.OutputTail;
 import io.dkron.core.executor.RunContext;
@@ -39,7 +40,8 @@ final class OutputFile implements RunContext.OutputSink {
     private final Set<String> troubles = new LinkedHashSet<>();
     private long freed;
     private boolean markRead;
-    private boolean holesFail;
+    private boolean created;
+    private boolean holesFail = !Platform.hasProcFileSystem();
     private long unwritten;
 
     OutputFile(Path directory, long max) {
@@ -51,7 +53,9 @@ final class OutputFile implements RunContext.OutputSink {
     @Override
     public synchronized void write(byte[] bytes, int offset, int length) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes, offset, length);
-        try (FileChannel channel = FileChannel.open(PrivateFiles.file(path), StandardOpenOption.APPEND)) {
+        try (FileChannel channel = FileChannel.open(
+                created && file.exists() ? path : PrivateFiles.file(path), StandardOpenOption.APPEND)) {
+            created = true; // reading an ACL for each write would be slow
             while (buffer.hasRemaining()) {
                 channel.write(buffer);
             }

@@ -2,11 +2,11 @@ package io.dkron.agent.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.agent.platform.PosixInterpreter;
+import io.dkron.agent.run.TestNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,7 +21,7 @@ class OrderScriptTest {
 
     private String executed(OrderScript script, String env) throws Exception {
         ShellCommand command =
-                ShellCommand.of(new TreeMap<>(Map.of("command", "env", "env", env)), "job1", Map.of(), new Accounts());
+                ShellCommand.of(TestNode.direct("env", "env", env), directory, new Accounts(), new PosixInterpreter());
         Path order = Files.writeString(directory.resolve("order"), script.of(command));
         Process shell = new ProcessBuilder("/bin/sh", "-c", "_dk_d=$1; . \"$1/order\"", "sh", directory.toString())
                 .redirectErrorStream(true)
@@ -36,7 +36,7 @@ class OrderScriptTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void whereEnvIsOlderJobsStillGetAllVariables(boolean expands) throws Exception {
-        OrderScript script = new OrderScript(SystemPrograms.find("setsid").orElseThrow(), expands);
+        OrderScript script = new OrderScript(PosixInterpreter.find("setsid").orElseThrow(), expands);
         assertThat(executed(script, "PLAIN=a 'b',app.mode=c d,TZ=UTC"))
                 .contains("PLAIN=a 'b'\n", "app.mode=c d\n", "TZ=UTC\n", "ENV_JOB_NAME=job1\n")
                 .doesNotContain("_dk_v");

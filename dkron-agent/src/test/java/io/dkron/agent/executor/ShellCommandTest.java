@@ -2,19 +2,20 @@ package io.dkron.agent.executor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import io.dkron.agent.platform.CannotRunException;
+import io.dkron.agent.platform.PosixInterpreter;
+import io.dkron.agent.run.TestNode;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class ShellCommandTest {
     @Test
-    void givingTheDocumentedDefaultsEqualsOmittingThem() throws ShellCommand.CannotRunException {
-        SortedMap<String, String> omitted = new TreeMap<>(Map.of("command", "date"));
-        SortedMap<String, String> given = new TreeMap<>(omitted);
-        given.putAll(Map.of("shell", "false", "timeout", "0", "cwd", System.getProperty("user.dir")));
+    void givingTheDocumentedDefaultsEqualsOmittingThem() throws CannotRunException {
+        assertThat(command("shell", "false", "timeout", "0", "cwd", System.getProperty("user.dir")))
+                .isEqualTo(command());
+    }
 
-        assertThat(ShellCommand.of(given, "a", Map.of(), new Accounts()))
-                .isEqualTo(ShellCommand.of(omitted, "a", Map.of(), new Accounts()));
+    private static ShellCommand command(String... config) throws CannotRunException {
+        return ShellCommand.of(TestNode.direct("date", config), Path.of("run"), new Accounts(), new PosixInterpreter());
     }
 }

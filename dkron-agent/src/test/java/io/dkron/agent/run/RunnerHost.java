@@ -1,7 +1,11 @@
 package io.dkron.agent.run;
 
+import io.dkron.agent.executor.PortableShellExecutor;
+import io.dkron.agent.executor.ShellExecutor;
+import io.dkron.agent.platform.PosixInterpreter;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.executor.Executor;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import java.nio.file.Path;
@@ -28,7 +32,10 @@ public final class RunnerHost {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        try (TestNode node = new TestNode(Path.of(arguments[0]))) {
+        Executor shell = Boolean.getBoolean("portable")
+                ? new PortableShellExecutor(new PosixInterpreter())
+                : new ShellExecutor();
+        try (TestNode node = new TestNode(Path.of(arguments[0]), shell)) {
             for (int i = 1; i < arguments.length; i++) {
                 node.runner.run(TestNode.FENCE, List.of(order(i, arguments[i])));
             }

@@ -1,13 +1,11 @@
 package io.dkron.raft.log;
 
 import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.platform.Platform;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 
 /** The file operations that the log needs. There are few, so that a test can make each of them fail. */
 interface Disk {
@@ -50,7 +48,7 @@ interface Disk {
 
         @Override
         public void replace(Path from, Path to) throws IOException {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Platform.files().replace(from, to);
             forceFolder(to.getParent());
         }
 
@@ -61,9 +59,7 @@ interface Disk {
 
         @Override
         public void forceFolder(Path folder) throws IOException {
-            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
+            Platform.files().forceDirectory(folder);
         }
     };
 

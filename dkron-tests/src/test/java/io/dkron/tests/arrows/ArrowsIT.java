@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.dkron.agent.platform.Platform;
 import io.dkron.agent.process.Programs;
 import io.dkron.core.execution.RunClass;
 import io.dkron.core.execution.RunInput;
@@ -184,6 +185,25 @@ class ArrowsIT {
                 .callMethod(Runtime.class, "exec", String[].class)
                 .because("two that are being started hold the ports of a killed node for ever")
                 .check(all);
+    }
+
+    @Test
+    void onlyThePlatformLayerAsksForTheOperatingSystem() throws IOException {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("SelfMember")
+                .should()
+                .callMethod(Platform.class, "name")
+                .check(all);
+        for (String module : MODULES) {
+            try (Stream<Path> files =
+                    Files.walk(Distribution.root().resolve(module).resolve("src/main/java"))) {
+                assertThat(files.filter(file -> file.toString().endsWith(".java") && !file.endsWith("Platform.java")))
+                        .allSatisfy(file -> assertThat(Files.readString(file).contains("\"os.name\""))
+                                .as("%s", file)
+                                .isFalse());
+            }
+        }
     }
 
     @Test

@@ -1,0 +1,131 @@
+package io.dkron.agent.executor;
+
+import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.platform.CannotRunException;
+import io.dkron.agent.platform.CodePage;
+import io.dkron.agent.platform.CommandInterpreter;
+import io.dkron.agent.process.Programs;
+import io.dkron.core.cluster.Member;
+import io.dkron.core.execution.ResultValues;
+import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.RunVariables;
+import io.dkron.core.executor.RunContext;
+import io.dkron.core.job.SecretValues;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+
+/** The first process of a run of the portable executor, with its input, output and result files. */
+final class ChildProcess {
+    private static final List<String> LINUX_KEYS = List.of("su", "mem_limit");
+
+    private final RunContext context;
+    private final Process process;
+    private final Optional<CodePage> codePage;
+    private final OutputCopier copier;
+
+    private ChildProcess(RunContext context, Process process, Optional<CodePage> codePage) {
+        this.context = context;
+        this.process = process;
+        this.codePage = codePage;
+        this.copier = new OutputCopier(process.getInputStream(), context.output(), secrets(), codePage);
+    }
+
+    /** If this throws, no process has started. The caller must run {@link #copier}. */
+    static ChildProcess start(RunContext context, CommandInterpreter interpreter) throws CannotRunException {
+        RunOrder order = context.order();
+        for (String key : LINUX_KEYS) {
+            if (!order.config().getOrDefault(key, "").isEmpty()) {
+                throw new CannotRunException("shell: " + key
+                        + " needs Linux with /proc; remove it, or select nodes by the tag " + Member.OS_TAG + "=linux");
+            }
+        }
+        Optional<CodePage> codePage = interpreter.codePage(order.config().getOrDefault("code_page", ""));
+        ShellCommand command = ShellCommand.of(order, context.directory(), new Accounts(), interpreter)
+                .withRunVariables(context);
+        try {
+            ProcessBuilder builder = builder(context, command, interpreter);
+            new RunFiles(context.directory()).claim(); // or a node that has /proc after a restart would start it again
+            return new ChildProcess(context, Programs.start(builder), codePage);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new CannotRunException("shell: cannot start a process: " + e.getMessage());
+        }
+    }
+
+    private static ProcessBuilder builder(RunContext context, ShellCommand command, CommandInterpreter interpreter)
+            throws IOException {
+        ProcessBuilder builder = Programs.command(command.argv())
+                .directory(command.cwd().toFile())
+                .redirectErrorStream(true);
+        InheritedEnvironment.ofThisProcess().apply(builder.environment());
+        BiConsumer<String, String> set = (name, value) -> interpreter.setVariable(builder.environment(), name, value);
+        ShellCommand.secrets(context.order()).forEach(set);
+        Optional<byte[]> task = context.order().variables().payloadFile();
+        if (task.isPresent()) {
+            set.accept(
+                    RunVariables.PAYLOAD, write(context, "payload", task.get()).toString());
+        }
+        command.env().forEach(variable -> set.accept(variable.getKey(), variable.getValue()));
+        // From a file, since a pipe would end early if the node crashed.
+        return builder.redirectInput(
+                command.payload().isPresent()
+                        ? write(context, "input", command.payload().get())
+                        : ProcessBuilder.Redirect.DISCARD.file());
+    }
+
+    private static File write(RunContext context, String name, byte[] content) throws IOException {
+        Path file = context.directory().resolve(name).toAbsolutePath();
+        PrivateFiles.write(file, content);
+        return file.toFile();
+    }
+
+    /** The run's secrets, also as a code page changes them. Without a code page, the node's own masking is enough. */
+    private SecretValues secrets() {
+        return new SecretValues(
+                context.order().secrets().byName().values().stream()
+                        .flatMap(value -> codePage.stream()
+                                .flatMap(page -> Stream.concat(Stream.of(value), page.renderings(value).stream())))
+                        .distinct()
+                        .collect(
+                                HashMap::new,
+                                (all, value) -> all.put(Integer.toString(all.size()), value),
+                                Map::putAll),
+                "");
+    }
+
+    Process process() {
+        return process;
+    }
+
+    OutputCopier copier() {
+        return copier;
+    }
+
+    /** Converts a result in a code page to UTF-8. The node reports other faults of the file when it reads it. */
+    void convertResult() throws IOException {
+        Path file = context.resultFile();
+        if (codePage.isEmpty()
+                || !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                || Files.size(file) > ResultValues.MAX_BYTES) {
+            return;
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        ByteArrayOutputStream converted = new ByteArrayOutputStream();
+        try (OutputStream decoder = codePage.get().decoder(converted::writeBytes)) {
+            decoder.write(bytes);
+        }
+        String text = ResultValues.decode(bytes).orElseGet(() -> converted.toString(StandardCharsets.UTF_8));
+        PrivateFiles.write(file, secrets().masked(text).getBytes(StandardCharsets.UTF_8));
+    }
+}
