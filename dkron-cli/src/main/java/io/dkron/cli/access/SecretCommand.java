@@ -6,6 +6,7 @@ import io.dkron.cli.client.Fields;
 import io.dkron.cli.job.ApiCommand;
 import io.dkron.cli.job.Surroundings;
 import io.dkron.cli.print.Safe;
+import io.dkron.cli.print.Terminal;
 import io.dkron.cli.print.TextTable;
 import io.dkron.core.json.Json;
 import java.io.Console;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,7 +89,7 @@ public final class SecretCommand extends AccountCommands.Group {
 
         private String value() {
             Console console = System.console();
-            if (console != null && atTerminal()) {
+            if (Terminal.isAttached()) {
                 return Optional.ofNullable(console.readPassword("Value of %s: ", name))
                         .map(String::new)
                         .orElse("");
@@ -106,15 +106,6 @@ public final class SecretCommand extends AccountCommands.Group {
             } catch (IOException e) {
                 throw wrong("the value cannot be read: " + e);
             }
-        }
-    }
-
-    /** Some versions of Java have a console for any input, and read one line of it. */
-    private static boolean atTerminal() {
-        try {
-            return Path.of("/proc/self/fd/0").toRealPath().toString().matches("/dev/(pts/|tty|console).*");
-        } catch (IOException e) { // a pipe has no path
-            return false;
         }
     }
 

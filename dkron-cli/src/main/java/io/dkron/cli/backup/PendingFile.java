@@ -1,5 +1,7 @@
 package io.dkron.cli.backup;
 
+import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.platform.Platform;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -8,7 +10,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
@@ -23,7 +24,7 @@ final class PendingFile implements AutoCloseable {
 
     private PendingFile(Path target) throws IOException {
         this.target = target;
-        partial = Files.createTempFile(target.getParent(), ".dkron-backup-", ".partial"); // mode 0600
+        partial = PrivateFiles.temporary(target.getParent(), ".dkron-backup-", ".partial");
         partial.toFile().deleteOnExit(); // for Ctrl-C
         channel = FileChannel.open(partial, StandardOpenOption.WRITE);
     }
@@ -60,10 +61,8 @@ final class PendingFile implements AutoCloseable {
     void commit() {
         try {
             channel.force(true);
-            Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-            try (FileChannel folder = FileChannel.open(target.getParent(), StandardOpenOption.READ)) {
-                folder.force(true);
-            }
+            Platform.files().replace(partial, target);
+            Platform.files().forceDirectory(target.getParent());
         } catch (IOException e) {
             throw failure(target, e);
         }

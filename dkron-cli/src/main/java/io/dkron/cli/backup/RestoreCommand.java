@@ -1,5 +1,6 @@
 package io.dkron.cli.backup;
 
+import io.dkron.agent.disk.PrivateFiles;
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
@@ -79,7 +80,7 @@ public final class RestoreCommand extends ApiCommand {
 
     /** The backup is read twice, which a pipe does not allow. */
     private void restoreCopy(ApiClient api) throws IOException {
-        Path copy = Files.createTempFile("dkron-restore-", ".gz"); // mode 0600
+        Path copy = PrivateFiles.temporary("dkron-restore-", ".gz");
         copy.toFile().deleteOnExit(); // for Ctrl-C
         try {
             try (OutputStream out = Files.newOutputStream(copy)) {

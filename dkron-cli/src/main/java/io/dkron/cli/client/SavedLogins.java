@@ -1,13 +1,13 @@
 package io.dkron.cli.client;
 
 import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.platform.Platform;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.InvalidInputException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -22,7 +22,7 @@ public final class SavedLogins {
 
     /** Those of the user whose home directory the variables name; empty if they name none. */
     public static Optional<SavedLogins> of(Map<String, String> environment) {
-        return Optional.ofNullable(environment.get("HOME"))
+        return Optional.ofNullable(environment.get(Platform.homeVariable()))
                 .filter(home -> !home.isEmpty())
                 .map(home -> new SavedLogins(Path.of(home, ".dkron", "logins.json")));
     }
@@ -59,9 +59,9 @@ public final class SavedLogins {
         if (!Files.isDirectory(file.getParent())) {
             PrivateFiles.folder(file.getParent());
         }
-        Path fresh = Files.createTempFile(file.getParent(), "logins", ".new"); // only its owner can read it
+        Path fresh = PrivateFiles.temporary(file.getParent(), "logins", ".new");
         Files.write(fresh, Json.write(all));
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        Platform.files().replace(fresh, file);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.dkron.cli.job.ApiCommand;
 import io.dkron.cli.job.Surroundings;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.TextTable;
+import io.dkron.core.cluster.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -94,7 +95,8 @@ public final class NodeCommand implements Callable<Integer> {
         private static String tags(NodeRow node) {
             return node.tags().entrySet().stream()
                     .filter(tag -> !OMITTED_TAGS.contains(tag.getKey())
-                            && !tag.getKey().startsWith("dkron_"))
+                            && (!tag.getKey().startsWith("dkron_")
+                                    || tag.getKey().equals(Member.OS_TAG)))
                     .map(tag -> tag.getKey() + "=" + tag.getValue())
                     .sorted()
                     .collect(Collectors.joining(" "));

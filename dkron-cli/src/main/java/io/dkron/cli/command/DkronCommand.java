@@ -1,5 +1,6 @@
 package io.dkron.cli.command;
 
+import io.dkron.agent.platform.Platform;
 import io.dkron.cli.access.AccessCommand;
 import io.dkron.cli.access.AuditCommand;
 import io.dkron.cli.access.LoginCommands;
@@ -28,6 +29,7 @@ import io.dkron.cli.job.ValidateCommand;
 import io.dkron.cli.notify.NotifyCommand;
 import io.dkron.cli.print.Safe;
 import io.dkron.cli.print.StandardOutput;
+import io.dkron.cli.print.Terminal;
 import io.dkron.cli.queue.PoolCommand;
 import io.dkron.cli.queue.QueueCommand;
 import java.io.ByteArrayInputStream;
@@ -107,7 +109,8 @@ public final class DkronCommand implements Callable<Integer> {
     public static int run(String... typed) {
         String[] arguments = withNestedHelp(typed);
         CommandLine line = line(Surroundings.here(), namedBy(arguments));
-        line.setOut(new StandardOutput(new FileOutputStream(FileDescriptor.out)));
+        line.setOut(new StandardOutput(
+                new FileOutputStream(FileDescriptor.out), Platform.outputCharset(Terminal::isAttached)));
         boolean agent = arguments.length > 0 && arguments[0].equals("agent");
         return line.execute(agent ? AgentCommand.withBooleans(arguments) : arguments);
     }

@@ -8,6 +8,7 @@ import picocli.CommandLine.Command;
 final class OptimizeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
-        throw new IllegalStateException("only bin/dkron can do this; run: dkron optimize");
+        throw new IllegalStateException(
+                "only the launcher bin/dkron of Linux and macOS can do this; on Windows it is not needed");
     }
 }

@@ -11,7 +11,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /** The data directory of a node, locked by this process. */
 final class DataDirectory implements AutoCloseable {
@@ -42,7 +41,9 @@ final class DataDirectory implements AutoCloseable {
     static DataDirectory open(Path path) throws Unusable {
         Path lockFile = path.resolve(LOCK);
         try {
-            create(path);
+            if (!Files.isDirectory(path)) {
+                PrivateFiles.folder(path);
+            }
             FileChannel channel =
                     FileChannel.open(PrivateFiles.file(lockFile), StandardOpenOption.READ, StandardOpenOption.WRITE);
             FileLock lock = tryLock(channel);
@@ -60,18 +61,6 @@ final class DataDirectory implements AutoCloseable {
             throw new Unusable("--data-dir " + path + ": cannot be used: " + e.getFile() + ": " + reason);
         } catch (IOException e) {
             throw new Unusable("--data-dir " + path + ": cannot be used: " + e.getMessage());
-        }
-    }
-
-    private static void create(Path path) throws IOException {
-        if (Files.isDirectory(path)) {
-            return;
-        }
-        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createDirectories(
-                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        } else {
-            Files.createDirectories(path);
         }
     }
 

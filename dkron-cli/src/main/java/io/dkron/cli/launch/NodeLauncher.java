@@ -5,6 +5,7 @@ import io.dkron.agent.config.ConfigFileException;
 import io.dkron.agent.gossip.Interfaces;
 import io.dkron.agent.gossip.SelfMember;
 import io.dkron.agent.node.NodeSettings;
+import io.dkron.agent.platform.Platform;
 import io.dkron.core.config.HomePath;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.SettingSource;
@@ -81,6 +82,9 @@ public final class NodeLauncher {
             return Optional.empty();
         }
         Settings settings = checked.orThrow();
+        if (settings.bool(Setting.SERVER)) {
+            Platform.serverRefusal().ifPresent(why -> mistakes.add("--server: " + why));
+        }
         mistakes.addAll(NamedFiles.mistakes(settings));
         if (!mistakes.isEmpty()) {
             return Optional.empty();

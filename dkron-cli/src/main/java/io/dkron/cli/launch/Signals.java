@@ -1,5 +1,6 @@
 package io.dkron.cli.launch;
 
+import io.dkron.agent.platform.Platform;
 import java.util.concurrent.atomic.AtomicBoolean;
 import sun.misc.Signal;
 
@@ -25,6 +26,8 @@ final class Signals {
     /** @param reload called on each SIGHUP; may block */
     @SuppressWarnings("deprecation")
     static void onReload(Runnable reload) {
-        Signal.handle(new Signal("HUP"), signal -> reload.run());
+        if (Platform.hasPosixProcesses()) {
+            Signal.handle(new Signal("HUP"), signal -> reload.run());
+        }
     }
 }

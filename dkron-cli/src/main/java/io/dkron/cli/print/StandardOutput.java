@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -11,9 +12,16 @@ import java.nio.charset.StandardCharsets;
  */
 public final class StandardOutput extends PrintWriter {
     private final OutputStream bytes;
+    private final Charset charset;
 
     public StandardOutput(OutputStream bytes) {
-        super(bytes, true, StandardCharsets.UTF_8);
+        this(bytes, StandardCharsets.UTF_8);
+    }
+
+    /** @param charset of the terminal. Unless it is UTF-8, bytes are taken for UTF-8 and converted */
+    public StandardOutput(OutputStream bytes, Charset charset) {
+        super(bytes, true, charset);
+        this.charset = charset;
         this.bytes = bytes;
     }
 
@@ -26,7 +34,10 @@ public final class StandardOutput extends PrintWriter {
         synchronized (lock) {
             flush();
             try {
-                bytes.write(more);
+                bytes.write(
+                        charset.equals(StandardCharsets.UTF_8)
+                                ? more
+                                : new String(more, StandardCharsets.UTF_8).getBytes(charset));
                 bytes.flush();
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot write the output: " + e.getMessage(), e);

@@ -1,5 +1,6 @@
 package io.dkron.cli.print;
 
+import io.dkron.agent.platform.Platform;
 import java.io.Console;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Map;
@@ -21,13 +22,19 @@ public record Terminal(boolean person, boolean colour) {
      * NO_COLOR is set.
      */
     public static Terminal here(Map<String, String> environment) {
-        boolean person = interactive(System.console());
+        boolean person = isAttached();
         String no = environment.getOrDefault("NO_COLOR", "");
-        return new Terminal(person, person && no.isEmpty() && !"dumb".equals(environment.get("TERM")));
+        return new Terminal(
+                person,
+                person
+                        && no.isEmpty()
+                        && !"dumb".equals(environment.get("TERM"))
+                        && Platform.terminalHasColours(environment));
     }
 
     /** Since Java 22 a console can exist without a terminal, and a new method tells whether it has one. */
-    private static boolean interactive(Console console) {
+    public static boolean isAttached() {
+        Console console = System.console();
         if (console == null) {
             return false;
         }
