@@ -17,6 +17,7 @@ import org.awaitility.core.TerminalFailureException;
 /** One {@code dkron agent --server} of the distribution on free loopback ports. Not thread-safe. */
 public final class DkronProcess extends NodeProcess {
     private final Path base;
+    private final List<String> wrapper;
     private final List<String> arguments;
     private final Map<String, String> environment;
     private final int httpPort;
@@ -28,6 +29,7 @@ public final class DkronProcess extends NodeProcess {
             useDefaultJvmFlags();
         }
         base = b.base;
+        wrapper = b.wrapper;
         host = b.host;
         httpPort = b.httpPort;
         environment = Map.copyOf(b.environment);
@@ -50,7 +52,7 @@ public final class DkronProcess extends NodeProcess {
 
     /** Starts the process and returns at once. */
     public DkronProcess launch() {
-        List<String> command = new ArrayList<>();
+        List<String> command = new ArrayList<>(wrapper);
         command.add(Distribution.home().resolve("bin/dkron").toString());
         command.addAll(arguments);
         run(command, environment);
@@ -103,6 +105,7 @@ public final class DkronProcess extends NodeProcess {
         private final Path base;
         private final List<String> flags = new ArrayList<>();
         private final Map<String, String> environment = new HashMap<>();
+        private List<String> wrapper = List.of();
         private String nodeName = "node1";
         private String host = "127.0.0.1";
         private int httpPort = Claims.port();
@@ -126,6 +129,12 @@ public final class DkronProcess extends NodeProcess {
         /** Adds flags as typed. */
         public Builder with(String... more) {
             flags.addAll(List.of(more));
+            return this;
+        }
+
+        /** Starts the launcher by this command, which must become it. */
+        public Builder through(String... command) {
+            wrapper = List.of(command);
             return this;
         }
 
