@@ -81,6 +81,7 @@ nav:
       - Generated API clients: docs/clients.md
   - Operations:
       - Installation: docs/install.md
+      - Linux, macOS and Windows: docs/platforms.md
       - Running a node: docs/operations.md
       - Clustering: docs/clustering.md
       - When a machine fails: docs/machine-failures.md
