@@ -65,7 +65,7 @@ final class ChildProcess {
 
     private static ProcessBuilder builder(RunContext context, ShellCommand command, CommandInterpreter interpreter)
             throws IOException {
-        ProcessBuilder builder = Programs.command(command.argv())
+        ProcessBuilder builder = Programs.command(interpreter.shieldedFromTerminal(command.argv()))
                 .directory(command.cwd().toFile())
                 .redirectErrorStream(true);
         InheritedEnvironment.ofThisProcess().apply(builder.environment());

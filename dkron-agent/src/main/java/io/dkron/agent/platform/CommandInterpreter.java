@@ -46,6 +46,9 @@ public interface CommandInterpreter {
 
     Invocation resolve(Request request) throws CannotRunException;
 
+    /** The same command for a child of the node, so that Ctrl-C at the node's terminal leaves it alone. */
+    List<String> shieldedFromTerminal(List<String> argv);
+
     /** Sets a variable, replacing any that the system takes for the same. */
     void setVariable(Map<String, String> environment, String name, String value);
 

@@ -217,6 +217,12 @@ final class WindowsInterpreter implements CommandInterpreter {
         return quoted.append("\\".repeat(backslashes)).append('"').toString();
     }
 
+    /** Java gives each child a console of its own. */
+    @Override
+    public List<String> shieldedFromTerminal(List<String> argv) {
+        return argv;
+    }
+
     /** Java would pass both {@code Path} and {@code PATH}. */
     @Override
     public void setVariable(Map<String, String> environment, String name, String value) {

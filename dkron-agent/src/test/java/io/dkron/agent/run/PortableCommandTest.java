@@ -63,4 +63,10 @@ class PortableCommandTest extends CommandContract {
         assertThat(node.result(order).termination()).isEqualTo(Termination.of(Reason.NODE_STOPPED));
         assertThat(isRunning(awaitPid())).isFalse();
     }
+
+    @Test
+    void ctrlCAtTheNodeDoesNotMakeAScriptSucceedEarly() {
+        assertThat(TestNode.text(node.run(here("trap 'exit 0' INT; kill -INT $$; echo finished"))))
+                .isEqualTo("finished\n");
+    }
 }
