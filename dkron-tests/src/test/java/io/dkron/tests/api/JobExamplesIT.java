@@ -58,6 +58,7 @@ class JobExamplesIT {
                         "parameters.md",
                         "pipelines.md",
                         "placement.md",
+                        "platforms.md",
                         "queues.md",
                         "machine-failures.md",
                         "webhooks.md")

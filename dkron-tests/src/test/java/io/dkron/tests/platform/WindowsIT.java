@@ -222,10 +222,11 @@ class WindowsIT {
 
     @Test
     void afterACrashALiveProcessBlocksItsJobAndItsOutcomeIsUnknown() throws Exception {
-        String name = begin(job(
+        ObjectNode job = job(
                         "survivor",
                         "echo once>>C:\\starts\n:wait\nping -n 2 127.0.0.1 >nul\necho.>C:\\waiting\nif not exist C:\\go goto wait\necho.>C:\\finished")
-                .put("concurrency", "forbid"));
+                .put("concurrency", "forbid");
+        String name = begin(job);
         await("the loop").atMost(TIMEOUT).until(() -> Files.exists(wine.drive("waiting")));
         wine.run("taskkill /f /pid " + Files.readString(wine.drive("Dkron data/node.lock")));
         await("the agent's end")
@@ -234,7 +235,11 @@ class WindowsIT {
         startAgent();
         assertThat(run(job("other", "echo back")).get("output").asText()).isEqualTo("back\n");
 
-        api.post("/v1/jobs/" + name + "/run");
+        api.save(job.put("schedule", "@every 1s"));
+        await("a skipped run")
+                .atMost(TIMEOUT)
+                .until(() -> api.job(name).path("skipped_count").asInt() > 0);
+        api.save(job.put("schedule", "@manually"));
         assertThat(api.executions(name).findValuesAsText("state")).containsExactly("running");
         Files.createFile(wine.drive("go"));
 

@@ -73,7 +73,7 @@ class WithoutLinuxToolsIT {
             String name = line.replaceFirst("[ #].*", "");
             Optional<Path> program = PosixInterpreter.find(name);
             if (program.isPresent()) {
-                Files.createSymbolicLink(bin.resolve(name), program.get());
+                Files.copy(program.get(), bin.resolve(name));
             }
         }
         return bin;
