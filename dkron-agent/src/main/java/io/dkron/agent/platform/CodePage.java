@@ -7,11 +7,17 @@ import java.io.OutputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.Charset;
+import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +27,8 @@ import java.util.stream.Stream;
  * @param installed the code pages that programs on this machine use
  */
 public record CodePage(Charset charset, List<Charset> installed) {
+    private static final Pattern LATIN_LETTER =
+            Pattern.compile("LATIN (CAPITAL|SMALL) LETTER (?:DOTLESS )?([A-Z])(?: WITH .*)?");
     private static final Logger LOG = System.getLogger(CodePage.class.getName());
 
     /** Asks {@code chcp}, which gets a console of its own, as each job does. Java knows only the ANSI code page. */
@@ -64,8 +72,30 @@ public record CodePage(Charset charset, List<Charset> installed) {
     /** What becomes of this text if a program prints it in a code page, which may be another one or lack characters. */
     public List<String> renderings(String text) {
         return Stream.concat(installed.stream(), Stream.of(charset, StandardCharsets.UTF_8))
-                .map(written -> new String(text.getBytes(written), charset))
+                .flatMap(written ->
+                        approximations(text, written).map(each -> new String(each.getBytes(written), charset)))
                 .distinct()
                 .toList();
+    }
+
+    /**
+     * For a missing character, a program prints {@code ?} or a similar one, such as L for Ł. Not all such choices are known, so the parts between these
+     * characters count too, as lines.
+     */
+    private static Stream<String> approximations(String text, Charset written) {
+        CharsetEncoder encoder = written.newEncoder();
+        return Stream.<IntFunction<String>>of(missing -> "?", CodePage::similarLetter, missing -> "\n")
+                .map(substitute -> text.codePoints()
+                        .mapToObj(c ->
+                                encoder.canEncode(Character.toString(c)) ? Character.toString(c) : substitute.apply(c))
+                        .collect(Collectors.joining()));
+    }
+
+    private static String similarLetter(int character) {
+        Matcher name = LATIN_LETTER.matcher(String.valueOf(Character.getName(character)));
+        if (!name.matches()) {
+            return "?".repeat(Character.charCount(character));
+        }
+        return name.group(1).equals("SMALL") ? name.group(2).toLowerCase(Locale.ROOT) : name.group(2);
     }
 }

@@ -51,6 +51,7 @@ class CodePageTest {
     @Test
     void aSecretIsKnownInTheFormsThatCodePagesGiveIt() {
         assertThat(CONSOLE.renderings("päss日word")).contains("päss?word", "põss?word");
+        assertThat(CONSOLE.renderings("top€secret-Łč9")).contains("top?secret-Lc9", "top\nsecret-\n\n9");
     }
 
     @Test
