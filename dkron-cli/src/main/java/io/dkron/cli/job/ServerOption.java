@@ -2,6 +2,7 @@ package io.dkron.cli.job;
 
 import io.dkron.cli.client.Endpoint;
 import io.dkron.cli.client.SavedLogins;
+import io.dkron.core.text.SavedText;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -111,10 +112,21 @@ final class ServerOption {
     private Optional<String> token(Map<String, String> environment) {
         return Optional.of(tokenFile)
                 .filter(file -> !file.isEmpty())
-                .map(file -> text(file, "--token-file").strip())
+                .map(file -> tokenIn(file, "--token-file"))
                 .or(() -> given("", "DKRON_TOKEN", environment))
-                .or(() -> given("", "DKRON_TOKEN_FILE", environment)
-                        .map(file -> text(file, "DKRON_TOKEN_FILE").strip()));
+                .or(() -> given("", "DKRON_TOKEN_FILE", environment).map(file -> tokenIn(file, "DKRON_TOKEN_FILE")));
+    }
+
+    /** PowerShell and Notepad may save it as UTF-16, or with a byte-order mark. */
+    private static String tokenIn(String file, String flag) {
+        try {
+            return SavedText.decode(Files.readAllBytes(Path.of(file))).match(String::strip, problems -> {
+                throw new IllegalArgumentException(
+                        flag + ": " + file + ": " + problems.get(0).message());
+            });
+        } catch (IOException e) {
+            throw new IllegalArgumentException(flag + ": " + why(file, e), e);
+        }
     }
 
     private static String text(String file, String flag) {

@@ -48,7 +48,7 @@ class LoginTest extends CommandTest {
         server.openSessionNext("anna", "dkron_session=abc");
         typed("correct horse\n");
         dkron("login", "anna").ends(0);
-        dkron("job", "list", "--token-file", file("token", "t1\n")).ends(0);
+        dkron("job", "list", "--token-file", file("token", "\uFEFFt1\r\n")).ends(0);
         assertThat(server.header("Authorization")).contains("Bearer t1");
         assertThat(dkron("job", "list", "--token-file", "/nowhere").ends(2).err())
                 .contains("--token-file: /nowhere: there is no such file");
