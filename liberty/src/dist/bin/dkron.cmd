@@ -15,6 +15,8 @@ set "_dk_java=%JAVA_HOME:"=%\bin\java.exe"
 
 :check
 if not exist "%_dk_java%" goto missing
+rem Java gets arguments in the code page, but variables in Unicode, and so can tell whether characters were lost.
+set _dk_arguments=dkron %*
 "%_dk_java%" "@%_dk_home%\bin\windows.options" %DKRON_JAVA_OPTS% "-Ddkron.home=%_dk_home%" -cp "%_dk_home%\lib\*" io.dkron.cli.Main %*
 set "_dk_status=%errorlevel%"
 if not "%_dk_status%"=="1" exit /b %_dk_status%

@@ -38,6 +38,19 @@ public final class Platform {
         return !WINDOWS;
     }
 
+    public static boolean canDeleteOpenFiles() {
+        return !WINDOWS;
+    }
+
+    /** Whether Java has replaced characters of the arguments that the system's code page lacks. dkron.cmd saves them for this check. */
+    public static boolean argumentsAreDamaged() {
+        String typed = WINDOWS ? System.getenv("_dk_arguments") : null;
+        return typed != null
+                && !Charset.forName(System.getProperty("sun.jnu.encoding"))
+                        .newEncoder()
+                        .canEncode(typed);
+    }
+
     public static FileOperations files() {
         return FILES;
     }

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 public final class SecretVariables {
     private static final String PREFIX = "DKRON_";
 
-    /** Flags of the node's own JVM; and what Open Liberty's script creates for the node's key store. */
-    private static final Set<String> OF_THE_NODE = Set.of("DKRON_JAVA_OPTS", "KEYSTORE_PASSWORD");
+    /** Flags of the node's own JVM; its arguments on Windows; and what Open Liberty's script creates for the node's key store. */
+    private static final Set<String> OF_THE_NODE = Set.of("DKRON_JAVA_OPTS", "_DK_ARGUMENTS", "KEYSTORE_PASSWORD");
 
     /** What every JVM reads, those of jobs too. */
     private static final Set<String> OF_ANY_JVM = Set.of(

@@ -107,6 +107,11 @@ public final class DkronCommand implements Callable<Integer> {
 
     /** Runs a command line. */
     public static int run(String... typed) {
+        if (Platform.argumentsAreDamaged()) {
+            System.err.println(
+                    "dkron: an argument has characters that the code page of this system lacks; use a file, the API or the dashboard");
+            return USAGE_ERROR;
+        }
         String[] arguments = withNestedHelp(typed);
         CommandLine line = line(Surroundings.here(), namedBy(arguments));
         line.setOut(new StandardOutput(

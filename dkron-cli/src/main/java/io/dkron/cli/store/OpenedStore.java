@@ -1,5 +1,6 @@
 package io.dkron.cli.store;
 
+import io.dkron.agent.platform.Platform;
 import io.dkron.connectors.backends.Backends;
 import io.dkron.core.store.Connector;
 import io.dkron.core.store.Store;
@@ -23,8 +24,10 @@ public final class OpenedStore implements AutoCloseable {
     private final Path dataDir;
     private final StoreClient client;
     private final Path libraries;
+    private final Optional<Connector> connector;
 
-    private OpenedStore(Path dataDir, StoreClient client, Path libraries) {
+    private OpenedStore(Path dataDir, StoreClient client, Path libraries, Optional<Connector> connector) {
+        this.connector = connector;
         this.dataDir = dataDir;
         this.client = client;
         this.libraries = libraries;
@@ -36,9 +39,10 @@ public final class OpenedStore implements AutoCloseable {
      */
     public static OpenedStore open(StoreRequest request, Path adapter) {
         Path libraries = temporary();
+        Optional<Connector> connector = Optional.empty();
         try {
             Backends backends = Backends.packed();
-            Optional<Connector> connector = backends.load(request.backend(), libraries)
+            connector = backends.load(request.backend(), libraries)
                     .or(() -> Backends.fromArchive(adapter, request.backend(), libraries));
             return new OpenedStore(
                     Path.of(request.dataDir()),
@@ -46,9 +50,10 @@ public final class OpenedStore implements AutoCloseable {
                             .orElseThrow(() -> new StoreException("backend " + request.backend()
                                     + ": unknown; must be one of embedded, " + String.join(", ", backends.names())))
                             .open(request),
-                    libraries);
+                    libraries,
+                    connector);
         } catch (RuntimeException e) {
-            remove(libraries);
+            remove(libraries, connector);
             throw e;
         }
     }
@@ -120,7 +125,7 @@ public final class OpenedStore implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        remove(libraries);
+        remove(libraries, connector);
     }
 
     private static Path temporary() {
@@ -131,13 +136,17 @@ public final class OpenedStore implements AutoCloseable {
         }
     }
 
-    private static void remove(Path tree) {
+    /** A failure here must not hide the command's result. */
+    private static void remove(Path tree, Optional<Connector> connector) {
         try (Stream<Path> all = Files.walk(tree)) {
+            if (connector.isPresent() && !Platform.canDeleteOpenFiles()) {
+                Backends.unload(connector.get());
+            }
             for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            System.err.println("dkron: warning: " + tree + " was not removed: " + e.getMessage());
         }
     }
 }

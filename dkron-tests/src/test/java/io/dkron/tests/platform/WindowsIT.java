@@ -120,6 +120,17 @@ class WindowsIT {
         assertThat(wine.run("set JAVA_HOME=C:\\none\n" + dkron("version")).output())
                 .contains("no Java found");
         assertThat(wine.run(dkron("jbo")).exit()).isEqualTo(2);
+        // In the batch file's code page, these bytes are characters that the system's lacks.
+        assertThat(wine.run(dkron("version ä")).output()).contains("an argument has characters");
+    }
+
+    @Test
+    void aStoreCommandReportsItsOwnResultAndRemovesItsJars() throws Exception {
+        String address = "127.0.0.1:" + Claims.port();
+
+        assertThat(wine.run(dkron("store check redis://" + address)).output())
+                .contains(address)
+                .doesNotContain("dkron-backend-");
     }
 
     @Test
@@ -154,7 +165,7 @@ class WindowsIT {
 
     @Test
     void aScriptSucceedsWithItsTextResultAndSecret() throws Exception {
-        Files.writeString(wine.drive("secret.txt"), "pässword-日\r\n");
+        Files.writeString(wine.drive("secret.txt"), "pässword-日€Ł9\r\n");
         cli("secret set pw <C:\\secret.txt");
         Path cwd = Files.createDirectory(wine.drive("Büro 1"));
 
@@ -170,6 +181,9 @@ class WindowsIT {
 
         assertThat(run.get("output").asText()).isEqualTo("Größe C:\\new\n***\n");
         assertThat(run.get("success").asBoolean()).isTrue();
+        assertThat(run(job("variables", "set")).get("output").asText())
+                .contains("ENV_JOB_NAME")
+                .doesNotContain(KEY);
         assertThat(run.at("/result/city").asText()).isEqualTo("Köln");
         assertThat(cwd.resolve("日本.txt")).exists();
     }

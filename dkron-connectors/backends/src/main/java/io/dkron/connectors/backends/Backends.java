@@ -139,6 +139,13 @@ public final class Backends {
         }
     }
 
+    /** Closes the jars of one of these connectors, which Windows cannot delete before. It is unusable afterwards. */
+    public static void unload(Connector connector) throws IOException {
+        if (connector instanceof IsolatedConnector isolated && isolated.loader() instanceof BackendLoader loader) {
+            loader.close();
+        }
+    }
+
     /** The embedded store behind a client of one of these connectors; empty for any other store. */
     public static Optional<LocalStore> local(StoreClient client) {
         return client instanceof IsolatedConnector.Client isolated && isolated.client() instanceof LocalStore local
