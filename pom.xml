@@ -116,6 +116,7 @@
         <version.snakeyaml-engine>3.2</version.snakeyaml-engine>
         <version.spring-boot3>3.5.16</version.spring-boot3>
         <version.spring-boot4>4.2.0</version.spring-boot4>
+        <version.jna>5.19.1</version.jna>
         <version.tomlj>2.2.0</version.tomlj>
         <version.uplot>1.6.30</version.uplot>
         <version.vinnie>2.0.2</version.vinnie>

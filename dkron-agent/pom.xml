@@ -59,6 +59,12 @@
             <groupId>org.tomlj</groupId>
             <artifactId>tomlj</artifactId>
         </dependency>
+        <!-- Loaded only on Windows. -->
+        <dependency>
+            <groupId>net.java.dev.jna</groupId>
+            <artifactId>jna-platform</artifactId>
+            <version>${version.jna}</version>
+        </dependency>
         <!-- On the class path, but loaded only by the first request, or by a node that has a collector. -->
         <dependency>
             <groupId>org.apache.httpcomponents.client5</groupId>

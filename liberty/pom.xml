@@ -88,6 +88,11 @@
                                 <sync todir="${dist.dir}/bin">
                                     <fileset dir="${project.basedir}/src/dist/bin"/>
                                 </sync>
+                                <!-- So that an agent on Windows loads no code from the temporary folder. -->
+                                <unzip src="${net.java.dev.jna:jna:jar}" dest="${dist.dir}/native">
+                                    <patternset includes="com/sun/jna/win32-*/*.dll"/>
+                                    <cutdirsmapper dirs="3"/>
+                                </unzip>
                                 <sync todir="${dist.dir}/lib">
                                     <fileset file="${io.dkron:dkron-cli:jar}"/>
                                     <fileset file="${info.picocli:picocli:jar}"/>

@@ -4,6 +4,8 @@ import io.dkron.agent.disk.PrivateFiles;
 import io.dkron.agent.platform.CannotRunException;
 import io.dkron.agent.platform.CodePage;
 import io.dkron.agent.platform.CommandInterpreter;
+import io.dkron.agent.platform.LaunchedProcess;
+import io.dkron.agent.platform.ProcessLauncher;
 import io.dkron.agent.process.Programs;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.execution.ResultValues;
@@ -31,19 +33,20 @@ final class ChildProcess {
     private static final List<String> LINUX_KEYS = List.of("su", "mem_limit");
 
     private final RunContext context;
-    private final Process process;
+    private final LaunchedProcess process;
     private final Optional<CodePage> codePage;
     private final OutputCopier copier;
 
-    private ChildProcess(RunContext context, Process process, Optional<CodePage> codePage) {
+    private ChildProcess(RunContext context, LaunchedProcess process, Optional<CodePage> codePage) {
         this.context = context;
         this.process = process;
         this.codePage = codePage;
-        this.copier = new OutputCopier(process.getInputStream(), context.output(), secrets(), codePage);
+        this.copier = new OutputCopier(process.output(), context.output(), secrets(), codePage);
     }
 
-    /** If this throws, no process has started. The caller must run {@link #copier}. */
-    static ChildProcess start(RunContext context, CommandInterpreter interpreter) throws CannotRunException {
+    /** If this throws, no process has started. The caller must run {@link #copier}, and resume and close {@link #process}. */
+    static ChildProcess start(RunContext context, CommandInterpreter interpreter, ProcessLauncher launcher)
+            throws CannotRunException {
         RunOrder order = context.order();
         for (String key : LINUX_KEYS) {
             if (!order.config().getOrDefault(key, "").isEmpty()) {
@@ -57,7 +60,7 @@ final class ChildProcess {
         try {
             ProcessBuilder builder = builder(context, command, interpreter);
             new RunFiles(context.directory()).claim(); // or a node that has /proc after a restart would start it again
-            return new ChildProcess(context, Programs.start(builder), codePage);
+            return new ChildProcess(context, launcher.launch(builder), codePage);
         } catch (IOException | IllegalArgumentException e) {
             throw new CannotRunException("shell: cannot start a process: " + e.getMessage());
         }
@@ -65,9 +68,8 @@ final class ChildProcess {
 
     private static ProcessBuilder builder(RunContext context, ShellCommand command, CommandInterpreter interpreter)
             throws IOException {
-        ProcessBuilder builder = Programs.command(interpreter.shieldedFromTerminal(command.argv()))
-                .directory(command.cwd().toFile())
-                .redirectErrorStream(true);
+        ProcessBuilder builder =
+                Programs.command(command.argv()).directory(command.cwd().toFile());
         InheritedEnvironment.ofThisProcess().apply(builder.environment());
         BiConsumer<String, String> set = (name, value) -> interpreter.setVariable(builder.environment(), name, value);
         ShellCommand.secrets(context.order()).forEach(set);
@@ -104,7 +106,7 @@ final class ChildProcess {
                 "");
     }
 
-    Process process() {
+    LaunchedProcess process() {
         return process;
     }
 

@@ -2,7 +2,10 @@ package io.dkron.agent.executor;
 
 import io.dkron.agent.platform.CannotRunException;
 import io.dkron.agent.platform.CommandInterpreter;
+import io.dkron.agent.platform.LaunchedProcess;
 import io.dkron.agent.platform.Platform;
+import io.dkron.agent.platform.ProcessGroup;
+import io.dkron.agent.platform.ProcessLauncher;
 import io.dkron.agent.platform.ProcessTree;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Termination;
@@ -24,7 +27,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -84,16 +86,19 @@ final class PortableRun implements Run {
         }
     }
 
-    RunResult execute(CommandInterpreter interpreter, ExecutorService threads)
+    RunResult execute(CommandInterpreter interpreter, ProcessLauncher launcher, ExecutorService threads)
             throws CannotRunException, IOException, InterruptedException {
-        ChildProcess child = ChildProcess.start(context, interpreter);
-        Process process = child.process();
-        startedAt = now();
-        ProcessTree tree = ProcessTree.of(process.toHandle());
-        save(tree);
-        threads.execute(child.copier());
-        watch(tree, Optional.of(process));
-        RunResult ended = stopped.isPresent() ? failure(Reason.ERROR, "stopped") : exited(process.exitValue());
+        ChildProcess child = ChildProcess.start(context, interpreter, launcher);
+        RunResult ended;
+        try (LaunchedProcess process = child.process()) {
+            threads.execute(child.copier());
+            ProcessTree tree = recordStart(process);
+            process.resume();
+            watch(tree, Optional.of(process));
+            ended = stopped.isPresent()
+                    ? failure(Reason.ERROR, "stopped")
+                    : exited(process.awaitExit(0).orElseThrow());
+        }
         child.copier().finish();
         try {
             child.convertResult();
@@ -103,58 +108,68 @@ final class PortableRun implements Run {
         return ended;
     }
 
-    /** After a restart of the node. Never starts the command, since a missing record does not prove that it has not run. */
-    RunResult awaitSurvivors() throws IOException, InterruptedException {
+    /** Without this record, a restarted node would let the job run beside the command. */
+    private ProcessTree recordStart(LaunchedProcess process) throws CannotRunException {
+        startedAt = now();
+        ProcessTree tree = ProcessTree.of(process);
+        try {
+            write(tree);
+        } catch (IOException e) {
+            throw new CannotRunException("shell: cannot record the process: " + e);
+        }
+        return tree;
+    }
+
+    /** After a restart of the node. Never starts the command, since a power failure can lose the record. */
+    RunResult awaitSurvivors(ProcessLauncher launcher) throws IOException, InterruptedException {
         saved = ProcessRecord.read(context.directory());
         if (saved.isPresent()) {
             startedAt = saved.get().startedAt();
             stopped = saved.get().stop();
-            ProcessTree tree = ProcessTree.find(saved.get().processes());
-            if (!tree.pids().isEmpty()) {
-                remark("dkron: the node was restarted, and waits for the processes " + tree.pids());
+            Optional<ProcessGroup> group = launcher.find(saved.get().group());
+            try {
+                ProcessTree tree = ProcessTree.find(saved.get().processes(), group);
+                if (!tree.pids().isEmpty()) {
+                    remark("dkron: the node was restarted, and waits for the processes " + tree.pids());
+                }
+                context.output().lost("what it printed after the node ended is not kept");
+                watch(tree, Optional.empty());
+            } finally {
+                group.ifPresent(ProcessGroup::close);
             }
-            context.output().lost("what it printed after the node ended is not kept");
-            watch(tree, Optional.empty());
         }
         return failure(Reason.OUTCOME_UNKNOWN, "outcome unknown: the node was restarted while it ran");
     }
 
     /** @param first present if this node started it */
-    private void watch(ProcessTree tree, Optional<Process> first) throws InterruptedException {
+    private void watch(ProcessTree tree, Optional<LaunchedProcess> first) throws IOException, InterruptedException {
+        Duration grace = Platform.hasPosixProcesses() ? context.killGrace() : Duration.ZERO;
         Instant scannedAt = now();
         while (stopped.isEmpty()) {
-            if (first.isPresent()
-                    ? first.get().waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)
-                    : tree.awaitEnd(POLL_MILLIS)) {
+            if (first.isPresent() ? first.get().awaitExit(POLL_MILLIS).isPresent() : tree.awaitEnd(POLL_MILLIS)) {
                 return;
             }
             if (timeout.filter(limit -> hasPassed(limit, startedAt)).isPresent()) {
                 stop(StopReason.TIMEOUT);
             }
             stopped = Optional.ofNullable(stopRequest.get());
-            if (stopped.isPresent() || hasPassed(scanInterval.get(), scannedAt)) {
-                scannedAt = now();
-                tree.refresh();
-                save(tree); // before the signal, so that a restarted node knows why the run ended
-            }
             if (stopped.isPresent()) {
-                tree.destroy(context.killGrace().isZero());
+                scan(tree, true); // before the signal, so that a restarted node knows why the run ended
+                tree.destroy(grace.isZero());
+            } else if (hasPassed(scanInterval.get(), scannedAt)) {
+                scannedAt = now();
+                scan(tree, first.isEmpty());
             }
         }
-        awaitTermination(tree, first);
+        awaitTermination(tree, grace);
     }
 
-    private void awaitTermination(ProcessTree tree, Optional<Process> first) throws InterruptedException {
+    private void awaitTermination(ProcessTree tree, Duration grace) throws InterruptedException {
         Instant since = now();
-        Duration grace = Platform.hasPosixProcesses() ? context.killGrace() : Duration.ZERO;
-        while (!tree.awaitEnd(POLL_MILLIS)
-                || (first.isPresent() && !first.get().waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS))) {
-            tree.refresh();
-            save(tree);
+        while (!tree.awaitEnd(POLL_MILLIS)) {
+            scan(tree, true);
             if (hasPassed(grace, since)) {
                 tree.destroy(true);
-                first.map(Process::toHandle)
-                        .ifPresent(ProcessHandle::destroyForcibly); // a system may list no processes
             }
             if (hasPassed(grace.plus(FINAL_WAIT), since)) {
                 remark("dkron: these processes could not be killed: " + tree.pids());
@@ -163,16 +178,23 @@ final class PortableRun implements Run {
         }
     }
 
-    private void save(ProcessTree tree) {
-        ProcessRecord record = new ProcessRecord(startedAt, tree.ids(), stopped);
-        if (saved.equals(Optional.of(record))) {
-            return;
+    private void scan(ProcessTree tree, boolean withGroup) {
+        tree.refresh();
+        if (withGroup) {
+            tree.refreshGroup();
         }
-        saved = Optional.of(record);
         try {
-            record.write(context.directory());
+            write(tree);
         } catch (IOException e) { // a full disk must not keep a run from ending
             LOG.log(Level.WARNING, "processes of a run not recorded directory=" + context.directory(), e);
+        }
+    }
+
+    private void write(ProcessTree tree) throws IOException {
+        ProcessRecord record = new ProcessRecord(startedAt, tree.ids(), stopped, tree.groupId());
+        if (!saved.equals(Optional.of(record))) {
+            saved = Optional.of(record);
+            record.write(context.directory());
         }
     }
 

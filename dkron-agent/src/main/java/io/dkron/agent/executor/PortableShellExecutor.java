@@ -1,6 +1,7 @@
 package io.dkron.agent.executor;
 
 import io.dkron.agent.platform.CommandInterpreter;
+import io.dkron.agent.platform.ProcessLauncher;
 import io.dkron.agent.process.DaemonThreads;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.executor.ConfigKey;
@@ -24,11 +25,13 @@ public final class PortableShellExecutor implements Executor, AutoCloseable {
     private static final Duration SCAN_INTERVAL_PER_RUN = Duration.ofMillis(250);
 
     private final CommandInterpreter interpreter;
+    private final ProcessLauncher launcher;
     private final Set<PortableRun> running = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("dkron-command"));
 
-    public PortableShellExecutor(CommandInterpreter interpreter) {
+    public PortableShellExecutor(CommandInterpreter interpreter, ProcessLauncher launcher) {
         this.interpreter = interpreter;
+        this.launcher = launcher;
     }
 
     @Override
@@ -48,12 +51,12 @@ public final class PortableShellExecutor implements Executor, AutoCloseable {
 
     @Override
     public Run start(RunContext context) {
-        return launch(context, run -> run.execute(interpreter, threads));
+        return launch(context, run -> run.execute(interpreter, launcher, threads));
     }
 
     @Override
     public Optional<Run> adopt(RunContext context) {
-        return Optional.of(launch(context, PortableRun::awaitSurvivors));
+        return Optional.of(launch(context, run -> run.awaitSurvivors(launcher)));
     }
 
     private Run launch(RunContext context, PortableRun.Body body) {

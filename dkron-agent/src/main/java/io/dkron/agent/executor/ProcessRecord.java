@@ -19,10 +19,12 @@ import java.util.regex.Pattern;
  *
  * @param processes see {@link ProcessTree#ids}
  * @param stop present once the node has begun to end the run
+ * @param group see {@link ProcessTree#groupId}; older nodes wrote none
  */
-record ProcessRecord(Instant startedAt, String processes, Optional<Run.StopReason> stop) {
+record ProcessRecord(Instant startedAt, String processes, Optional<Run.StopReason> stop, String group) {
     private static final String FILE = "processes";
-    private static final Pattern FORMAT = Pattern.compile("(\\d{1,15})\n([\\d: ]*)\n(CANCEL|TIMEOUT|NODE_STOP)?\n");
+    private static final Pattern FORMAT =
+            Pattern.compile("(\\d{1,15})\n([\\d: ]*)\n(CANCEL|TIMEOUT|NODE_STOP)?\n([\\w-]*)");
 
     /** Empty if the file is missing or incomplete. */
     static Optional<ProcessRecord> read(Path directory) throws IOException {
@@ -32,13 +34,14 @@ record ProcessRecord(Instant startedAt, String processes, Optional<Run.StopReaso
                 ? Optional.of(new ProcessRecord(
                         Instant.ofEpochMilli(Long.parseLong(fields.group(1))),
                         fields.group(2),
-                        Optional.ofNullable(fields.group(3)).map(Run.StopReason::valueOf)))
+                        Optional.ofNullable(fields.group(3)).map(Run.StopReason::valueOf),
+                        fields.group(4)))
                 : Optional.empty();
     }
 
     void write(Path directory) throws IOException {
         String text = startedAt.toEpochMilli() + "\n" + processes + "\n"
-                + stop.map(Enum::name).orElse("") + "\n";
+                + stop.map(Enum::name).orElse("") + "\n" + group;
         Path fresh = directory.resolve(FILE + ".new");
         PrivateFiles.write(fresh, text.getBytes(StandardCharsets.US_ASCII));
         Platform.files().replace(fresh, directory.resolve(FILE));

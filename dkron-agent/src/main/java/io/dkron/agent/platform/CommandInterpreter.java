@@ -33,7 +33,7 @@ public interface CommandInterpreter {
     /**
      * What to execute.
      *
-     * @param argv as {@link ProcessBuilder} takes it
+     * @param argv as the {@link ProcessLauncher} of this system takes it
      * @param file where PATH has the program, if that was looked up
      * @param env further variables that it needs
      */
@@ -45,9 +45,6 @@ public interface CommandInterpreter {
     }
 
     Invocation resolve(Request request) throws CannotRunException;
-
-    /** The same command for a child of the node, so that Ctrl-C at the node's terminal leaves it alone. */
-    List<String> shieldedFromTerminal(List<String> argv);
 
     /** Sets a variable, replacing any that the system takes for the same. */
     void setVariable(Map<String, String> environment, String name, String value);

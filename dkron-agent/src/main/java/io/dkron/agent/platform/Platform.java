@@ -59,6 +59,10 @@ public final class Platform {
         return WINDOWS ? WindowsInterpreter.ofThisMachine() : new PosixInterpreter();
     }
 
+    public static ProcessLauncher newLauncher() {
+        return WINDOWS ? new WindowsLauncher() : new PosixLauncher();
+    }
+
     /** Why no server can run here; empty if one can. */
     public static Optional<String> serverRefusal() {
         return WINDOWS

@@ -1,7 +1,5 @@
 package io.dkron.agent.platform;
 
-import io.dkron.agent.platform.CommandInterpreter.Invocation;
-import io.dkron.core.engine.Request;
 import io.dkron.core.job.CommandLine;
 import io.dkron.core.job.ParameterUse;
 import io.dkron.core.job.ShellScript;
@@ -12,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Commands on Linux and macOS. Errors are worded as by the original Dkron, since clients know these. */
 public final class PosixInterpreter implements CommandInterpreter {
@@ -89,13 +86,6 @@ public final class PosixInterpreter implements CommandInterpreter {
         if (Files.isDirectory(at) || !Files.isExecutable(at)) {
             throw new CannotRunException("fork/exec " + program + ": permission denied");
         }
-    }
-
-    /** Otherwise a script could trap the signal, and exit with 0 before its work is done. */
-    @Override
-    public List<String> shieldedFromTerminal(List<String> argv) {
-        return Stream.concat(Stream.of("/bin/sh", "-c", "trap '' INT QUIT HUP; exec \"$@\"", "dkron"), argv.stream())
-                .toList();
     }
 
     @Override

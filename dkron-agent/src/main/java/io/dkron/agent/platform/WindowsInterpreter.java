@@ -1,7 +1,5 @@
 package io.dkron.agent.platform;
 
-import io.dkron.agent.platform.CommandInterpreter.Invocation;
-import io.dkron.core.engine.Request;
 import io.dkron.core.job.CommandLine;
 import io.dkron.core.job.ParameterUse;
 import java.io.File;
@@ -19,12 +17,13 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Commands on Windows. A process gets a single command line there, and splits it by its own rules. Java puts quotes around an
- * argument with spaces, but escapes no quote in it, and passes one that is already quoted unchanged.
- */
+/** Commands on Windows. A process gets a single command line there, and splits it by its own rules. */
 final class WindowsInterpreter implements CommandInterpreter {
     private static final List<String> EXTENSIONS = List.of(".com", ".exe", ".bat", ".cmd");
+
+    /** Some programs expand unquoted wildcards. */
+    private static final Pattern PLAIN_ARGUMENT = Pattern.compile("(?U)[^\\s\"*?]+");
+
     private static final Pattern PLAIN_BATCH_ARGUMENT = Pattern.compile("[^\\s&|<>^(),;=]+");
     private static final Pattern WORD = Pattern.compile("\"([^\"\\r\\n]*)\"|([^\\s\"&|<>()@]+)");
     private static final int MAX_SCRIPT_BYTES = 1 << 20;
@@ -105,7 +104,7 @@ final class WindowsInterpreter implements CommandInterpreter {
             return throughCmd(batchCall(file, arguments), false, Map.of());
         }
         List<String> argv = new ArrayList<>(List.of(file.toString()));
-        arguments.forEach(word -> argv.add(name.equals("cmd.exe") ? word : quoteForProgram(word)));
+        arguments.forEach(word -> argv.add(name.equals("cmd.exe") ? quoteForCmd(word) : quoteForProgram(word)));
         return new Invocation(argv, Optional.empty(), Map.of());
     }
 
@@ -202,9 +201,14 @@ final class WindowsInterpreter implements CommandInterpreter {
         return line.toString();
     }
 
+    /** cmd.exe has no escape for a quote. */
+    private static String quoteForCmd(String word) {
+        return word.matches("(?sU)\\S+|\".*\"") ? word : "\"" + word + "\"";
+    }
+
     /** By the rules of Microsoft's C runtime: backslashes are literal, except before a quote. */
     private static String quoteForProgram(String word) {
-        if (word.chars().noneMatch(c -> c == '"' || c == '*' || c == '?')) { // some programs expand unquoted wildcards
+        if (PLAIN_ARGUMENT.matcher(word).matches()) {
             return word;
         }
         StringBuilder quoted = new StringBuilder("\"");
@@ -215,12 +219,6 @@ final class WindowsInterpreter implements CommandInterpreter {
             backslashes = c == '\\' ? backslashes + 1 : 0;
         }
         return quoted.append("\\".repeat(backslashes)).append('"').toString();
-    }
-
-    /** Java gives each child a console of its own. */
-    @Override
-    public List<String> shieldedFromTerminal(List<String> argv) {
-        return argv;
     }
 
     /** Java would pass both {@code Path} and {@code PATH}. */

@@ -62,7 +62,7 @@ public final class PluginLoader {
         PluginLoader loader = new PluginLoader();
         Executor shell = Platform.hasProcFileSystem()
                 ? new ShellExecutor()
-                : new PortableShellExecutor(Platform.newInterpreter());
+                : new PortableShellExecutor(Platform.newInterpreter(), Platform.newLauncher());
         loader.executors.put(shell.name(), shell);
         loader.take(PluginLoader.class.getClassLoader(), "the node");
         if (Boolean.getBoolean(NoopExecutor.SWITCH)) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dkron.agent.log.VisibleText;
 import io.dkron.agent.platform.Platform;
+import io.dkron.agent.platform.PosixLauncher;
 import io.dkron.agent.process.DaemonThreads;
 import io.dkron.agent.process.Programs;
 import io.dkron.core.config.HostPort;
@@ -17,7 +18,6 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -35,7 +35,7 @@ final class PluginProcess implements AutoCloseable {
     private static final int LONGEST_LINE = 4_000;
     /** Beside the program a shell waits for the end of its input, which is ours, and then kills it. */
     private static final String BOUND =
-            "exec 3<&0; (read -r _ <&3; rm -rf \"$1\"; kill -9 %s) >/dev/null 2>&1 & exec \"$0\" </dev/null 3<&-";
+            "exec 3<&0; (read -r _ <&3; rm -rf \"$1\"; kill -9 0) >/dev/null 2>&1 & exec \"$0\" </dev/null 3<&-";
 
     private final String name;
     private final Path sockets;
@@ -51,11 +51,8 @@ final class PluginProcess implements AutoCloseable {
             throw new IOException("it is no executable file; see chmod +x");
         }
         sockets = Files.createTempDirectory("dkron-plugin"); // for this user alone
-        // Without setsid, the process group is that of the node.
-        ProcessBuilder program = Platform.hasProcFileSystem()
-                ? Programs.command("setsid", "/bin/sh", "-c", BOUND.formatted("0"))
-                : Programs.command("/bin/sh", "-c", BOUND.formatted("$$"));
-        program.command().addAll(List.of(file.toAbsolutePath().toString(), sockets.toString()));
+        ProcessBuilder program =
+                Programs.command("/bin/sh", "-c", BOUND, file.toAbsolutePath().toString(), sockets.toString());
         program.environment().keySet().removeIf(Set.of("PLUGIN_CLIENT_CERT", "PLUGIN_MULTIPLEX_GRPC")::contains);
         program.environment()
                 .putAll(Map.of(
@@ -69,7 +66,7 @@ final class PluginProcess implements AutoCloseable {
                         "1",
                         "PLUGIN_UNIX_SOCKET_DIR",
                         sockets.toString()));
-        process = Programs.start(program);
+        process = Programs.start(PosixLauncher.inNewSession(program));
         follow(process.getInputStream(), line -> {
             if (!firstLine.complete(line)) {
                 log(line);

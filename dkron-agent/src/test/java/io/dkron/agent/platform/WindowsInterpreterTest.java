@@ -56,7 +56,7 @@ class WindowsInterpreterTest {
                         folder + "/tool.exe",
                         "C:\\new\\t",
                         "\\\\host\\share",
-                        "C:\\a b\\",
+                        "\"C:\\a b\\\\\"",
                         "\"a \\\"b\"",
                         "\"*.txt\"",
                         "\"x\\\\\\\" & y\\\\\"");

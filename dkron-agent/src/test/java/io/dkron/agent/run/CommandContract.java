@@ -40,6 +40,9 @@ abstract class CommandContract {
     static final String TREE =
             "sh -c 'sh -c \"trap \\\"\\\" TERM; echo \\$\\$ >p; mv p pid; exec sleep 600\" & wait' & wait";
 
+    /** Starts a process that ignores TERM and loses its parent at once. */
+    static final String ORPHAN = "(trap '' TERM; sleep 600 & echo $! >p); mv p pid; ";
+
     @TempDir
     Path directory;
 
@@ -79,6 +82,11 @@ abstract class CommandContract {
 
     /** Runs the command on a node in another process, kills that once the command has written {@code pid}, and starts it again. */
     RunOrder crashDuring(String command) throws Exception {
+        return crashDuring(command, "pid");
+    }
+
+    /** The file {@code crashed} appears after the kill, and the node starts again once the awaited file exists. */
+    RunOrder crashDuring(String command, String awaited) throws Exception {
         node.close();
         boolean portable = executor() instanceof PortableShellExecutor;
         Process host = new ProcessBuilder(
@@ -94,24 +102,14 @@ abstract class CommandContract {
                 .redirectOutput(directory.resolve("host.log").toFile())
                 .start();
         try {
-            long pid = awaitPid();
-            if (portable) {
-                awaitRecorded(pid);
-            }
+            awaitPid();
         } finally {
             host.destroyForcibly().waitFor();
         }
+        Files.createFile(directory.resolve("crashed"));
+        awaitFile(awaited);
         start();
         return RunnerHost.order(1, command);
-    }
-
-    void awaitRecorded(long pid) throws IOException {
-        try (Stream<Path> runs = Files.list(directory.resolve("runs"))) {
-            Path file = runs.findFirst().orElseThrow().resolve("processes");
-            await("the record")
-                    .atMost(Duration.ofMinutes(1))
-                    .until(() -> Files.exists(file) && Files.readString(file).contains(pid + ":"));
-        }
     }
 
     @Test
@@ -258,5 +256,42 @@ abstract class CommandContract {
         assertThat(node.result(order).state()).isEqualTo(ExecutionState.CANCELLED);
         assertThat(isRunning(awaitPid())).isFalse();
         assertThat(directory.resolve("starts")).hasContent("once");
+    }
+
+    @Test
+    void aCancelEndsAProcessThatLostItsParent() throws IOException {
+        RunOrder order = here(ORPHAN + "sleep 600");
+        node.accept(order);
+        assertCancelEndsProcess(order);
+    }
+
+    @Test
+    void p13AfterACrashACancelEndsAProcessThatLostItsParent() throws Exception {
+        assertCancelEndsProcess(crashDuring(ORPHAN + "sleep 600"));
+    }
+
+    void assertCancelEndsProcess(RunOrder order) throws IOException {
+        assertThat(isRunning(awaitPid())).isTrue();
+        node.runner.cancel(TestNode.FENCE, List.of(order.key()));
+        assertThat(node.result(order).state()).isEqualTo(ExecutionState.CANCELLED);
+        assertThat(isRunning(awaitPid())).isFalse();
+    }
+
+    @Test
+    void aCancelEndsAProcessThatATrapLeavesBehind() throws IOException {
+        RunOrder order = here("trap 'sleep 600 & echo $! >pid; exit' TERM; sleep 600 & : >ready; wait");
+        node.accept(order);
+        awaitFile("ready");
+        node.runner.cancel(TestNode.FENCE, List.of(order.key()));
+        assertThat(node.result(order).state()).isEqualTo(ExecutionState.CANCELLED);
+        assertThat(isRunning(awaitPid())).isFalse();
+    }
+
+    /** So Ctrl-C at the node's terminal cannot make a script with a trap succeed early. */
+    @Test
+    void aCommandIsNotInTheProcessGroupOfItsNode() {
+        assertThat(text(node.run(direct("perl -e 'print getpgrp(0) != getpgrp(shift)' "
+                        + ProcessHandle.current().pid()))))
+                .isEqualTo("1");
     }
 }

@@ -3,6 +3,7 @@ package io.dkron.agent.run;
 import io.dkron.agent.executor.PortableShellExecutor;
 import io.dkron.agent.executor.ShellExecutor;
 import io.dkron.agent.platform.PosixInterpreter;
+import io.dkron.agent.platform.PosixLauncher;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.executor.Executor;
@@ -33,7 +34,7 @@ public final class RunnerHost {
 
     public static void main(String[] arguments) throws InterruptedException {
         Executor shell = Boolean.getBoolean("portable")
-                ? new PortableShellExecutor(new PosixInterpreter())
+                ? new PortableShellExecutor(new PosixInterpreter(), new PosixLauncher())
                 : new ShellExecutor();
         try (TestNode node = new TestNode(Path.of(arguments[0]), shell)) {
             for (int i = 1; i < arguments.length; i++) {

@@ -224,13 +224,18 @@ class WindowsIT {
 
     @Test
     void aTimeoutEndsTheWholeTree() {
-        String name = begin(job("slow", "cmd /c ping -n 6001 127.0.0.1 & echo x>C:\\next", "timeout", "15s"));
+        String name = begin(job(
+                "slow",
+                "cmd /c start /b ping -n 6002 127.0.0.1 & cmd /c ping -n 6001 127.0.0.1 & echo x>C:\\next",
+                "timeout",
+                "15s"));
         await("the grandchild")
                 .atMost(TIMEOUT)
                 .until(() -> Command.run("ps", "-eo", "args").contains("\nping -n 6001"));
 
+        assertThat(Command.run("ps", "-eo", "args")).containsPattern("(?i)ping.exe -n 6002");
         assertThat(result(name).get("reason").asText()).isEqualTo("timeout");
-        assertThat(Command.run("ps", "-eo", "args")).doesNotContain("-n 6001");
+        assertThat(Command.run("ps", "-eo", "args")).doesNotContain("-n 6001", "-n 6002");
         assertThat(wine.drive("next")).doesNotExist();
     }
 
@@ -241,13 +246,28 @@ class WindowsIT {
                         "echo once>>C:\\starts\n:wait\nping -n 2 127.0.0.1 >nul\necho.>C:\\waiting\nif not exist C:\\go goto wait\necho.>C:\\finished")
                 .put("concurrency", "forbid");
         String name = begin(job);
+        String detaching = begin(
+                job(
+                        "detaching",
+                        ":wait\nping -n 2 127.0.0.1 >nul\necho.>C:\\ready\nif not exist C:\\detach goto wait\ncmd /c start /b cmd /c C:\\orphan.cmd\nping -n 6004 127.0.0.1 >nul"));
+        Files.writeString(wine.drive("orphan.cmd"), "@ping -n 6003 127.0.0.1 >nul\r\n");
+        await("the other loop").atMost(TIMEOUT).until(() -> Files.exists(wine.drive("ready")));
         await("the loop").atMost(TIMEOUT).until(() -> Files.exists(wine.drive("waiting")));
         wine.run("taskkill /f /pid " + Files.readString(wine.drive("Dkron data/node.lock")));
         await("the agent's end")
                 .atMost(TIMEOUT)
                 .until(() -> !agent.isAlive() && !statuses().equals(List.of("1", "1")));
+        Files.createFile(wine.drive("detach"));
+        await("the orphan")
+                .atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(Command.run("ps", "-eo", "args")).contains("-n 6003", "-n 6004"));
         startAgent();
         assertThat(run(job("other", "echo back")).get("output").asText()).isEqualTo("back\n");
+        api.post("/v1/jobs/" + detaching + "/executions/"
+                + api.executions(detaching).at("/0/id").asText() + "/cancel");
+        assertThat(result(detaching).get("state").asText()).isEqualTo("cancelled");
+        assertThat(Command.run("ps", "-eo", "args")).doesNotContain("-n 6003", "-n 6004");
 
         api.save(job.put("schedule", "@every 1s"));
         await("a skipped run")
@@ -260,5 +280,18 @@ class WindowsIT {
         assertThat(result(name).get("reason").asText()).isEqualTo("outcome-unknown");
         assertThat(wine.drive("finished")).exists();
         assertThat(wine.drive("starts")).hasContent("once");
+    }
+
+    @Test
+    void aBackgroundProcessOutlivesItsRun() throws IOException {
+        Files.writeString(
+                wine.drive("later.cmd"),
+                "@echo off\r\n:wait\r\nping -n 2 127.0.0.1 >nul\r\nif not exist C:\\ended goto wait\r\necho.>C:\\later\r\n");
+        assertThat(run(job("background", "start /b cmd /c C:\\later.cmd"))
+                        .get("success")
+                        .asBoolean())
+                .isTrue();
+        Files.createFile(wine.drive("ended"));
+        await("its work").atMost(TIMEOUT).until(() -> Files.exists(wine.drive("later")));
     }
 }
