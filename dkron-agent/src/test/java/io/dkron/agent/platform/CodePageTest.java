@@ -16,8 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CodePageTest {
-    private static final Charset ANSI = Charset.forName("windows-1252");
-    private static final CodePage CONSOLE = new CodePage(Charset.forName("cp850"), List.of(ANSI));
+
+    private static final CodePage CONSOLE = new CodePage(
+            Charset.forName("cp850"),
+            List.of(850, 1252),
+            (text, number) -> text.replace('∞', '8').getBytes(Charset.forName("cp" + number)));
 
     private final ByteArrayOutputStream decoded = new ByteArrayOutputStream();
 
@@ -51,7 +54,7 @@ class CodePageTest {
     @Test
     void aSecretIsKnownInTheFormsThatCodePagesGiveIt() {
         assertThat(CONSOLE.renderings("päss日word")).contains("päss?word", "põss?word");
-        assertThat(CONSOLE.renderings("top€secret-Łč9")).contains("top?secret-Lc9", "top\nsecret-\n\n9");
+        assertThat(CONSOLE.renderings("top€secret-∞9")).contains("top?secret-89", "top\nsecret-\n9");
     }
 
     @Test

@@ -34,8 +34,10 @@ class WindowsInterpreterTest {
             Files.createFile(folder.resolve(name));
         }
         Files.writeString(folder.resolve("reads.cmd"), "@echo %dkron_param_v%\r\n");
-        windows =
-                new WindowsInterpreter(Path.of("cmd.exe"), List.of(folder.toString()), new CodePage(OEM, List.of(OEM)));
+        windows = new WindowsInterpreter(
+                Path.of("cmd.exe"),
+                List.of(folder.toString()),
+                new CodePage(OEM, List.of(850), (text, number) -> text.getBytes(OEM)));
     }
 
     private Invocation resolve(String command, boolean shell, String value) throws CannotRunException {

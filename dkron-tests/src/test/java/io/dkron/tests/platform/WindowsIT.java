@@ -165,7 +165,7 @@ class WindowsIT {
 
     @Test
     void aScriptSucceedsWithItsTextResultAndSecret() throws Exception {
-        Files.writeString(wine.drive("secret.txt"), "pässword-日€Ł9\r\n");
+        Files.writeString(wine.drive("secret.txt"), "pässword-日€Ł9“aＢc–d\r\n");
         cli("secret set pw <C:\\secret.txt");
         Path cwd = Files.createDirectory(wine.drive("Büro 1"));
 
