@@ -132,7 +132,7 @@ class PortableCommandTest extends CommandContract {
     @Test
     void p13AProcessThatStartsAfterACrashAndOutlivesItsScriptHoldsTheRun() throws Exception {
         assertCancelEndsProcess(crashDuring(
-                "touch pid; until [ -e crashed ]; do sleep 0.05; done; (while kill -0 $$; do sleep 0.05; done; touch alone; exec sleep 600) 2>/dev/null & echo $! >pid",
+                "echo $$ >p; mv p pid; until [ -e crashed ]; do sleep 0.05; done; (while kill -0 $$; do sleep 0.05; done; touch alone; exec sleep 600) 2>/dev/null & echo $! >pid",
                 "alone"));
     }
 }
