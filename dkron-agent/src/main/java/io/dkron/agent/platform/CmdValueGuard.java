@@ -5,9 +5,10 @@ import io.dkron.core.job.ParameterUse;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -24,14 +25,19 @@ final class CmdValueGuard {
     private static final Pattern PARSED_TWICE = Pattern.compile(
             "(?i)(?<![|^])\\|(?!\\|)|\\b(cmd|powershell|pwsh)\\b|\\.bat\\b|\\b(call|start)\\s|\\bfor\\s+/f");
 
+    private static final Pattern ASSIGNMENT = Pattern.compile("\\bSET\\s++\"?([^=\"]++)=(?=(.*))");
     private static final Pattern CMD = Pattern.compile("(?is)(.*[\\\\/])?cmd(\\.exe)?|.*\\.(bat|cmd)");
     private static final Pattern POWERSHELL = Pattern.compile("(?is)(.*[\\\\/])?(powershell|pwsh)(\\.exe)?");
 
     /** The variables with special characters, in upper case. */
     private final Set<String> special = new TreeSet<>();
 
+    /** One of them that is not a secret. */
+    private final Optional<String> untrusted;
+
     CmdValueGuard(Request request) {
         collect(request.variables().environment(), SPECIAL);
+        untrusted = special.stream().findFirst();
         collect(request.secrets(), SPECIAL_IN_SECRET);
     }
 
@@ -47,22 +53,45 @@ final class CmdValueGuard {
         return !special.isEmpty();
     }
 
-    /** @param where names the script in the error */
-    void checkScript(String script, String where, Predicate<String> callsBatchFile) throws CannotRunException {
-        for (String written : script.lines().toList()) {
-            String line = written.toUpperCase(Locale.ROOT);
-            for (String name : special) {
-                if (mentions(line, '%', name)) {
-                    throw refusal(
-                            "%" + name + "% in " + where,
-                            "write !" + name + "! (delayed expansion), or let the program read the variable");
-                }
-                if (mentions(line, '!', name) && (PARSED_TWICE.matcher(line).find() || callsBatchFile.test(written))) {
-                    throw refusal(
-                            "!" + name + "! in " + where,
-                            "a line with a pipe, call, start, for /f or another script is parsed twice, so let the program read the variable");
-                }
+    void checkScripts(List<BatchFileScanner.Line> lines) throws CannotRunException {
+        int known;
+        do {
+            known = special.size();
+            lines.forEach(this::collectCopies);
+        } while (special.size() > known);
+        for (BatchFileScanner.Line line : lines) {
+            checkLine(line);
+        }
+    }
+
+    private void collectCopies(BatchFileScanner.Line line) {
+        Matcher set = ASSIGNMENT.matcher(line.text().toUpperCase(Locale.ROOT));
+        while (set.find()) {
+            if (special.stream().anyMatch(name -> mentions(set.group(2), '!', name))) {
+                special.add(set.group(1));
             }
+        }
+    }
+
+    private void checkLine(BatchFileScanner.Line line) throws CannotRunException {
+        String text = line.text().toUpperCase(Locale.ROOT);
+        for (String name : special) {
+            if (mentions(text, '%', name)) {
+                throw refusal(
+                        "%" + name + "% in " + line.source(),
+                        "write !" + name + "! (delayed expansion), or let the program read the variable");
+            }
+            if (mentions(text, '!', name) && (PARSED_TWICE.matcher(text).find() || line.callsBatchFile())) {
+                throw refusal(
+                        "!" + name + "! in " + line.source(),
+                        "a line with a pipe, call, start, for /f or another script is parsed twice, so let the program read the variable");
+            }
+        }
+        if (untrusted.isPresent() && line.unread().isPresent()) {
+            throw refusal(
+                    untrusted.get(),
+                    line.unread().get() + " in " + line.source()
+                            + " could not be checked for it, so call an existing file by its full path");
         }
     }
 

@@ -4,7 +4,6 @@ import io.dkron.core.job.CommandLine;
 import io.dkron.core.job.ParameterUse;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -25,8 +23,6 @@ final class WindowsInterpreter implements CommandInterpreter {
     private static final Pattern PLAIN_ARGUMENT = Pattern.compile("(?U)[^\\s\"*?]+");
 
     private static final Pattern PLAIN_BATCH_ARGUMENT = Pattern.compile("[^\\s&|<>^(),;=]+");
-    private static final Pattern WORD = Pattern.compile("\"([^\"\\r\\n]*)\"|([^\\s\"&|<>()@]+)");
-    private static final int MAX_SCRIPT_BYTES = 1 << 20;
 
     /** cmd.exe takes 8,191 characters, with its own path and options. */
     private static final int MAX_CMD_LINE = 8_000;
@@ -138,7 +134,7 @@ final class WindowsInterpreter implements CommandInterpreter {
     }
 
     /** Uses {@link File}, which accepts any text as a name. */
-    private static Optional<Path> find(String name, List<String> folders) {
+    static Optional<Path> find(String name, List<String> folders) {
         boolean complete = EXTENSIONS.stream().anyMatch(name.toLowerCase(Locale.ROOT)::endsWith);
         boolean absolute = new File(name).isAbsolute() || name.startsWith("\\");
         List<String> names =
@@ -150,43 +146,20 @@ final class WindowsInterpreter implements CommandInterpreter {
                 .map(file -> file.toPath().toAbsolutePath());
     }
 
-    private static boolean isBatch(String name) {
+    static boolean isBatch(String name) {
         return name.matches("(?is).*\\.(bat|cmd)");
     }
 
-    /** Checks a text for cmd.exe, and the batch files that it names. */
+    /** Checks a text for cmd.exe, and the batch files that it can reach. */
     private void checkCmdInput(Request request, String text) throws CannotRunException, IOException {
         if (request.cwd().toString().startsWith("\\\\")) { // it would go on in C:\Windows
             throw new CannotRunException("shell: cmd.exe cannot start in the network path " + request.cwd()
                     + "; use pushd in the command instead of cwd");
         }
         CmdValueGuard guard = new CmdValueGuard(request);
-        if (!guard.hasSpecialValues()) {
-            return;
+        if (guard.hasSpecialValues()) {
+            guard.checkScripts(BatchFileScanner.scan(text, request, searchPath, console.charset()));
         }
-        Predicate<String> callsBatchFile =
-                line -> !batchFiles(line, request.cwd()).isEmpty();
-        guard.checkScript(text, "the command", callsBatchFile);
-        for (Path script : batchFiles(text, request.cwd())) {
-            try (InputStream in = Files.newInputStream(script)) {
-                guard.checkScript(
-                        new String(in.readNBytes(MAX_SCRIPT_BYTES), console.charset()),
-                        script.toString(),
-                        callsBatchFile);
-            }
-        }
-    }
-
-    private List<Path> batchFiles(String text, Path cwd) {
-        List<String> folders =
-                Stream.concat(Stream.of(cwd.toString()), searchPath.stream()).toList();
-        return WORD.matcher(text)
-                .results()
-                .map(word -> Objects.requireNonNullElse(word.group(1), word.group()))
-                .distinct()
-                .flatMap(word -> find(word, folders).stream())
-                .filter(file -> isBatch(file.toString()))
-                .toList();
     }
 
     private static String batchCall(Path file, List<String> arguments) throws CannotRunException {

@@ -34,6 +34,12 @@ class WindowsInterpreterTest {
             Files.createFile(folder.resolve(name));
         }
         Files.writeString(folder.resolve("reads.cmd"), "@echo %dkron_param_v%\r\n");
+        Path sub = Files.createDirectory(folder.resolve("sub"));
+        Files.copy(folder.resolve("reads.cmd"), sub.resolve("inner.cmd"));
+        Files.writeString(sub.resolve("outer.cmd"), "set \"HERE=%~dp0\"\r\n\"%here%inner\"\r\n");
+        Files.writeString(
+                folder.resolve("copies.cmd"),
+                ":top\r\necho %B%\r\nset B=!A!\r\nset \"A=!DKRON_PARAM_V!\"\r\ngoto top\r\n");
         windows = new WindowsInterpreter(
                 Path.of("cmd.exe"),
                 List.of(folder.toString()),
@@ -99,6 +105,11 @@ class WindowsInterpreterTest {
         "run !DKRON_PARAM_V!,true",
         "echo a & reads,true",
         "reads.cmd,false",
+        "sub/outer.cmd,false",
+        "cd sub && inner,true",
+        "copies,true",
+        "call %UNSET%\\x,true",
+        "tool >made.cmd & made.cmd,true",
         "run ${param:v},false",
         "cmd /c echo ${param:v},false",
         "tool cmd /c echo %DKRON_PARAM_V%,false"
@@ -151,5 +162,19 @@ class WindowsInterpreterTest {
     @CsvSource({"Windows Server 2022,windows", "Mac OS X,macos", "Linux,linux"})
     void theTagNamesTheSystem(String javaName, String tag) {
         assertThat(Platform.nameOf(javaName)).isEqualTo(tag);
+    }
+
+    @Test
+    void scriptsThatLeaveAValueToTheirProgramRun() throws Exception {
+        Files.writeString(folder.resolve("sub/safe.cmd"), """
+    @rem see other.cmd
+    echo usage: safe.cmd
+    if exist "%~dp0local.cmd" call "%~dp0local.cmd"
+    if "%1"=="" call "%~dp0..\\sub\\safe.cmd" again
+    call run & call :label
+    set "COPY=!DKRON_PARAM_V!"
+    tool "!COPY!"
+    """);
+        assertThat(resolve("sub\\safe", true, "a&b").argv()).endsWith("\"sub\\safe\"");
     }
 }
