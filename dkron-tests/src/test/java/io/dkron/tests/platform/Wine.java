@@ -62,8 +62,15 @@ final class Wine implements AutoCloseable {
         Path batch = Files.writeString(
                 Files.createTempFile(prefix, "typed", ".cmd"),
                 ("@echo off\ncd /d C:\\\n" + lines + "\n").replace("\n", "\r\n"));
-        ProcessBuilder builder =
-                new ProcessBuilder("wine", "cmd", "/c", batch.getFileName().toString()).directory(prefix.toFile());
+        // Wine ends a process with QUIT, which the children of a JVM inherit as blocked.
+        ProcessBuilder builder = new ProcessBuilder(
+                        "env",
+                        "--default-signal=QUIT",
+                        "wine",
+                        "cmd",
+                        "/c",
+                        batch.getFileName().toString())
+                .directory(prefix.toFile());
         builder.environment().putAll(environment);
         Process process = builder.redirectErrorStream(true)
                 .redirectOutput(output.toFile())
