@@ -174,9 +174,9 @@ final class WindowsInterpreter implements CommandInterpreter {
         return line.toString();
     }
 
-    /** cmd.exe has no escape for a quote. */
+    /** cmd.exe has no escape for a quote. Backslashes at the end are doubled for the program that it starts. */
     private static String quoteForCmd(String word) {
-        return word.matches("(?sU)\\S+|\".*\"") ? word : "\"" + word + "\"";
+        return word.matches("(?sU)\\S+|\".*\"") ? word : "\"" + word.replaceFirst("\\\\++\\z", "$0$0") + "\"";
     }
 
     /** By the rules of Microsoft's C runtime: backslashes are literal, except before a quote. */

@@ -33,7 +33,7 @@ final class PluginProcess implements AutoCloseable {
     private static final int START_SECONDS = 60;
     private static final int END_SECONDS = 2;
     private static final int LONGEST_LINE = 4_000;
-    /** Beside the program a shell waits for the end of its input, which is ours, and then kills it. */
+    /** Beside the program a shell waits for the end of its input, which is ours, and then kills the whole group. */
     private static final String BOUND =
             "exec 3<&0; (read -r _ <&3; rm -rf \"$1\"; kill -9 0) >/dev/null 2>&1 & exec \"$0\" </dev/null 3<&-";
 

@@ -177,4 +177,10 @@ class WindowsInterpreterTest {
     """);
         assertThat(resolve("sub\\safe", true, "a&b").argv()).endsWith("\"sub\\safe\"");
     }
+
+    @Test
+    void argumentsOfCmdGetQuotesButNoEscapes() throws CannotRunException {
+        assertThat(resolve("cmd /c tool 'a b\\' '\"c d\"' * ''", false, "").argv())
+                .endsWith("\"a b\\\\\"", "\"c d\"", "*", "\"\"");
+    }
 }
