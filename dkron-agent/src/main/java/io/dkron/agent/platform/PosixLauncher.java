@@ -94,7 +94,7 @@ public final class PosixLauncher implements ProcessLauncher {
 
     private static Optional<String> startOf(long pid) {
         return ProcessHandle.of(pid)
-                .flatMap(process -> process.info().startInstant())
+                .flatMap(ProcessInspector::startOf)
                 .map(start -> Long.toString(start.toEpochMilli()));
     }
 
@@ -132,7 +132,7 @@ public final class PosixLauncher implements ProcessLauncher {
     private record Group(long leader, String id) implements ProcessGroup {
         @Override
         public List<Long> pids() throws IOException {
-            String all = ProcessHandle.allProcesses()
+            String all = ProcessInspector.all().stream()
                     .map(process -> process.pid() + "\n")
                     .collect(Collectors.joining());
             return run(LIST, all).lines().map(Long::valueOf).toList();

@@ -51,7 +51,7 @@ public final class ProcessTree {
 
     private void add(ProcessHandle process, Predicate<Instant> startFits) {
         if (!members.containsKey(process)) {
-            process.info().startInstant().filter(startFits).ifPresent(start -> members.put(process, start));
+            ProcessInspector.startOf(process).filter(startFits).ifPresent(start -> members.put(process, start));
         }
     }
 
@@ -103,7 +103,7 @@ public final class ProcessTree {
 
     /** On Windows, the orphans of an earlier process with the same pid can be among them. */
     private List<ProcessHandle> addDescendants(ProcessHandle parent, Instant since) {
-        List<ProcessHandle> descendants = parent.descendants().toList();
+        List<ProcessHandle> descendants = ProcessInspector.descendantsOf(parent);
         descendants.forEach(child -> add(child, start -> !start.isBefore(since)));
         return descendants;
     }
