@@ -2,11 +2,13 @@ package io.dkron.agent.platform;
 
 import io.dkron.agent.platform.CommandInterpreter.Request;
 import io.dkron.core.job.ParameterUse;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,11 +28,18 @@ final class CmdValueGuard {
             "(?i)(?<![|^])\\|(?!\\|)|\\b(cmd|powershell|pwsh)\\b|\\.bat\\b|\\b(call|start)\\s|\\bfor\\s+/f");
 
     private static final Pattern ASSIGNMENT = Pattern.compile("\\bSET\\s++\"?([^=\"]++)=(?=(.*))");
+    private static final Pattern DELAYS = Pattern.compile("(?i)EnableDelayedExpansion|/v:on");
+    private static final Pattern BLOCK_START = Pattern.compile("(?<![^\\s@&|(])\\(");
     private static final Pattern CMD = Pattern.compile("(?is)(.*[\\\\/])?cmd(\\.exe)?|.*\\.(bat|cmd)");
     private static final Pattern POWERSHELL = Pattern.compile("(?is)(.*[\\\\/])?(powershell|pwsh)(\\.exe)?");
 
     /** The variables with special characters, in upper case. */
     private final Set<String> special = new TreeSet<>();
+
+    /** Secrets with characters that are special only in some places, by variable in upper case. */
+    private final Map<String, String> fragileSecrets = new TreeMap<>();
+
+    private final boolean commandDelays;
 
     /** One of them that is not a secret. */
     private final Optional<String> untrusted;
@@ -39,6 +48,12 @@ final class CmdValueGuard {
         collect(request.variables().environment(), SPECIAL);
         untrusted = special.stream().findFirst();
         collect(request.secrets(), SPECIAL_IN_SECRET);
+        request.secrets().forEach((name, value) -> {
+            if (SPECIAL.matcher(value).find()) {
+                fragileSecrets.put(name.toUpperCase(Locale.ROOT), value);
+            }
+        });
+        commandDelays = needsDelayedExpansion(request);
     }
 
     private void collect(Map<String, String> variables, Pattern characters) {
@@ -50,7 +65,7 @@ final class CmdValueGuard {
     }
 
     boolean hasSpecialValues() {
-        return !special.isEmpty();
+        return !special.isEmpty() || !fragileSecrets.isEmpty();
     }
 
     void checkScripts(List<BatchFileScanner.Line> lines) throws CannotRunException {
@@ -61,6 +76,37 @@ final class CmdValueGuard {
         } while (special.size() > known);
         for (BatchFileScanner.Line line : lines) {
             checkLine(line);
+        }
+        checkFragileSecrets(lines);
+    }
+
+    /** Delayed expansion drops {@code !}, {@code call} drops {@code %}, and {@code )} ends a block. The rest would not be masked. */
+    private void checkFragileSecrets(List<BatchFileScanner.Line> lines) throws CannotRunException {
+        boolean delayed = commandDelays
+                || lines.stream().anyMatch(line -> DELAYS.matcher(line.text()).find());
+        Map<String, Integer> openBlocks = new HashMap<>();
+        for (BatchFileScanner.Line line : lines) {
+            String text = line.text().toUpperCase(Locale.ROOT);
+            String unquoted = text.replaceAll("\"[^\"]*+\"", "");
+            int depth = openBlocks.getOrDefault(line.source(), 0)
+                    + (int) BLOCK_START.matcher(unquoted).results().count();
+            openBlocks.put(
+                    line.source(),
+                    Math.max(
+                            0,
+                            depth - (int) unquoted.chars().filter(c -> c == ')').count()));
+            for (Map.Entry<String, String> secret : fragileSecrets.entrySet()) {
+                String name = secret.getKey();
+                String value = secret.getValue();
+                boolean called = value.contains("%") && text.contains("CALL ");
+                if ((mentions(text, '%', name) && (called || (delayed && value.contains("!"))))
+                        || (mentions(text, '!', name) && called)
+                        || (mentions(unquoted, '%', name) && depth > 0 && value.contains(")"))) {
+                    throw new CannotRunException(
+                            "shell: cmd.exe would change the secret " + name + " in " + line.source() + "; write !"
+                                    + name + "! outside of a call, or let the program read the variable");
+                }
+            }
         }
     }
 

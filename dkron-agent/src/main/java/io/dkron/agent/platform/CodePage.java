@@ -79,8 +79,9 @@ public record CodePage(Charset charset, List<Integer> inUse, BiFunction<String, 
     public List<String> renderings(String text) {
 
         return Stream.concat(
-                        Stream.of(text.getBytes(StandardCharsets.UTF_8)),
+                        Stream.of(text.getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.UTF_16LE)),
                         inUse.stream().flatMap(number -> encodings(text, number)))
+                .map(CodePage::withoutNuls)
                 .flatMap(bytes -> Stream.of(new String(bytes, charset), new String(bytes, StandardCharsets.UTF_8)))
                 .distinct()
                 .toList();
@@ -98,5 +99,10 @@ public record CodePage(Charset charset, List<Integer> inUse, BiFunction<String, 
                 .map(each -> strict.canEncode(each) ? each : "\n")
                 .collect(Collectors.joining());
         return Stream.of(encoder.apply(text, number), text.getBytes(written), parts.getBytes(written));
+    }
+
+    /** As the decoder sees them. */
+    private static byte[] withoutNuls(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "").getBytes(StandardCharsets.ISO_8859_1);
     }
 }

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
  */
 final class CodePageDecoder extends OutputStream {
     private static final int MAX_PENDING = 8_192;
+    private static final short UTF_16_MARK = (short) 0xfffe;
 
     private final Charset fallback;
     private final Consumer<byte[]> target;
@@ -37,12 +38,15 @@ final class CodePageDecoder extends OutputStream {
         for (int i = offset; i < offset + length; i++) {
             if (bytes[i] != 0) { // some system programs write UTF-16, in which secrets would not be found
                 take(bytes[i]);
+            } else if (pending.position() > 2 && pending.getShort(0) == UTF_16_MARK) {
+                pending.flip().position(2).compact();
             }
         }
         flush();
     }
 
     private void take(byte next) {
+
         if (afterReturn && next != '\n' && next != '\r') {
             ready.write('\r');
         }

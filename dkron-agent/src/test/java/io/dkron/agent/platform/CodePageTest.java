@@ -63,4 +63,14 @@ class CodePageTest {
             assertThatThrownBy(() -> CONSOLE.withNumber(number)).hasMessageContaining("code_page must be a number");
         }
     }
+
+    @Test
+    void utf16LosesItsMarkAndASecretInItIsKnown() throws IOException {
+        String secret = "Łódź-secret-日本";
+        CONSOLE.decoder(decoded::writeBytes)
+                .write(("\uFEFFCaption\r\n" + secret + "\r\n").getBytes(StandardCharsets.UTF_16LE));
+        List<String> lines = decoded.toString(UTF_8).lines().toList();
+        assertThat(lines).hasSize(2).startsWith("Caption");
+        assertThat(CONSOLE.renderings(secret)).contains(lines.get(1));
+    }
 }

@@ -34,6 +34,7 @@ class WindowsInterpreterTest {
             Files.createFile(folder.resolve(name));
         }
         Files.writeString(folder.resolve("reads.cmd"), "@echo %dkron_param_v%\r\n");
+        Files.writeString(folder.resolve("delays.bat"), "@setlocal EnableDelayedExpansion\r\n@echo %OK%\r\n");
         Path sub = Files.createDirectory(folder.resolve("sub"));
         Files.copy(folder.resolve("reads.cmd"), sub.resolve("inner.cmd"));
         Files.writeString(sub.resolve("outer.cmd"), "set \"HERE=%~dp0\"\r\n\"%here%inner\"\r\n");
@@ -50,7 +51,7 @@ class WindowsInterpreterTest {
         RunVariables variables =
                 new RunVariables(new TreeMap<>(), new TreeMap<>(Map.of("v", value)), new TreeMap<>(), true, "");
         return windows.resolve(new CommandInterpreter.Request(
-                command, shell, folder, List.of(), variables, Map.of("PW", "a&b", "OK", "a!(%"), folder));
+                command, shell, folder, List.of(), variables, Map.of("PW", "a&b", "OK", "a!()%"), folder));
     }
 
     @Test
@@ -77,6 +78,7 @@ class WindowsInterpreterTest {
         assertThat(resolve("echo !DKRON_PARAM_V! || exit 2", true, "a&b").argv())
                 .contains("/v:on");
         assertThat(resolve("tool \"!pw!\"", true, "").argv()).contains("/v:on");
+        assertThat(resolve("if exist a (tool \"%OK%\")", true, "").argv()).contains("/v:off");
     }
 
     @Test
@@ -138,6 +140,10 @@ class WindowsInterpreterTest {
     @CsvSource(
             quoteCharacter = '`',
             value = {
+                "echo %OK% !DKRON_PARAM_V!,true,change the secret OK",
+                "delays,false,change the secret OK",
+                "call run %OK%,true,change the secret OK",
+                "if exist a (tool %OK%),true,change the secret OK",
                 "echo hi,false,need \"shell\"",
                 "./job.ps1,false,powershell -File",
                 "run 'a\"b',false,cannot contain",
