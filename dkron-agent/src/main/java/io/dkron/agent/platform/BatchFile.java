@@ -12,6 +12,16 @@ import java.util.regex.Pattern;
  * @param variables must be in the script's environment
  */
 record BatchFile(byte[] content, Map<String, String> variables) {
+    /**
+     * Runs after the script, since cmd.exe can exit with 0 after a failure inside a block or before {@code exit /b}. A variable of that name
+     * can hide {@code %errorlevel%}, but not from {@code if}.
+     */
+    static final String EXIT_SCRIPT = """
+    @if errorlevel 0 if not errorlevel 1 exit 0\r
+    @if "%errorlevel%"=="0" exit 1\r
+    @exit %errorlevel%\r
+    """;
+
     /** Labels and references to variables are matched first, since nothing is expanded inside them. */
     private static final Pattern TEXT =
             Pattern.compile("(?md)^[ \\t]*+:(?!:).*|%[%~*\\d]|%[^%\\r\\n]*+%|([^\\x00-\\x7f]++)");
@@ -30,8 +40,8 @@ record BatchFile(byte[] content, Map<String, String> variables) {
             throw new CannotRunException(
                     "shell: a label or a text between % signs has characters that the code page " + console + " lacks");
         }
-        // Without the last line, cmd.exe can exit with 0 after a failure inside a block.
-        return new BatchFile(("@echo off\r\n" + text + "\r\nexit /b %errorlevel%\r\n").getBytes(console), variables);
+
+        return new BatchFile(("@echo off\r\nsetlocal\r\n" + text + "\r\n").getBytes(console), variables);
     }
 
     @Override

@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,6 +25,10 @@ final class WindowsInterpreter implements CommandInterpreter {
     private static final Pattern PLAIN_ARGUMENT = Pattern.compile("(?U)[^\\s\"*?]+");
 
     private static final Pattern PLAIN_BATCH_ARGUMENT = Pattern.compile("[^\\s&|<>^(),;=]+");
+
+    private static final Pattern COMMAND = Pattern.compile("(?:\"[^\"]*+\"|>&|\\^.|[^\"&|])++");
+    private static final Pattern PROGRAM = Pattern.compile("[\\s@]*+((?:\"[^\"]*+\"|[^\\s\"<>])++)");
+    private static final Pattern NOT_EXTENSIBLE = Pattern.compile("(?i)\"|[&^]$|\\bfor\\s");
 
     /** cmd.exe takes 8,191 characters, with its own path and options. */
     private static final int MAX_CMD_LINE = 8_000;
@@ -59,27 +65,56 @@ final class WindowsInterpreter implements CommandInterpreter {
 
     private Invocation script(Request request) throws CannotRunException, IOException {
         String command = request.command().strip();
+        checkLineLength(command);
         checkCmdInput(request, command);
         boolean delayed = CmdValueGuard.needsDelayedExpansion(request);
         if (command.lines().count() == 1) {
-            return throughCmd(command, delayed, Map.of());
+            return throughCmd(
+                    endsWithBatchFile(command, request.cwd()) ? withErrorLevel(command, request) : command,
+                    delayed,
+                    Map.of());
         }
         // Of a command line, cmd.exe would run only the first line.
         BatchFile batch = BatchFile.of(command, console.charset());
         Path file = Files.write(request.directory().resolve("command.cmd").toAbsolutePath(), batch.content());
-        return throughCmd("\"" + file + "\"", delayed, batch.variables());
+
+        return throughCmd(withErrorLevel("\"" + file + "\"", request), delayed, batch.variables());
+    }
+
+    private static String withErrorLevel(String batchCall, Request request) throws IOException {
+        Path exit = Files.writeString(request.directory().resolve("exit.cmd").toAbsolutePath(), BatchFile.EXIT_SCRIPT);
+        return batchCall + " && \"" + exit + "\"";
+    }
+
+    /** False for a loop, which would repeat a command that is appended, and for an unfinished line. */
+    private boolean endsWithBatchFile(String line, Path cwd) {
+        if (NOT_EXTENSIBLE.matcher(line.replaceAll("\"[^\"]*+\"", "_")).find()) {
+            return false;
+        }
+        String last = COMMAND.matcher(line).results().map(MatchResult::group).reduce("", (earlier, later) -> later);
+        Matcher program = PROGRAM.matcher(last);
+        String name = program.lookingAt() ? program.group(1).replace("\"", "") : "";
+        return isBatch(name)
+                || find(name, List.of(cwd.toString()))
+                        .or(() -> find(name, searchPath))
+                        .filter(file -> isBatch(file.toString()))
+                        .isPresent();
     }
 
     private Invocation throughCmd(String line, boolean delayedExpansion, Map<String, String> env)
             throws CannotRunException {
-        if (line.length() > MAX_CMD_LINE) {
-            throw new CannotRunException("shell: a line for cmd.exe may have at most " + MAX_CMD_LINE + " characters");
-        }
+        checkLineLength(line);
         // /d skips the registry's AutoRun commands, and /s removes exactly the outer quotes.
         return new Invocation(
                 List.of(cmd.toString(), "/d", delayedExpansion ? "/v:on" : "/v:off", "/s", "/c", "\"" + line + "\""),
                 Optional.empty(),
                 env);
+    }
+
+    private static void checkLineLength(String text) throws CannotRunException {
+        if (text.lines().anyMatch(line -> line.length() > MAX_CMD_LINE)) {
+            throw new CannotRunException("shell: a line for cmd.exe may have at most " + MAX_CMD_LINE + " characters");
+        }
     }
 
     private Invocation program(Request request) throws CannotRunException, IOException {
@@ -97,7 +132,7 @@ final class WindowsInterpreter implements CommandInterpreter {
                             " ", words.stream().map(word -> "\"" + word + "\"").toList()));
         }
         if (isBatch(name)) {
-            return throughCmd(batchCall(file, arguments), false, Map.of());
+            return throughCmd(withErrorLevel(batchCall(file, arguments), request), false, Map.of());
         }
         List<String> argv = new ArrayList<>(List.of(file.toString()));
         arguments.forEach(word -> argv.add(name.equals("cmd.exe") ? quoteForCmd(word) : quoteForProgram(word)));
@@ -129,7 +164,7 @@ final class WindowsInterpreter implements CommandInterpreter {
         }
         String why = isPath
                 ? "no such .exe, .com, .bat or .cmd file; quote a path with spaces, and start other scripts by their interpreter, such as powershell -File"
-                : "executable file not found in %PATH%; commands of cmd.exe, such as echo, need \"shell\": \"true\"";
+                : "executable file not found in %PATH%; a file in cwd needs .\\ before its name, and commands of cmd.exe, such as echo, need \"shell\": \"true\"";
         throw new CannotRunException("exec: \"" + name + "\": " + why);
     }
 

@@ -87,15 +87,14 @@ class WindowsInterpreterTest {
 
         assertThat(folder.resolve("command.cmd"))
                 .content(OEM)
-                .isEqualTo(
-                        "@echo off\r\necho %_dk_text0% %Größe%\r\n:zurück\r\necho 5%% %_dk_text1%\r\nexit /b %errorlevel%\r\n");
+                .isEqualTo("@echo off\r\nsetlocal\r\necho %_dk_text0% %Größe%\r\n:zurück\r\necho 5%% %_dk_text1%\r\n");
         assertThat(invocation.env()).isEqualTo(Map.of("_dk_text0", "日本", "_dk_text1", "ä"));
     }
 
     @Test
     void argumentsOfABatchFileAreQuotedForCmd() throws CannotRunException {
         assertThat(resolve("run a 'b&c' '' ${param:v}", false, "d,e").argv())
-                .endsWith("\"\"" + folder + "/run.bat\" a \"b&c\" \"\" \"d,e\"\"");
+                .endsWith("\"\"" + folder + "/run.bat\" a \"b&c\" \"\" \"d,e\" && \"" + folder + "/exit.cmd\"\"");
     }
 
     @ParameterizedTest
@@ -188,5 +187,26 @@ class WindowsInterpreterTest {
     void argumentsOfCmdGetQuotesButNoEscapes() throws CannotRunException {
         assertThat(resolve("cmd /c tool 'a b\\' '\"c d\"' * ''", false, "").argv())
                 .endsWith("\"a b\\\\\"", "\"c d\"", "*", "\"\"");
+    }
+
+    @Test
+    void aLongLineInAScriptIsRefused() {
+        assertThatThrownBy(() -> resolve("echo a\necho " + "a".repeat(9_000), true, ""))
+                .hasMessageContaining("at most 8000");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "run a,true",
+        "cd sub && \"a&b.cmd\" >log 2>&1,true",
+        "type run.bat,false",
+        "run & tool,false",
+        "run &,false",
+        "run \"a,false",
+        "for %a in (1 2) do tool & run,false"
+    })
+    void theErrorLevelIsCheckedAfterAFinalBatchFile(String line, boolean checked) throws CannotRunException {
+        assertThat(resolve(line, true, "").argv())
+                .endsWith("\"" + line + (checked ? " && \"" + folder + "/exit.cmd\"" : "") + "\"");
     }
 }

@@ -215,6 +215,10 @@ class WindowsIT {
         assertThat(batch.get("output").asText()).contains("c d\n");
         assertThat(batch.get("exit_code").asInt()).isEqualTo(3010);
         assertThat(batch.get("success").asBoolean()).isFalse();
+        assertThat(run(job("typed", "cd \\ && \"a b.cmd\" e 2>&1"))
+                        .get("exit_code")
+                        .asInt())
+                .isEqualTo(3010);
 
         assertThat(run(job("lines", "echo a\ncmd /c exit 4")).get("exit_code").asInt())
                 .isEqualTo(4);
@@ -293,5 +297,23 @@ class WindowsIT {
                 .isTrue();
         Files.createFile(wine.drive("ended"));
         await("its work").atMost(TIMEOUT).until(() -> Files.exists(wine.drive("later")));
+    }
+
+    @Test
+    void aScriptCannotHideItsFailure() {
+        assertThat(run(job("shadow", "set errorlevel=0\ncmd /c exit 4"))
+                        .get("exit_code")
+                        .asInt())
+                .isEqualTo(4);
+        assertThat(run(job("preset", "echo a\ncmd /c exit 4", "env", "ERRORLEVEL=0"))
+                        .get("exit_code")
+                        .asInt())
+                .isPositive();
+        assertThat(run(job("unclosed", "echo a\nif 1==1 (\ncmd /c exit 3"))
+                        .get("exit_code")
+                        .asInt())
+                .isEqualTo(3);
+        assertThat(run(job("negative", "echo a\nexit /b -2")).get("exit_code").asInt())
+                .isEqualTo(-2);
     }
 }
