@@ -41,7 +41,7 @@ final class CmdValueGuard {
 
     private final boolean commandDelays;
 
-    /** One of them that is not a secret. */
+    /** A variable with special characters that is not a secret. */
     private final Optional<String> untrusted;
 
     CmdValueGuard(Request request) {
