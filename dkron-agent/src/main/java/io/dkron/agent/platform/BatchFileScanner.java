@@ -6,6 +6,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,13 +47,14 @@ final class BatchFileScanner {
     private final Charset charset;
     private final Map<String, String> variables = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final Set<String> workingFolders = new LinkedHashSet<>();
-    private final Set<String> searchPath;
+    private final List<String> searchPath;
+    private final Map<String, Optional<Path>> foundInPath = new HashMap<>();
     private final Set<Path> visited = new HashSet<>();
     private final List<Line> lines = new ArrayList<>();
 
     private BatchFileScanner(CommandInterpreter.Request request, List<String> searchPath, Charset charset) {
         this.charset = charset;
-        this.searchPath = new LinkedHashSet<>(searchPath);
+        this.searchPath = searchPath;
         workingFolders.add(request.cwd().toString());
         variables.putAll(System.getenv());
         variables.put("CD", request.cwd().toString());
@@ -124,8 +126,10 @@ final class BatchFileScanner {
     }
 
     private List<Path> find(String word) {
-        return Stream.concat(workingFolders.stream().map(List::of), Stream.of(List.copyOf(searchPath)))
-                .flatMap(folders -> WindowsInterpreter.find(word, folders).stream())
+        return Stream.concat(
+                        workingFolders.stream()
+                                .flatMap(folder -> WindowsInterpreter.find(word, List.of(folder)).stream()),
+                        foundInPath.computeIfAbsent(word, name -> WindowsInterpreter.find(name, searchPath)).stream())
                 .toList();
     }
 
