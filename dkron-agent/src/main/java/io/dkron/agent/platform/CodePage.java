@@ -10,9 +10,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -34,11 +34,9 @@ public record CodePage(Charset charset, List<Integer> inUse, BiFunction<String, 
         CodePage system = new CodePage(
                 ansi, List.of(WindowsApi.KERNEL.GetACP(), WindowsApi.KERNEL.GetOEMCP()), WindowsApi::encode);
         try {
-            Process process = Programs.start(Programs.command(chcp.toString()).redirectErrorStream(true));
+            Process process =
+                    Programs.start(Programs.command(chcp.toString()).redirectErrorStream(true), Duration.ofSeconds(30));
             process.getOutputStream().close();
-            var unused = process.onExit()
-                    .completeOnTimeout(process, 30, TimeUnit.SECONDS)
-                    .thenAccept(Process::destroy);
             try (InputStream in = process.getInputStream()) {
                 return system.withNumber(
                         new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).replaceAll("\\D", ""));

@@ -46,7 +46,6 @@ final class CodePageDecoder extends OutputStream {
     }
 
     private void take(byte next) {
-
         if (afterReturn && next != '\n' && next != '\r') {
             ready.write('\r');
         }

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ public final class PosixLauncher implements ProcessLauncher {
     /** The leader's pid and start time, and the start time of process 1. */
     private static final Pattern GROUP_ID = Pattern.compile("(\\d{1,9})-(\\d+)-(\\d+)");
 
+    private static final Duration PERL_TIMEOUT = Duration.ofSeconds(10);
     private static final String HIDDEN = "_dk_hidden_";
     private static final String SETSID = """
             use POSIX (); POSIX::setsid() > 0 or die "dkron: setsid: $!\\n";
@@ -147,7 +149,7 @@ public final class PosixLauncher implements ProcessLauncher {
             ProcessBuilder command = Programs.command(perl(), "-e", script, Long.toString(leader))
                     .redirectError(ProcessBuilder.Redirect.INHERIT);
             command.environment().clear();
-            Process process = Programs.start(command);
+            Process process = Programs.start(command, PERL_TIMEOUT);
             try (InputStream out = process.getInputStream()) {
                 try (OutputStream in = process.getOutputStream()) {
                     in.write(input.getBytes(StandardCharsets.US_ASCII));

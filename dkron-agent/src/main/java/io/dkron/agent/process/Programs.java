@@ -1,8 +1,10 @@
 package io.dkron.agent.process;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Programs of this machine that a node starts: they inherit its environment without its secrets. Safe for many threads.
@@ -31,5 +33,19 @@ public final class Programs {
         synchronized (Programs.class) {
             return program.start();
         }
+    }
+
+    /** Starts a program, and kills it if it still runs after this time. */
+    public static Process start(ProcessBuilder program, Duration timeout) throws IOException {
+        Process process = start(program);
+        // Through the handle, since Process.destroy would close output that has not been read yet.
+        var unused = process.onExit()
+                .completeOnTimeout(process, timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenRun(() -> {
+                    if (process.isAlive()) {
+                        process.toHandle().destroyForcibly();
+                    }
+                });
+        return process;
     }
 }
