@@ -7,7 +7,7 @@ RUN apt-get update && apt-get -y install --no-install-recommends default-jre-hea
 FROM java AS build
 RUN apt-get update && apt-get -y install --no-install-recommends default-jdk-headless maven unzip git
 COPY . /src
-RUN cd /src && mvn -B -q -Dfast -DskipTests -pl liberty -am package
+RUN cd /src && mvn -B -q -Dfast -Dmaven.test.skip -pl liberty -am package
 
 FROM java
 COPY --from=build /src/liberty/target/dkron /opt/dkron

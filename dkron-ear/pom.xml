@@ -79,6 +79,10 @@
                 <artifactId>maven-ear-plugin</artifactId>
                 <configuration>
                     <version>10</version>
+                    <archive>
+                        <!-- Its libraries and modules are compressed already. -->
+                        <compress>false</compress>
+                    </archive>
                     <applicationName>dkron</applicationName>
                     <displayName>Dkron</displayName>
                     <!-- Each library once: here, not in the WARs. -->

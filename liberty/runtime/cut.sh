@@ -24,7 +24,9 @@ if [ ! -d "$cut" ]; then
     mkdir -p "$work/usr/servers/dkron"
     printf '<server><featureManager>%s</featureManager><httpEndpoint id="defaultHttpEndpoint" httpPort="-1" httpsPort="-1"/></server>\n' \
         "$features" > "$work/usr/servers/dkron/server.xml"
-    WLP_USER_DIR=$work/usr "$work/whole/wlp/bin/server" package dkron --include=minify --archive="$work/cut.zip" > "$work/log" 2>&1 ||
+    # It ends before the optimising compiler pays off.
+    JVM_ARGS="-XX:TieredStopAtLevel=1 ${JVM_ARGS:-}" WLP_USER_DIR=$work/usr \
+        "$work/whole/wlp/bin/server" package dkron --include=minify --archive="$work/cut.zip" > "$work/log" 2>&1 ||
         { cat "$work/log" >&2; exit 1; }
     unzip -q "$work/cut.zip" -d "$work/cut"
     rm -rf "$work/cut/wlp/usr"
