@@ -19,6 +19,7 @@ import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.RecentGroup;
 import io.dkron.core.kind.RecordSet;
+import io.dkron.core.store.MemoryStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -254,6 +255,21 @@ class RerunTest {
 
         assertThat(running()).containsExactly("extract 03-01");
         assertThat(new BenchReader(bench, chains.stored).queued(Caller.SYSTEM))
+                .singleElement()
+                .satisfies(item -> assertThat(item.waitsFor()).containsExactly("overlap"));
+    }
+
+    @Test
+    void readersAssumeThatAResumeWaitsForItsRootWhileChainRunsCannotBeRead() {
+        pipeline("'overlap':'queue','overlap_scope':'chain'", "'retries':0");
+        days.failing.add("load 02-28");
+        days.rerun("extract", march(0, 2));
+        bench.run("extract");
+        days.resume(days.chain("extract", march(0, 2)));
+        MemoryStore away = new MemoryStore();
+        away.up(false);
+
+        assertThat(new BenchReader(bench, new ChainRunRepository(away, bench.layout.keys())).queued(Caller.SYSTEM))
                 .singleElement()
                 .satisfies(item -> assertThat(item.waitsFor()).containsExactly("overlap"));
     }

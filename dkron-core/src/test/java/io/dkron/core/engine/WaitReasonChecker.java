@@ -25,8 +25,21 @@ import java.util.stream.Stream;
 record WaitReasonChecker(SimulatedCluster cluster) {
     private static final Set<WaitReason> SLOTS = Set.of(WaitReason.POOL, WaitReason.NODE_FULL);
 
-    /** Call it when the store holds all that the engine has decided. */
+    /**
+     * Call it when the store holds all that the engine has decided. A reader without the store only guesses whether a chain
+     * run holds its root, so an outage is lifted for the comparison.
+     */
     void check(LeaderEngine engine, List<Member> members, Instant now) {
+        boolean wasUp = cluster.store.health().up();
+        cluster.store.up(true);
+        try {
+            compare(engine, members, now);
+        } finally {
+            cluster.store.up(wasUp);
+        }
+    }
+
+    private void compare(LeaderEngine engine, List<Member> members, Instant now) {
         HistoryChecker history = cluster.history;
         if (history.queue.waiting().isEmpty()) {
             return;
