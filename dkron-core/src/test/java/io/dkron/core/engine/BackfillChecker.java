@@ -5,9 +5,13 @@ import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.queue.QueuedRun;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
@@ -19,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Compares the runs of backfills with their stored plans, and with what they count (protocol P32). */
 final class BackfillChecker implements Checker {
@@ -34,6 +40,8 @@ final class BackfillChecker implements Checker {
     private final Set<String> queuedBeforeStop = new HashSet<>();
     private final Set<String> leftQueue = new HashSet<>();
     private final Set<String> onceFailed = new HashSet<>(); // job uid and instant
+    private final Map<String, Set<JobName>> inactiveAtStart = new HashMap<>(); // by backfill
+    private final Map<String, Set<JobName>> leftOut = new HashMap<>(); // by chain run, the jobs that were switched off
 
     BackfillChecker(HistoryChecker history) {
         this.history = history;
@@ -55,10 +63,12 @@ final class BackfillChecker implements Checker {
     public void applied(ObservedCommit commit) {
         chains.putAll(commit.written(StoredKinds.CHAIN_RUNS));
         chains.putAll(commit.written(StoredKinds.OPEN_CHAIN_RUNS));
+        commit.steps().forEach((name, step) -> noteLeftOut(name.substring(0, name.indexOf('/')), step, commit));
         leftQueue.addAll(commit.deleted(StoredKinds.QUEUED_RUNS));
         commit.starts().forEach(first -> backfillOf(first).ifPresent(before -> checkNotStopped(before, first)));
         commit.written(StoredKinds.BACKFILLS).forEach((id, backfill) -> {
             backfills.put(id, backfill);
+            inactiveAtStart.computeIfAbsent(id, any -> inactive(history.jobs().values().stream(), commit));
             backfill.cursor().failed().forEach(at -> onceFailed.add(backfill.jobUid() + " " + at));
         });
         commit.written(StoredKinds.QUEUED_RUNS)
@@ -84,6 +94,28 @@ final class BackfillChecker implements Checker {
             plans.remove(id);
             groups.keySet().removeIf(slot -> slot.backfill().equals(id));
         }
+    }
+
+    private static Set<JobName> inactive(Stream<Job> jobs, ObservedCommit commit) {
+        return jobs.filter(job -> !job.definition().isActiveAt(commit.time()))
+                .map(Job::name)
+                .collect(Collectors.toSet());
+    }
+
+    private void noteLeftOut(String chain, ChainStep step, ObservedCommit commit) {
+        Set<JobName> jobs = leftOut.computeIfAbsent(chain, any -> new HashSet<>());
+        if (!step.reason().code().equals(StepReason.INACTIVE)) {
+            jobs.remove(step.job());
+        } else if (inactive(Stream.concat(commit.before().values().stream(), history.jobs().values().stream()), commit)
+                .contains(step.job())) {
+            jobs.add(step.job());
+        }
+    }
+
+    /** An instant fails without a follower that was enabled when the backfill began, although its chain run succeeds. */
+    private boolean isComplete(ChainRun chain, Backfill backfill) {
+        return chain.state() == ChainRun.State.SUCCESS
+                && inactiveAtStart.get(backfill.id()).containsAll(leftOut.getOrDefault(chain.id(), Set.of()));
     }
 
     private void noteOtherRun(Execution first) {
@@ -198,7 +230,7 @@ final class BackfillChecker implements Checker {
         }
         boolean succeeded = group != null
                 && chainOf(group.first)
-                        .map(chain -> chain.state() == ChainRun.State.SUCCESS)
+                        .map(chain -> isComplete(chain, backfill))
                         .orElseGet(group::succeeded);
         if ((group == null || !group.endUnknown)
                 && succeeded == backfill.cursor().failed().contains(at)) {
