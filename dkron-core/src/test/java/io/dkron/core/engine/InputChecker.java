@@ -55,14 +55,10 @@ final class InputChecker implements Checker {
         }
         boolean scheduled = sourcesAreScheduled();
         commit.steps().forEach((name, step) -> {
-            // Without schedules nothing new is owed, but a held join can still start, and any run can be a period's
-            // last.
-            if (!scheduled && step.state() == StepState.SUCCESS) {
-                return;
-            }
             String chain = name.substring(0, name.indexOf('/'));
             Instant at = chains.find(chain).orElseThrow().at();
             note(JobGenerator.ROUND_JOIN, startOf(JobGenerator.ROUND, at), step, chain);
+            // Without schedules, any run can be a period's last.
             if (!scheduled
                     || step.job().equals(JobGenerator.PERIOD_JOIN)
                     || isLastOfHour(step.job().value(), at)) {
@@ -150,10 +146,14 @@ final class InputChecker implements Checker {
                 && step.state().ended()) {
             String value = chains.find(chain).orElseThrow().origin().params().getOrDefault(RerunWorkload.PARAMETER, "");
             boolean agrees = firstValues.computeIfAbsent(slot, any -> value).equals(value);
-            if (step.state() == StepState.SUCCESS && agrees && chains.isWiredSinceStart(chain, join)) {
-                succeeded.computeIfAbsent(slot, any -> new HashSet<>()).add(step.job());
-            } else {
+            if (step.state() != StepState.SUCCESS || !agrees) {
                 notOwed.add(slot);
+            } else if (sourcesAreScheduled()) { // without schedules nothing new is owed
+                if (chains.isWiredSinceStart(chain, join)) {
+                    succeeded.computeIfAbsent(slot, any -> new HashSet<>()).add(step.job());
+                } else {
+                    notOwed.add(slot);
+                }
             }
         }
     }
