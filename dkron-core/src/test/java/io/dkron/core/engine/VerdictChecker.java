@@ -122,8 +122,8 @@ final class VerdictChecker implements Checker, RunArchive {
         boolean isDone = succeeded.get(succeeded.size() - 1);
         boolean wrong = switch (verdict.state()) {
             case SUCCESS, STALE -> !isDone;
-            case FAILED, CANCELLED, MISSED, NOT_REACHED ->
-                isDone && !verdict.runs().isEmpty();
+            case CANCELLED -> isDone && !verdict.runs().isEmpty() && !isCancelledStep(groups.get(groups.size() - 1));
+            case FAILED, MISSED, NOT_REACHED -> isDone && !verdict.runs().isEmpty();
             default -> false;
         };
         cluster.history.saw(
@@ -135,6 +135,13 @@ final class VerdictChecker implements Checker, RunArchive {
                                     .map(run -> run.id() + " " + run.state() + " attempt " + run.attempt())
                                     .toList());
         }
+    }
+
+    /** In a chain run, a user's cancellation counts even if the process succeeded before it arrived. */
+    private static boolean isCancelledStep(List<Execution> group) {
+        return group.stream()
+                .anyMatch(run -> ObservedCommit.cancelledByUser(run)
+                        && !run.input().chain().isEmpty());
     }
 
     @Override

@@ -261,8 +261,10 @@ class VerdictTest {
         assertThat(pipeline.verdict("extract", 2).state()).isEqualTo(VerdictState.UNKNOWN);
     }
 
-    @Test
-    void aCancelledChainRunStartsNothingMoreAndIsRepairedOnlyOnRequest() {
+    /** A process can succeed before the cancellation reaches it. */
+    @ParameterizedTest
+    @CsvSource({"CANCELLED", "SUCCESS"})
+    void aCancelledChainRunStartsNothingMoreAndIsRepairedOnlyOnRequest(ExecutionState reported) {
         pipeline.diamond(BY_DAY);
         bench.pass(Duration.between(bench.now, march(2, 2)));
         pipeline.end(pipeline.chains.take("extract"));
@@ -273,7 +275,7 @@ class VerdictTest {
         assertThat(bench.executions("left")).noneMatch(Execution::cancelAsked);
 
         days.runs.queue.ask(request -> new Event.CancelChainRun(bench.now, request, id));
-        Stream.of("left", "right").forEach(job -> bench.finish(pipeline.chains.take(job), ExecutionState.CANCELLED));
+        Stream.of("left", "right").forEach(job -> bench.finish(pipeline.chains.take(job), reported));
         pipeline.until(2, 9);
 
         assertThat(pipeline.states(2)).isEqualTo("success success cancelled cancelled cancelled cancelled");
@@ -377,14 +379,7 @@ class VerdictTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theLastResumeBelowAnOverlapScopeStartsTheJoinEvenIfItFails(boolean fails) {
-        days.runs.save("extract", "'schedule':'0 0 0/6 * * *'", SCOPED);
-        days.runs.save("join", "'needs':[{'job':'extract'}]", BY_DAY);
-        pipeline.until(1, 23);
-        for (int hour : List.of(1, 7)) {
-            days.failing.add("extract 03-02");
-            pipeline.until(2, hour);
-        }
-        pipeline.until(2, 23);
+        twoFailuresBelowAnOverlapScope();
 
         List<String> ran = pipeline.during(() -> {
             pipeline.startRepair(2, 2);
@@ -395,6 +390,31 @@ class VerdictTest {
         });
 
         assertThat(ran).containsExactly("extract 03-02", "extract 03-02", "join 03-02");
+    }
+
+    @Test
+    void aJoinThatWasLeftToACancelledResumeIsNotDoneAndCanBeRepaired() {
+        twoFailuresBelowAnOverlapScope();
+        pipeline.startRepair(2, 2);
+        pipeline.end(pipeline.chains.take("extract"));
+        String last = days.chain("extract", march(2, 6)).id();
+
+        days.runs.queue.ask(request -> new Event.CancelChainRun(bench.now, request, last));
+        bench.finish(pipeline.chains.take("extract"), ExecutionState.CANCELLED);
+
+        assertThat(pipeline.verdict("join", 2).state()).isEqualTo(VerdictState.STALE);
+        assertThat(pipeline.repair(2, 2)).containsExactly("join 03-02");
+    }
+
+    private void twoFailuresBelowAnOverlapScope() {
+        days.runs.save("extract", "'schedule':'0 0 0/6 * * *'", SCOPED);
+        days.runs.save("join", "'needs':[{'job':'extract'}]", BY_DAY);
+        pipeline.until(1, 23);
+        for (int hour : List.of(1, 7)) {
+            days.failing.add("extract 03-02");
+            pipeline.until(2, hour);
+        }
+        pipeline.until(2, 23);
     }
 
     @Test
