@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Switches one rule off at a time, and expects the simulation to report it. A row has the rule, the scenario's options, the
- * seed at which the search begins, and the start of the violation. The seed only saves time.
+ * seed that shows it, and the start of the violation. A change of the engine can give a seed another course. The following
+ * seeds are then searched, which is slow, so {@code ./test} prints the one to record.
  */
 @Tag("slow")
 class SabotagedSimulationTest {
@@ -51,7 +52,7 @@ class SabotagedSimulationTest {
         "MEMORY, EDITS, 1, P18 given up though its nodes may come back",
         "NODE_SLOTS, NODE_SLOTS, 1, P29 overfull",
         "FOUND, RETRIES, 2, P12 still lost though it runs in reach",
-        "CANCEL, ON_LOST, 9, 'P45 superseded, but not stopped'",
+        "CANCEL, ON_LOST, 16, 'P45 superseded, but not stopped'",
         "CLAIM, WORKERS RESTARTS, 1, P34 started twice",
         "OFFER, WORKERS RESTARTS, 1, P34 started twice"
     })
@@ -77,7 +78,7 @@ class SabotagedSimulationTest {
         "QUEUE_SURVIVES_LEADER, POOLS RESTARTS, 1, P28 starves",
         "AGE_SURVIVES_LEADER, POOLS RESTARTS, 2, P28 passed an earlier run",
         "OVERLAP_SURVIVES_LEADER, OVERLAP RESTARTS, 2, P28 overlaps",
-        "RERUNS_WAIT, OVERLAP PIPELINES RESTARTS, 1, P40 a resume ignores overlap"
+        "RERUNS_WAIT, OVERLAP PIPELINES RESTARTS, 2, P40 a resume ignores overlap"
     })
     void aBrokenRuleOfTheQueueIsNoticed(QueueSaboteur.Rule rule, String options, long first, String expected) {
         assertNoticed(rule, first, expected, seed -> {
@@ -97,7 +98,7 @@ class SabotagedSimulationTest {
         "GAPS_ARE_STORED, PIPELINES OVERLAP, 3, P31 success without a due step",
         "ROUNDS, PERIODS, 3, 'P39 parents succeeded, but did not join'",
         "INSTANTS_OF_ENDS, PERIODS, 3, P39 inputs of different rounds",
-        "INSTANTS_OF_ENDS, PERIODS RERUNS, 1, P39 inputs of different periods",
+        "INSTANTS_OF_ENDS, PERIODS RERUNS, 2, P39 inputs of different periods",
         "ALERTS_ARE_STORED, POOLS, 2, P46 no alert though it holds",
         "CURSOR, BACKFILLS, 1, P32 an instant ran twice",
         "OPEN_INSTANTS, BACKFILLS, 1, P32 more than parallel",
@@ -108,7 +109,7 @@ class SabotagedSimulationTest {
         "FAILED_RUNS, MAINTENANCE, 3, P30 not suspended after its failures",
         "REQUESTS, WEBHOOKS, 1, P2 a second group for one run",
         "RUNNING_TASKS, TASKS, 1, P41 no outcome",
-        "TASK_PARTITIONS, TASKS, 1, P42 two of a partition at once"
+        "TASK_PARTITIONS, TASKS, 2, P42 two of a partition at once"
     })
     void aRecordThatANewLeaderLacksIsNoticed(RecordSaboteur.Rule rule, String options, long first, String expected) {
         Limits limits = rule == RecordSaboteur.Rule.FOLLOWERS_ARE_OWED ? SimulationTest.SMALLEST : Limits.NONE;
@@ -221,7 +222,11 @@ class SabotagedSimulationTest {
         assertThat(noticed)
                 .as("without %s, none of %d seeds from %d showed \"%s\"", rule, MAX_SEEDS, first, expected)
                 .isPresent();
-        System.out.printf("without %s: \"%s\" at seed %d%n", rule, expected, noticed.orElseThrow());
+        if (noticed.orElseThrow() != first) {
+            System.out.printf(
+                    "outdated seed in SabotagedSimulationTest: record %d for %s, %s%n",
+                    noticed.orElseThrow(), rule, expected);
+        }
     }
 
     private static boolean reports(SimulationRunner runner, String expected) {
