@@ -39,7 +39,7 @@ class ChartRenderingIT {
 
     /** With {@code --reuse-values}, the values of the installed release replace the new chart's defaults. */
     @ParameterizedTest
-    @ValueSource(strings = {"3dd3552a", "eef5b50a"})
+    @ValueSource(strings = {"3dd3552a", "eef5b50a", "2afd0e0e"})
     void releasedValuesRenderTheSameWithoutTheNewDefaults(String release, @TempDir Path folder) throws IOException {
         Chart reused = CURRENT.copyTo(folder);
         try (InputStream values = getClass().getResourceAsStream("/chart/values-" + release + ".yaml")) {

@@ -47,8 +47,8 @@ class ReleasedDataIT {
 
     static List<String> formatsOfASingleServer() {
         return Distribution.longRuns()
-                ? List.of("format-1", "format-5", "format-5-features", "format-5-tasks")
-                : List.of("format-5-tasks");
+                ? List.of("format-1", "format-5", "format-5-features", "format-5-tasks", "format-5-rocksdb")
+                : List.of("format-5-rocksdb");
     }
 
     @ParameterizedTest
@@ -73,7 +73,7 @@ class ReleasedDataIT {
 
     @WholeRun
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-5", "format-5-features", "format-5-tasks"})
+    @ValueSource(strings = {"format-1", "format-5", "format-5-features", "format-5-tasks", "format-5-rocksdb"})
     void ofThreeServers(String format) throws IOException {
         JsonNode expected = answers(format, "cluster");
         try (Cluster cluster = Cluster.of(base, 3, 0, Optional.empty(), flags(format))) {

@@ -65,6 +65,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cases of {@link ReleasedDataIT} with servers in this JVM, asked through their services instead of HTTP. */
@@ -103,7 +104,7 @@ class ReleasedDataInProcessIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"format-1", "format-5-features", "format-5-tasks"})
+    @ValueSource(strings = {"format-1", "format-5-features", "format-5-tasks", "format-5-rocksdb"})
     void ofThreeServers(String format) throws IOException {
         JsonNode expected = answers(format, "cluster");
         List<String> flags = ReleasedData.flags(format);
@@ -155,9 +156,9 @@ class ReleasedDataInProcessIT {
 
     /** Read without a server, which would delete them once they have expired. */
     @ParameterizedTest
-    @ValueSource(strings = {"one", "s1"})
-    void endedTasksAreKept(String name) throws IOException {
-        unpack("format-5-tasks", name, base.resolve(name));
+    @CsvSource({"format-5-tasks,one", "format-5-tasks,s1", "format-5-rocksdb,one", "format-5-rocksdb,s1"})
+    void endedTasksAreKept(String format, String name) throws IOException {
+        unpack(format, name, base.resolve(name));
         try (EmbeddedStore store = EmbeddedStore.open(base.resolve(name + "/store"), false, TIMEOUT)) {
             assertThat(store.list("dkron/_dkron/tasks/", "", 100).entries())
                     .map(entry -> TaskJson.TASK.read(entry.value()))

@@ -30,7 +30,13 @@ class StoreCommandsIT {
 
     /** The servers of clusters among these were stopped with an entry in the log that the store lacks. */
     @ParameterizedTest
-    @CsvSource({"format-1,one,one", "format-5,s1,cluster", "format-5-features,s3,cluster", "format-5-tasks,s2,cluster"})
+    @CsvSource({
+        "format-1,one,one",
+        "format-5,s1,cluster",
+        "format-5-features,s3,cluster",
+        "format-5-tasks,s2,cluster",
+        "format-5-rocksdb,s1,cluster"
+    })
     void aServerThatWasStoppedNormallyIsCopied(String format, String name, String answers) throws IOException {
         String output = assertCopied(unpack(format, name), format, answers);
 
@@ -69,13 +75,16 @@ class StoreCommandsIT {
         "format-5-killed,one",
         "format-5-holidays,one",
         "format-5-tasks,one",
-        "format-5-tasks,s3"
+        "format-5-tasks,s3",
+        "format-5-rocksdb,one",
+        "format-5-rocksdb,s2"
     })
     void releasedDataConvertAndConvertBackWithEqualContents(String format, String name) throws IOException {
         Path data = unpack(format, name);
         byte[] released = image(data);
 
-        for (String engine : List.of("rocksdb", "mvstore")) {
+        for (String engine :
+                format.endsWith("rocksdb") ? List.of("mvstore", "rocksdb") : List.of("rocksdb", "mvstore")) {
             try (EmbeddedStore store = open(data)) {
                 store.convert(engine);
                 assertThat(store.engine()).isEqualTo(engine);
