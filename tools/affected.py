@@ -35,6 +35,7 @@ EXPENSIVE = {
     "ClusterFaultsIT": r"(?!dkron-web/)",
     "ClusterCutsIT": r"(?!dkron-web/)",
     "RollingRestartIT": r"(?!dkron-web/)",
+    "UpgradeRoundTripIT": r"(?!dkron-web/)",
     "KillLoopIT": r"(?!dkron-web/)",
 }
 PACKAGING = ("liberty/", "dkron-ear/")  # runs the expensive tests too

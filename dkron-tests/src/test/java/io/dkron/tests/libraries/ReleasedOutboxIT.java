@@ -17,10 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Libraries and servers can be upgraded in either order, with rows in the outbox and without a change of its table. */
 @WholeRun
@@ -38,23 +39,25 @@ class ReleasedOutboxIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
-    @Test
-    void releasedLibrariesSendNewRowsToThisServer() throws Exception {
-        handOver(CURRENT, released(), Distribution.home());
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE, ReleasedBuild.PREVIOUS})
+    void releasedLibrariesSendNewRowsToThisServer(String release) throws Exception {
+        handOver(CURRENT, released(release), Distribution.home());
     }
 
-    @Test
-    void theseLibrariesSendReleasedRowsToTheReleasedServer() throws Exception {
-        handOver(released(), CURRENT, ReleasedBuild.distribution(RELEASE, folder));
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE, ReleasedBuild.PREVIOUS})
+    void theseLibrariesSendReleasedRowsToTheReleasedServer(String release) throws Exception {
+        handOver(released(release), CURRENT, ReleasedBuild.distribution(release, folder));
     }
 
-    private String released() throws IOException, InterruptedException {
+    private String released(String release) throws IOException, InterruptedException {
         String driver = org.postgresql.Driver.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .getPath();
-        return ReleasedBuild.libraries(RELEASE, folder) + "/*:" + driver;
+        return ReleasedBuild.libraries(release, folder) + "/*:" + driver;
     }
 
     /** One version of the libraries leaves rows behind. The other adds its own, sends all, and runs the tasks. */

@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Builds an earlier commit, once. A test is skipped if this clone lacks the commit. */
 public final class ReleasedBuild {
+    /** The newest release, from which upgrades are tested. */
+    public static final String PREVIOUS = "2afd0e0e";
+
     private ReleasedBuild() {}
 
     public static Path distribution(String commit, Path logs) throws IOException, InterruptedException {

@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Java workers and servers can be upgraded in either order. */
 @WholeRun
@@ -31,16 +33,18 @@ class ReleasedWorkerIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path folder;
 
-    @Test
-    void releasedLibrariesWorkWithThisServer() throws Exception {
-        JsonNode slow = runJobs(Distribution.home(), ReleasedBuild.libraries(RELEASE, folder) + "/*");
+    @ParameterizedTest
+    @CsvSource({RELEASE + ", reason, timeout", ReleasedBuild.PREVIOUS + ", state, success"})
+    void releasedLibrariesWorkWithThisServer(String release, String field, String expected) throws Exception {
+        JsonNode slow = runJobs(Distribution.home(), ReleasedBuild.libraries(release, folder) + "/*");
 
-        assertThat(slow.path("reason").asText()).isEqualTo("timeout");
+        assertThat(slow.path(field).asText()).isEqualTo(expected);
     }
 
-    @Test
-    void theseLibrariesWorkWithTheReleasedServer() throws Exception {
-        JsonNode slow = runJobs(ReleasedBuild.distribution(RELEASE, folder), System.getProperty("java.class.path"));
+    @ParameterizedTest
+    @ValueSource(strings = {RELEASE, ReleasedBuild.PREVIOUS})
+    void theseLibrariesWorkWithTheReleasedServer(String release) throws Exception {
+        JsonNode slow = runJobs(ReleasedBuild.distribution(release, folder), System.getProperty("java.class.path"));
 
         assertThat(slow.path("state").asText()).isEqualTo("success");
     }
