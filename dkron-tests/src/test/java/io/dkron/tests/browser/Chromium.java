@@ -40,6 +40,7 @@ final class Chromium {
                             .setArgs(List.of(
                                     "--no-sandbox",
                                     "--disable-gpu",
+                                    "--renderer-process-limit=1", // the tabs of a BrowserProfile share one
                                     "--disable-quic",
                                     "--no-first-run",
                                     "--disable-background-networking",

@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.deque.html.axecore.args.AxeRunOptions;
 import com.deque.html.axecore.playwright.AxeBuilder;
 import com.deque.html.axecore.results.Rule;
-import com.microsoft.playwright.Browser;
-import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
-import com.microsoft.playwright.options.ReducedMotion;
 import io.dkron.core.testing.LastWords;
 import io.dkron.tests.support.Distribution;
 import java.nio.file.Path;
@@ -19,13 +16,14 @@ import java.util.List;
 
 /** Somebody with a browser window of their own; hears every complaint that the browser makes. */
 final class Visitor implements AutoCloseable {
-    private static final String COUNT_VIOLATIONS = "addEventListener('securitypolicyviolation', "
-            + "e => console.error('policy: ' + e.violatedDirective + ' ' + e.blockedURI + ' ' + e.sample))";
     private static final List<String> LEVELS = List.of("wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa");
+
+    /** No test reads them, so the usual run takes them only on request. */
+    private static final boolean SCREENSHOTS = Distribution.longRuns() || Boolean.getBoolean("dkron.tests.screenshots");
 
     final Page page;
     private final String base;
-    private final BrowserContext context;
+    private final BrowserProfile profile;
     private final List<String> complaints = new ArrayList<>();
 
     Visitor(String base) {
@@ -39,17 +37,10 @@ final class Visitor implements AutoCloseable {
     /** @param zone of the visitor's clock */
     Visitor(String base, int width, ColorScheme scheme, String zone) {
         this.base = base;
-        context = Chromium.get()
-                .newContext(new Browser.NewContextOptions()
-                        .setViewportSize(width, width < 640 ? 844 : width > 1600 ? 1080 : 800)
-                        .setColorScheme(scheme)
-                        // Without a graphics card one running job keeps the browser drawing all the time.
-                        .setReducedMotion(Distribution.longRuns() ? ReducedMotion.NO_PREFERENCE : ReducedMotion.REDUCE)
-                        .setLocale("en-GB")
-                        .setIgnoreHTTPSErrors(true) // certificates are of the tests' own authorities
-                        .setTimezoneId(zone));
-        context.addInitScript(COUNT_VIOLATIONS);
-        page = context.newPage();
+        profile = BrowserProfile.borrow(base, zone);
+        page = profile.newPage();
+        page.setViewportSize(width, width < 640 ? 844 : width > 1600 ? 1080 : 800);
+        page.emulateMedia(new Page.EmulateMediaOptions().setColorScheme(scheme));
         page.setDefaultTimeout(Chromium.GIVE_UP_MS);
         LastWords.of("the browser", () -> String.join("\n", complaints));
         page.onConsoleMessage(message -> {
@@ -137,12 +128,16 @@ final class Visitor implements AutoCloseable {
 
     /** Keeps a picture of the window beside the test reports. */
     void photograph(String name) {
-        page.screenshot(new Page.ScreenshotOptions().setPath(kept(name)));
+        if (SCREENSHOTS) {
+            page.screenshot(new Page.ScreenshotOptions().setPath(kept(name)));
+        }
     }
 
     /** Keeps a picture of the whole page, however long it is. */
     void photographAll(String name) {
-        page.screenshot(new Page.ScreenshotOptions().setPath(kept(name)).setFullPage(true));
+        if (SCREENSHOTS) {
+            page.screenshot(new Page.ScreenshotOptions().setPath(kept(name)).setFullPage(true));
+        }
     }
 
     static Path kept(String name) {
@@ -151,7 +146,10 @@ final class Visitor implements AutoCloseable {
 
     @Override
     public void close() {
+        if (page.isClosed()) {
+            return; // the profile may have another visitor by now
+        }
         page.unrouteAll(); // else a poll that a test answers while the window closes fails the close
-        context.close();
+        profile.giveBack();
     }
 }
