@@ -26,12 +26,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Tasks arrive at three servers and run on two workers, while leaders and workers are killed (protocol P41, P42). */
 @ResourceLock(Cluster.ONE_AT_A_TIME)
+@ResourceLock(SharedCluster.USED)
 class TaskFaultsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final String TASKS = "/v1/jobs/" + KeyWriter.JOB + "/tasks";
@@ -46,11 +49,28 @@ class TaskFaultsIT {
     @TempDir
     private Path folder;
 
+    /** The tasks of a whole run are too many for the small disk of the shared cluster. */
+    @BeforeEach
+    void start() {
+        cluster = Distribution.longRuns()
+                ? Cluster.of(folder.resolve("cluster"), 3, 0, Optional.empty(), "--agent-lost-after=10s")
+                        .withDefaultJvmFlags()
+                : SharedCluster.get();
+        cluster.restore();
+    }
+
+    @AfterEach
+    void cleanUp() {
+        if (Distribution.longRuns()) {
+            cluster.close();
+        } else {
+            cluster.leader().api().delete("/v1/jobs/" + KeyWriter.JOB);
+        }
+    }
+
     @Test
     void noTaskRunsTwiceAndEachHasAnOutcome() throws IOException {
-        try (Cluster started = Cluster.of(folder.resolve("cluster"), 3, 0, Optional.empty(), "--agent-lost-after=10s")
-                .withDefaultJvmFlags()) {
-            cluster = started.start();
+        try {
             Files.createFile(folder.resolve("keys"));
             startWorker();
             startWorker();
@@ -74,7 +94,7 @@ class TaskFaultsIT {
             });
             check();
         } finally {
-            workers.forEach(Process::destroyForcibly);
+            workers.forEach(worker -> worker.destroyForcibly().onExit().join());
         }
     }
 

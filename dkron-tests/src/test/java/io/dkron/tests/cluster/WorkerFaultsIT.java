@@ -32,6 +32,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * itself; then it or the leader is killed or paused (protocol P34). Short runs kill a worker at each step, and the leader at one.
  */
 @ResourceLock(Cluster.ONE_AT_A_TIME)
+@ResourceLock(SharedCluster.USED)
 class WorkerFaultsIT {
     private static final Duration LONG = Duration.ofSeconds(120);
     private static final String JOB = "faults-tick";
@@ -45,18 +46,14 @@ class WorkerFaultsIT {
     }
 
     private final List<Process> workers = new ArrayList<>();
-    private Cluster cluster;
+    private final Cluster cluster = SharedCluster.get();
 
     @TempDir
     private Path folder;
 
     @Test
     void noInstantRunsTwiceAndEachHasAVerdict() throws IOException {
-        String[] flags = {"--agent-lost-after=5s", "--executions-kept=100000"};
-        try (Cluster started = Cluster.of(folder.resolve("cluster"), 3, 0, Optional.empty(), flags)
-                .withDefaultJvmFlags()) {
-            cluster = started;
-            cluster.start();
+        try {
             Files.createFile(folder.resolve("instants"));
             for (int i = 0; i < 3; i++) {
                 startWorker(i);
@@ -79,7 +76,8 @@ class WorkerFaultsIT {
                             all -> all.stream()
                                     .noneMatch(e -> e.path("state").asText().matches("running|lost"))));
         } finally {
-            workers.forEach(Process::destroyForcibly);
+            workers.forEach(worker -> worker.destroyForcibly().onExit().join());
+            api().delete("/v1/jobs/" + JOB);
         }
     }
 

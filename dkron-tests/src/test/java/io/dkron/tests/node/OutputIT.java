@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.DkronProcess;
+import io.dkron.tests.support.SharedServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,8 +23,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Jobs that print without end. */
+@ResourceLock(SharedServer.ONE_AT_A_TIME)
 class OutputIT {
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -34,12 +37,15 @@ class OutputIT {
 
     @BeforeAll
     static void start() {
-        server = DkronProcess.in(base).start();
+        server = SharedServer.get();
     }
 
     @AfterAll
-    static void stop() {
-        server.close();
+    static void deleteJobs() {
+        for (String job : List.of("flood", "other", "service", "service-kept")) {
+            server.api().post("/v1/jobs/" + job + "/cancel");
+            server.api().delete("/v1/jobs/" + job);
+        }
     }
 
     private static String begin(Api api, ObjectNode job) {
