@@ -57,6 +57,8 @@
         <dkron.tests.installed>true</dkron.tests.installed>
         <!-- Tests live shortly: the second compiler and parallel collectors would take half of their processor time. -->
         <dkron.tests.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:Tier3LoadFeedback=1000</dkron.tests.jvm>
+        <!-- Profile coverage sets it during the build. -->
+        <dkron.tests.agent/>
         <!-- JVMs that share the test classes of a module; C stands for the number of cores. -->
         <dkron.tests.forks>1C</dkron.tests.forks>
         <!-- When a test or life-cycle method without a @Timeout of its own is interrupted and fails. -->
@@ -156,6 +158,7 @@
         <version.plugin.failsafe>3.6.1</version.plugin.failsafe>
         <version.plugin.flatten>1.7.3</version.plugin.flatten>
         <version.plugin.install>3.1.4</version.plugin.install>
+        <version.plugin.jacoco>0.8.16</version.plugin.jacoco>
         <version.plugin.jar>3.5.1</version.plugin.jar>
         <version.plugin.javadoc>3.12.0</version.plugin.javadoc>
         <version.plugin.jdeb>1.15</version.plugin.jdeb>
@@ -589,7 +592,7 @@
                     <configuration>
                         <trimStackTrace>false</trimStackTrace>
                         <forkCount>${dkron.tests.forks}</forkCount>
-                        <argLine>${dkron.tests.jvm}</argLine>
+                        <argLine>@{dkron.tests.agent} ${dkron.tests.jvm}</argLine>
                         <properties>
                             <configurationParameters>
                                 junit.jupiter.extensions.autodetection.enabled=true
@@ -898,6 +901,43 @@
                     <plugin>
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>flatten-maven-plugin</artifactId>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- A report for each module of what its unit tests cover. ./test empties the folder before each run. -->
+            <id>coverage</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.jacoco</groupId>
+                        <artifactId>jacoco-maven-plugin</artifactId>
+                        <version>${version.plugin.jacoco}</version>
+                        <configuration>
+                            <includes>
+                                <include>io/dkron/**/*</include>
+                            </includes>
+                            <propertyName>dkron.tests.agent</propertyName>
+                            <destFile>${project.build.directory}/coverage-reports/jacoco.exec</destFile>
+                            <dataFile>${project.build.directory}/coverage-reports/jacoco.exec</dataFile>
+                            <outputDirectory>${project.build.directory}/coverage-reports</outputDirectory>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <id>agent</id>
+                                <goals>
+                                    <goal>prepare-agent</goal>
+                                </goals>
+                            </execution>
+                            <execution>
+                                <id>report</id>
+                                <phase>test</phase>
+                                <goals>
+                                    <goal>report</goal>
+                                </goals>
+                            </execution>
+                        </executions>
                     </plugin>
                 </plugins>
             </build>

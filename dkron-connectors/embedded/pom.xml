@@ -58,7 +58,7 @@
                 <configuration>
                     <!-- H2 asserts what it reads from a file, before it finds the damage that it would report: as shipped -->
                     <!-- It throws for each block that is no chunk; JUnit's deep stack would make that slow. -->
-                    <argLine>${dkron.tests.jvm} -da:org.h2... -XX:MaxJavaStackTraceDepth=30</argLine>
+                    <argLine>@{dkron.tests.agent} ${dkron.tests.jvm} -da:org.h2... -XX:MaxJavaStackTraceDepth=30</argLine>
                 </configuration>
             </plugin>
         </plugins>
