@@ -1,0 +1,58 @@
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 1 * * *"
+  workflow_dispatch: # the same parts as at night
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.event_name }}-${{ github.event.pull_request.number || github.sha }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    name: ./test ${{ matrix.level }}
+    strategy:
+      fail-fast: false
+      matrix:
+        level: >-
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '["full"]'
+          || '["all modules", "all clusters", "all stores", "all kills", "all kubernetes", "all windows", "all rest"]') }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    container:
+      # The tests install packages of Debian 12, and create network namespaces, mounts and containers as root.
+      image: node:20-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # the upgrade tests build earlier releases
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - uses: actions/setup-go@v6
+        if: startsWith(matrix.level, 'all ')
+        with:
+          go-version: stable
+          cache: false
+      - name: Test
+        run: |
+          export HOME=/root # Java ignores the runner's HOME, and must find what the scripts install
+          git config --global --add safe.directory "$PWD"
+          ./test ${{ matrix.level }}
+      - uses: actions/upload-artifact@v5
+        if: failure()
+        with:
+          name: reports of ${{ matrix.level }}
+          path: |
+            target/test.log
+            **/target/*-reports
+            dkron-tests/target/screenshots
