@@ -1,6 +1,8 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -109,6 +111,17 @@ public record PipelineGraph(Function<JobName, Optional<Job>> jobs, Function<Job,
                 .allMatch(parameter -> valueOf(job, parameter, wanted)
                         .filter(value -> !value.equals(values.get(parameter.name())))
                         .isEmpty());
+    }
+
+    /**
+     * Whether the chain run does the work that is wanted. That holds for all its steps, since they work on the results of its
+     * first job. A scheduled run had the defaults of its time.
+     */
+    public boolean hasParams(ChainRun chain, Map<String, String> wanted) {
+        return (chain.origin().trigger() == Trigger.SCHEDULE && wanted.isEmpty())
+                || jobs.apply(chain.root())
+                        .map(root -> hasParams(root, chain.origin().params(), wanted))
+                        .orElse(true);
     }
 
     private Optional<String> valueOf(Job job, JobParameter parameter, Map<String, String> wanted) {

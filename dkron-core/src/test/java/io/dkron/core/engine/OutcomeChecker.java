@@ -9,13 +9,17 @@ import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.queue.QueuedRun;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Checks that each accepted run gets one group or one miss, however often it is requested (protocol P16, P28, P33). Due
@@ -29,6 +33,7 @@ final class OutcomeChecker implements Checker {
     private final Set<String> stored = new HashSet<>(); // started or queued
     private final Map<String, Long> droppedIn = new HashMap<>();
     private final Set<String> mayHaveRun = new HashSet<>(); // dropped after a rollback
+    private final Map<String, Map<String, String>> chainParams = new HashMap<>();
     private final Map<JobName, Long> lastMissIn = new HashMap<>(); // or the job's deletion
 
     OutcomeChecker(HistoryChecker history) {
@@ -49,6 +54,9 @@ final class OutcomeChecker implements Checker {
 
     @Override
     public void applied(ObservedCommit commit) {
+        commit.written(StoredKinds.OPEN_CHAIN_RUNS)
+                .values()
+                .forEach(chain -> chainParams.put(chain.id(), chain.origin().params()));
         commit.starts().forEach(first -> checkStart(first, commit));
         Map<JobName, Long> drops = new HashMap<>();
         for (String id : commit.deleted(StoredKinds.QUEUED_RUNS)) {
@@ -74,15 +82,44 @@ final class OutcomeChecker implements Checker {
                 .forEach(old -> lastMissIn.put(old.name(), commit.number()));
     }
 
-    /** Its step is its verdict, and another run of the job must have begun. */
+    /** Its step is its verdict, and another run of the job must have begun the same work or be queued for it (protocol P31). */
     private boolean isTakenOver(PendingRun run, ObservedCommit commit) {
         ChainStep step = commit.written(StoredKinds.CHAIN_STEPS)
                 .get(ChainRunIds.step(run.input().chain(), run.job()));
-        return step != null
-                && step.reason().code().equals(StepReason.TAKEN_OVER)
-                && commit.executions().stream()
-                        .anyMatch(other -> other.job().equals(run.job())
-                                && !other.input().chain().equals(run.input().chain()));
+        if (step == null || !step.reason().code().equals(StepReason.TAKEN_OVER)) {
+            return false;
+        }
+        Stream<RunInput> begun = commit.executions().stream()
+                .filter(other -> other.job().equals(run.job()))
+                .map(Execution::input);
+        Stream<RunInput> queued = Stream.concat(
+                        queue.values().stream(), commit.written(StoredKinds.QUEUED_RUNS).values().stream())
+                .map(QueuedRun::run)
+                .filter(other ->
+                        other.jobUid().equals(run.jobUid()) && instantOf(other).equals(instantOf(run)))
+                .map(PendingRun::input);
+        return Stream.concat(begun, queued)
+                .anyMatch(other -> !other.chain().equals(run.input().chain()) && hasSameParams(run.input(), other));
+    }
+
+    /** At and below a join by period, all times of an hour stand for one instant. */
+    private Instant instantOf(PendingRun run) {
+        return isPeriodic(run.job()) ? run.worksFor().truncatedTo(ChronoUnit.HOURS) : run.worksFor();
+    }
+
+    private boolean isPeriodic(JobName name) {
+        Job job = history.jobs().get(name.value());
+        return job != null
+                && (job.definition().isSet(JobFields.JOIN_PERIOD)
+                        || job.definition().parents().stream().anyMatch(this::isPeriodic));
+    }
+
+    /** A follower works on the results of its chain run, so the parameters of that count. */
+    private boolean hasSameParams(RunInput dropped, RunInput other) {
+        Map<String, String> others = chainParams.getOrDefault(other.chain(), other.params());
+        return chainParams.get(dropped.chain()).entrySet().stream()
+                .allMatch(value ->
+                        others.getOrDefault(value.getKey(), value.getValue()).equals(value.getValue()));
     }
 
     private void accepted(String run) {

@@ -113,6 +113,10 @@ public final class ChainRunner implements RunListener, LeaderTask {
         return chains.find(id).isPresent();
     }
 
+    public Optional<ChainRun> findOpen(String id) {
+        return chains.find(id).map(OpenChainRun::run);
+    }
+
     /** The steps of a chain run that has not ended; empty for any other. */
     public List<ChainStep> openSteps(String id) {
         return chains.find(id)

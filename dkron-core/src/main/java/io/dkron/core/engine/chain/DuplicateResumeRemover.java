@@ -4,6 +4,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.InstantAxis;
+import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.state.JobEntry;
@@ -18,6 +19,7 @@ import io.dkron.core.queue.DropReason;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -126,6 +128,7 @@ final class DuplicateResumeRemover implements LeaderTask {
                 axis.instantOf(worksFor, trigger, !other.runClass().isFresh());
         return waiting.stream()
                 .filter(chain -> at.isPresent() && instantOf(axis, chain.run()).equals(at))
+                .filter(chain -> hasSameParams(chain.run(), other))
                 .flatMap(chain -> admission.queued(entry.name()).stream()
                         .filter(run -> run.input().chain().equals(chain.id()))
                         .filter(run -> hasNoOlderInputs(entry, other, chain)
@@ -135,6 +138,18 @@ final class DuplicateResumeRemover implements LeaderTask {
                                         && doesSameByItself(entry, start, chain))))
                 .filter(run -> jobs.graph()
                         .hasParams(entry.job(), other.params(), run.input().params()));
+    }
+
+    /** The job itself need not have the parameters in which two chain runs differ. */
+    private boolean hasSameParams(ChainRun queued, RunInput other) {
+        PipelineGraph graph = jobs.graph();
+        Optional<ChainRun> otherChain = chains.find(other.chain()).map(OpenChainRun::run);
+        Map<String, String> values = queued.origin().params();
+        Map<String, String> otherValues =
+                otherChain.map(chain -> chain.origin().params()).orElse(other.params());
+        return values.equals(otherValues)
+                || (graph.hasParams(queued, otherValues)
+                        && otherChain.stream().allMatch(chain -> graph.hasParams(chain, values)));
     }
 
     private static Optional<Instant> instantOf(InstantAxis axis, ChainRun run) {

@@ -55,6 +55,7 @@ import io.dkron.core.engine.request.SecretHooks;
 import io.dkron.core.engine.request.SuspensionRequests;
 import io.dkron.core.engine.run.BlockedWorkRule;
 import io.dkron.core.engine.run.MissRecorder;
+import io.dkron.core.engine.run.RepairRecorder;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.run.RunLifecycle;
 import io.dkron.core.engine.run.Runs;
@@ -345,6 +346,7 @@ final class LeaderParts {
         runs.lifecycle()
                 .connect(List.of(
                         runs.bookkeeping(),
+                        new RepairRecorder(jobs, commits, chains::findOpen),
                         new QueuedRequestRecorder(memory, commits),
                         hooks,
                         backfills,

@@ -11,7 +11,6 @@ import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
-import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.Join;
 import io.dkron.core.job.Lineage;
@@ -26,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** Notes in a job's record, in the present step, what its expectations depend on. {@link Alerts} looks at it next. */
 public record RunWatch(Jobs jobs, Writes writes) {
@@ -88,22 +86,21 @@ public record RunWatch(Jobs jobs, Writes writes) {
     }
 
     public void settled(JobEntry entry, RunGroup group, Instant now) {
-        Supplier<Instant> instant = () -> jobs.graph().standsFor(entry.name(), group.input(), group.worksFor());
-        change(entry, now, rules -> rules.settled(group, instant.get()));
-        if (!entry.affectsHealth(group)
-                && group.runClass().repairsHealth()
-                && group.status() == JobStatus.SUCCESS
-                && jobs.graph().hasParams(entry.job(), group.input().params(), Map.of())) {
-            change(entry, now, rules -> rules.repaired(group.at().plus(group.took()), instant.get()));
-        }
+        change(entry, now, rules -> rules.settled(group, instantOf(entry, group)));
+    }
+
+    /** A success that does not decide the job's health has done the work of its instant. */
+    public void repaired(JobEntry entry, RunGroup group, Instant now) {
+        change(entry, now, rules -> rules.repaired(group.at().plus(group.took()), instantOf(entry, group)));
+    }
+
+    private Instant instantOf(JobEntry entry, RunGroup group) {
+        return jobs.graph().standsFor(entry.name(), group.input(), group.worksFor());
     }
 
     /** The job's failed step in this chain run counts as done from now on. */
     public void marked(JobEntry entry, ChainRun chain, Instant now) {
-        if (jobs.find(chain.root())
-                .filter(root ->
-                        jobs.graph().hasParams(root.job(), chain.origin().params(), Map.of()))
-                .isPresent()) {
+        if (jobs.graph().hasParams(chain, Map.of())) {
             change(
                     entry,
                     now,

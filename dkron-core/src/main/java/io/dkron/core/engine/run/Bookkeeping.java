@@ -72,9 +72,6 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
                     || run.entry().state().next().isEmpty()) {
                 follow(run.entry(), now);
             }
-            if (run instanceof RunOutcome.Succeeded) {
-                new RepairRecorder(jobs).succeeded(run.entry(), run.group());
-            }
             watch.writes().put(run.entry().job());
         }
     }

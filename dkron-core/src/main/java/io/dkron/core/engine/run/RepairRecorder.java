@@ -1,10 +1,14 @@
 package io.dkron.core.engine.run;
 
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.engine.InstantAxis;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.MissedRecords;
 import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobState;
@@ -17,25 +21,49 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
-/** Notes in a job's record that a success has repaired an instant: its miss, and the job's status if that was its failure. */
-record RepairRecorder(Jobs jobs) {
-    void succeeded(JobEntry entry, RunGroup group) {
+/**
+ * Notes in a job's record that a success has repaired an instant: its deadline, its miss, and the job's status if that was its
+ * failure.
+ *
+ * @param openChains finds a chain run by its id
+ */
+public record RepairRecorder(Jobs jobs, Writes writes, Function<String, Optional<ChainRun>> openChains)
+        implements RunListener {
+    @Override
+    public void ended(RunOutcome outcome, Instant now) {
+        if (outcome instanceof RunOutcome.Succeeded run
+                && run.group().runClass().repairsHealth()) {
+            succeeded(run.entry(), run.group(), now);
+        }
+    }
+
+    private void succeeded(JobEntry entry, RunGroup group, Instant now) {
         boolean hasMisses = !entry.state().missed().isEmpty();
+        boolean affectsHealth = entry.affectsHealth(group);
+        if ((affectsHealth && !hasMisses) || !hasDefaultParams(entry, group.input())) {
+            return;
+        }
+        if (!affectsHealth) {
+            new RunWatch(jobs, writes).repaired(entry, group, now);
+        }
         // An older run that is still running may yet fail, and must not get the last word.
         boolean mayHideFailure = !entry.countsInTotals(group)
                 && (JobHealth.isFailing(entry.job()) || entry.state().status() == JobStatus.RUNNING);
-        if (!(hasMisses || mayHideFailure)
-                || !group.runClass().repairsHealth()
-                || !jobs.graph().hasParams(entry.job(), group.input().params(), Map.of())) {
-            return;
-        }
         if (hasMisses) {
             makeUp(entry, group);
         }
         if (mayHideFailure && isNewest(entry, group)) {
             showSuccess(entry, group);
         }
+        writes.put(entry.job());
+    }
+
+    private boolean hasDefaultParams(JobEntry entry, RunInput input) {
+        return jobs.graph().hasParams(entry.job(), input.params(), Map.of())
+                && openChains.apply(input.chain()).stream()
+                        .allMatch(chain -> jobs.graph().hasParams(chain, Map.of()));
     }
 
     private void makeUp(JobEntry entry, RunGroup group) {
