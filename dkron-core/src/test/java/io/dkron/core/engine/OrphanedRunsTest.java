@@ -226,6 +226,25 @@ class OrphanedRunsTest {
     }
 
     @Test
+    void theRunOfAWorkerThatLeavesIsLostAtOnceAndKeepsItsPool() {
+        WorkerBench worker = new WorkerBench(bench, "w");
+        worker.register("1", "{'name':'mail','pools':{'db':1},'lost_after':'10s'}");
+        worker.take("shop-mail");
+        queue.enqueue("next");
+        bench.delete("shop-mail", false);
+        new WorkerBench(bench, "other").leave();
+        assertThat(stored()).extracting(OrphanedRun::isLost).containsExactly(false);
+
+        worker.leave();
+
+        assertThat(stored()).extracting(OrphanedRun::isLost).containsExactly(true);
+        bench.passInSeconds(9);
+        assertThat(bench.orders).isEmpty();
+        bench.passInSeconds(3);
+        assertReleased();
+    }
+
+    @Test
     void aWorkerGetsNoOfferForTheSlotThatTheRunTakes() {
         WorkerBench worker = new WorkerBench(bench, "w");
         worker.register("1", "{'name':'mail'}", "{'name':'print'}");

@@ -26,6 +26,7 @@ import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -215,6 +216,14 @@ public final class OrphanTracker {
         }
     }
 
+    /** Its worker has left without reporting it, so it is lost at once. */
+    public void abandoned(OrphanedRun run, Instant now) {
+        Tracked each = tracked(run);
+        each.silence = Collections.max(List.of(each.silence, context.settings().lostAfter()));
+        lose(each, now);
+        writes.endStep();
+    }
+
     void reported(RunReport report, Instant now) {
         find(report.job(), report.id())
                 .filter(run -> run.execution().key().equals(report.key()))
@@ -294,7 +303,14 @@ public final class OrphanTracker {
         Duration overdue = each.silence.minus(context.settings().lostAfter());
         if (maxLost(each.run).filter(max -> overdue.compareTo(max) > 0).isPresent()) {
             release(each.run, "it was lost for too long", now);
-        } else if (overdue.compareTo(Duration.ZERO) > 0 && !each.run.isLost()) {
+        } else if (overdue.compareTo(Duration.ZERO) > 0) {
+            lose(each, now);
+        }
+    }
+
+    private void lose(Tracked each, Instant now) {
+        if (!each.run.isLost()) {
+            Execution execution = each.execution();
             writes.warn("run of a deleted job lost job=" + execution.job() + " execution=" + execution.id());
             alerting(
                     each.run,

@@ -44,6 +44,14 @@ record OrphanedClaims(OrphanTracker orphans, SupersededRunTracker superseded) {
         find(app, worker, id).ifPresent(run -> orphans.release(run, "it has ended", now));
     }
 
+    void abandoned(String app, String worker, Instant now) {
+        for (OrphanedRun run : orphans.all()) {
+            if (isClaimedBy(worker, run.execution()) && run.execution().node().equals(WorkerClaim.node(app))) {
+                orphans.abandoned(run, now);
+            }
+        }
+    }
+
     boolean contains(Execution execution) {
         return orphans.find(execution.job(), execution.id()).isPresent();
     }

@@ -217,6 +217,7 @@ public final class WorkerCoordinator implements LeaderTask {
     private void leave(Application app, String id, Instant now) {
         app.worker(id).ifPresent(worker -> remove(app, worker));
         deadRuns.abandoned(app, id, now);
+        orphans.abandoned(app.name, id, now);
         deployments.review(app, now);
     }
 
