@@ -26,6 +26,7 @@ public final class LoginServer {
             try {
                 Path base = Files.createTempDirectory("dkron-login");
                 server = DkronProcess.in(base)
+                        .withDefaultJvmFlags() // passwords take three times as long without the second compiler
                         .with(
                                 "--require-login",
                                 "--http-trusted-proxies=127.0.0.0/8,::1",
