@@ -228,7 +228,8 @@ class OrphanedRunsTest {
     @Test
     void theRunOfAWorkerThatLeavesIsLostAtOnceAndKeepsItsPool() {
         WorkerBench worker = new WorkerBench(bench, "w");
-        worker.register("1", "{'name':'mail','pools':{'db':1},'lost_after':'10s'}");
+        worker.register("1", "{'name':'mail','lost_after':'10s'}");
+        bench.save(bench.job("shop-mail").definition().with().set(JobFields.POOLS, new TreeMap<>(Map.of("db", 1))));
         worker.take("shop-mail");
         queue.enqueue("next");
         bench.delete("shop-mail", false);
