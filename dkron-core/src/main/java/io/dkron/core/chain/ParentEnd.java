@@ -2,6 +2,8 @@ package io.dkron.core.chain;
 
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Need;
+import io.dkron.core.json.Json;
+import io.dkron.core.text.Digests;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -17,7 +19,7 @@ import java.util.TreeMap;
  * @param exitCodes of the last attempt on each node, ascending and distinct
  * @param oversized its result was too large to keep beside those of other parents, so no run may start without it
  * @param at the instant of its chain run, if it is kept for another one; older versions stored none
- * @param params those values of its chain run that the follower, or a job below that, inherits
+ * @param params those values of its chain run that the follower, or a job below that, inherits, and its {@link #variant}
  * @param group of its run, if it is kept for another chain run; 0 if that is not known
  */
 public record ParentEnd(
@@ -28,6 +30,9 @@ public record ParentEnd(
         Optional<Instant> at,
         SortedMap<String, String> params,
         long group) {
+    /** No parameter can have such a name, so older versions keep the entry and pass it to no job. */
+    private static final String VARIANT_OF = "variant of ";
+
     public ParentEnd(StepState state, List<Integer> exitCodes, SortedMap<String, String> result, boolean oversized) {
         this(state, exitCodes, result, oversized, Optional.empty(), Collections.emptySortedMap(), 0);
     }
@@ -88,6 +93,22 @@ public record ParentEnd(
     /** With what another chain run needs to know about its own. */
     public ParentEnd from(Instant instant, SortedMap<String, String> values) {
         return new ParentEnd(state, exitCodes, result, oversized, Optional.of(instant), values, group);
+    }
+
+    /** Marks it as part of a chain run with other parameters than the defaults. */
+    public ParentEnd asVariant(ChainRun chain) {
+        SortedMap<String, String> marked = new TreeMap<>(params);
+        marked.put(
+                VARIANT_OF + chain.root(), Digests.hex(Json.write(chain.origin().params()), 8));
+        return new ParentEnd(state, exitCodes, result, oversized, at, marked, group);
+    }
+
+    /** A digest of the parameters of its chain run; empty for the defaults, or if an older version stored it. */
+    public Optional<String> variant() {
+        return params.keySet().stream()
+                .filter(name -> name.startsWith(VARIANT_OF))
+                .findFirst()
+                .map(params::get);
     }
 
     public ParentEnd withGroup(long number) {

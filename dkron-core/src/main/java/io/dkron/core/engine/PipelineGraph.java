@@ -124,6 +124,13 @@ public record PipelineGraph(Function<JobName, Optional<Job>> jobs, Function<Job,
                         .orElse(true);
     }
 
+    /** Whether one of the values is for a parameter without a default. {@code hasParams} accepts any, unless one is wanted. */
+    public boolean lacksDefault(Job job, Map<String, String> values) {
+        return job.definition().get(JobFields.PARAMS).stream()
+                .anyMatch(parameter -> values.containsKey(parameter.name())
+                        && valueOf(job, parameter, Map.of()).isEmpty());
+    }
+
     private Optional<String> valueOf(Job job, JobParameter parameter, Map<String, String> wanted) {
         if (job.definition().hasParents() && !parameter.inherit()) {
             return parameter.defaultValue();

@@ -2,6 +2,7 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.job.Job;
@@ -159,6 +160,9 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
         if (newest.isEmpty() || gotNewestResult(parent, own)) {
             return false;
         }
+        if (joinedVariant(parent.job(), chain) && gotOtherResult(parent, own)) {
+            return true;
+        }
         InstantRun run = newest.get();
         Optional<Long> used = chain.map(its -> its.steps().get(parent.job()))
                 .filter(step -> !step.reason().code().equals(StepReason.RAN_ELSEWHERE))
@@ -183,6 +187,14 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
                 .isPresent();
         return (run.group() > own.group() && (isRepetition || !needsAny()))
                 || (isRepetition && (overlapped || gotOtherResult(parent, own)));
+    }
+
+    /** A period or round keeps only a parent's latest run, even if that had other parameters than the defaults. */
+    private boolean joinedVariant(JobName parent, Optional<ChainRunSteps> chain) {
+        return chain.flatMap(steps -> steps.stepOf(job))
+                .map(step -> step.joined().get(parent))
+                .flatMap(ParentEnd::variant)
+                .isPresent();
     }
 
     /** A job that is run by itself gets no results of its parents. */

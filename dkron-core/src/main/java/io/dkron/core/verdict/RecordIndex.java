@@ -155,12 +155,19 @@ final class RecordIndex {
                         : Optional.empty());
     }
 
-    /** Without a schedule, each plain run makes an instant of its own, whose work is what that run was asked for. */
+    /**
+     * Without a schedule, each plain run makes an instant of its own, whose work is what that run was asked for. So does the
+     * first run for a chosen instant, if there are no defaults to go by.
+     */
     private Map<Instant, Map<String, String>> ownParams(List<Job> lineage) {
         return lineage.stream()
-                .flatMap(root -> chainRuns(root).stream())
-                .filter(chain -> params.isEmpty() && !chain.isForChosenInstant())
-                .collect(Collectors.toMap(ChainRun::at, chain -> chain.origin().params(), (newer, older) -> newer));
+                .filter(root -> params.isEmpty())
+                .flatMap(root -> chainRuns(root).stream()
+                        .filter(chain -> !chain.isForChosenInstant()
+                                || source.graph()
+                                        .lacksDefault(root, chain.origin().params())))
+                .sorted(Comparator.comparing(chain -> chain.isForChosenInstant() ? chain.startedAt() : Instant.MIN))
+                .collect(Collectors.toMap(ChainRun::at, chain -> chain.origin().params(), (first, next) -> first));
     }
 
     /** @param byInstant the values that are wanted for some instants in place of {@code params} */

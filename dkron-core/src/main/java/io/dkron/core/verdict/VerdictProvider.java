@@ -8,7 +8,6 @@ import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.time.Nanos;
@@ -40,15 +39,10 @@ public final class VerdictProvider {
         boolean usual = source.graph()
                 .jobs()
                 .apply(job)
-                .filter(found -> !source.graph().hasParams(found, values, Map.of()) || lacksDefault(found, values))
+                .filter(found -> !source.graph().hasParams(found, values, Map.of())
+                        || source.graph().lacksDefault(found, values))
                 .isEmpty();
         return usual ? forDefaults() : forParams(values);
-    }
-
-    /** The reader for the defaults takes all values of such a parameter for the same work. */
-    private static boolean lacksDefault(Job job, Map<String, String> values) {
-        return job.definition().get(JobFields.PARAMS).stream()
-                .anyMatch(parameter -> parameter.defaultValue().isEmpty() && values.containsKey(parameter.name()));
     }
 
     /** For the work that this chain run does. */

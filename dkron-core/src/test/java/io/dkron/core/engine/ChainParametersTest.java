@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import static io.dkron.core.engine.PipelineBench.BY_DAY;
 import static io.dkron.core.engine.PipelineBench.daily;
 import static io.dkron.core.engine.PipelineBench.march;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,11 +12,14 @@ import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.verdict.VerdictState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A follower works on its parents' results, so the parameters of its chain run decide which work it does. */
 class ChainParametersTest {
@@ -113,6 +117,75 @@ class ChainParametersTest {
         extract(other);
 
         assertThat(pipeline.during(() -> pipeline.resume(failed))).hasSize(runs);
+    }
+
+    @Test
+    void withoutADefaultTheFirstRunOfAnInstantDecidesItsVerdicts() {
+        days.runs.save("extract", REQUIRED);
+        days.runs.save("load", "'parent_job':'extract'");
+        days.failing.add("load 02-28");
+        extract("us");
+        ChainRun failed = days.chain("extract", march(0, 2));
+        extract("asia");
+        assertThat(verdictOf("load")).isEqualTo(VerdictState.FAILED);
+
+        pipeline.during(() -> pipeline.resume(failed));
+
+        assertThat(verdictOf("load")).isEqualTo(VerdictState.SUCCESS);
+        assertThat(pipeline.repair(0, 0)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"extract", "rates"})
+    void p39AResumedJoinKeepsTheResultsOfItsOwnParameters(String last) {
+        saveJoin(BY_DAY);
+        days.failing.add("join 02-28");
+        rerun(last.equals("rates") ? "extract" : "rates");
+        rerun(last);
+        Map<String, String> inputs = lastProcess().inputs();
+        ChainRun failed = days.chain(last, march(0, 2));
+        extract("us");
+        assertThat(lastProcess().inputs()).hasSize(2).isNotEqualTo(inputs);
+
+        assertThat(pipeline.during(() -> pipeline.resume(failed))).containsExactly("join 02-28");
+
+        assertThat(lastProcess().inputs()).isEqualTo(inputs);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BY_DAY, "'join':'all'"})
+    void p39AJoinThatGotTheResultOfOtherParametersIsStaleUntilItIsRepaired(String join) {
+        saveJoin(join);
+        extract("eu");
+        extract("us");
+        rerun("rates");
+        assertThat(verdictOf("join")).isEqualTo(VerdictState.STALE);
+
+        assertThat(pipeline.repair(0, 0)).containsExactly("join 02-28");
+
+        assertThat(lastProcess().inputs()).containsEntry("extract", "0");
+        assertThat(verdictOf("join")).isEqualTo(VerdictState.SUCCESS);
+    }
+
+    private void saveJoin(String fields) {
+        days.runs.save("rates", daily(3));
+        days.runs.save("join", "'needs':[{'job':'extract'},{'job':'rates'}]", fields);
+    }
+
+    private void rerun(String job) {
+        pipeline.during(() -> pipeline.chains.run(job, RunInput.NONE.withAt(march(0, 2))));
+    }
+
+    private VerdictBench.Process lastProcess() {
+        return pipeline.processes.get(pipeline.processes.size() - 1);
+    }
+
+    private VerdictState verdictOf(String job) {
+        return pipeline.reader
+                .verdicts()
+                .forDefaults()
+                .of(bench.job(job), march(0, 2))
+                .state();
     }
 
     /** Returns the run that keeps the resumed {@code load} in the queue. */

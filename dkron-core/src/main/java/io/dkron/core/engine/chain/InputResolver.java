@@ -49,6 +49,13 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
                         .flatMap(ChainStep::run)
                         .map(ChainStep.Run::group)
                         .orElse(0L)));
+        if (!jobs.graph().hasParams(chain.run(), Map.of())
+                || jobs.find(chain.run().root())
+                        .filter(root -> jobs.graph()
+                                .lacksDefault(root.job(), chain.run().origin().params()))
+                        .isPresent()) {
+            ends.replaceAll((parent, end) -> end.asVariant(chain.run()));
+        }
         return ends;
     }
 

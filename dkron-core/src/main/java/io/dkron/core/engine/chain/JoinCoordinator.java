@@ -136,7 +136,7 @@ final class JoinCoordinator {
         Map<String, String> values = new TreeMap<>(input.params());
         values.putAll(chain.run().origin().params()); // only a job below may inherit them
         return recordOf(chain, job)
-                .map(join -> collector.merged(job, ownEnds(chain, job), join.ends()))
+                .map(join -> newestEnds(chain, job, join))
                 .map(ends -> JoinRule.elsewhere(job.definition().needs(), ends).judge(Join.ALL, Map.of()))
                 .filter(verdict -> verdict.state() == StepState.READY)
                 .map(JoinRule.Verdict::ends)
@@ -145,11 +145,14 @@ final class JoinCoordinator {
                 .orElse(input);
     }
 
-    private static Map<JobName, ParentEnd> ownEnds(OpenChainRun chain, JobEntry job) {
-        Map<JobName, ParentEnd> ends =
-                ParentLocator.ended(chain, job.definition().needs());
-        chain.step(job.name()).ifPresent(step -> ends.putAll(step.joined()));
-        return ends;
+    /** A parent's run with other parameters is other work, and does not replace the one that the job follows. */
+    private Map<JobName, ParentEnd> newestEnds(OpenChainRun chain, JobEntry job, PeriodJoin join) {
+        Map<JobName, ParentEnd> own = inputs.exported(chain, job);
+        chain.step(job.name()).ifPresent(step -> own.putAll(step.joined()));
+        Map<JobName, ParentEnd> newer = new TreeMap<>(join.ends());
+        own.forEach((parent, end) ->
+                newer.computeIfPresent(parent, (any, stored) -> stored.variant().equals(end.variant()) ? stored : end));
+        return collector.merged(job, own, newer);
     }
 
     /** A run that no parent started counts as the job's last start. */
