@@ -33,10 +33,6 @@ updates:
     directory: /dkron-agent/src/test/go
     schedule:
       interval: monthly
-  - package-ecosystem: docker
-    directory: /
-    schedule:
-      interval: monthly
   - package-ecosystem: github-actions
     directory: /
     schedule:
