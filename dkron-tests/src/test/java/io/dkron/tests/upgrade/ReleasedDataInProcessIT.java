@@ -298,6 +298,8 @@ class ReleasedDataInProcessIT {
     }
 
     private static void assertHolds(Server server, JsonNode expected) {
+        // The REST layer derives this field, and ReleasedDataIT compares it.
+        expected.findParents("run_status").forEach(execution -> ((ObjectNode) execution).remove("run_status"));
         assertJobs(expected, jobs(server), job -> executions(server, job));
     }
 
