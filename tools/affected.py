@@ -34,7 +34,6 @@ EXPENSIVE = {
     "StockLibertyIT": r"dkron-(ejb|connectors/adapter)/|.*/(WEB|META)-INF/",
     "ClusterFaultsIT": r"(?!dkron-web/)",
     "ClusterCutsIT": r"(?!dkron-web/)",
-    "RollingRestartIT": r"(?!dkron-web/)",
     "UpgradeRoundTripIT": r"(?!dkron-web/)",
     "KillLoopIT": r"(?!dkron-web/)",
 }

@@ -246,6 +246,9 @@ class SituationIT {
                 .singleElement()
                 .satisfies(
                         job -> assertThat(job.at("/situation/message").asText()).matches(message));
+        if (!firstOfState && !Distribution.longRuns()) {
+            return; // pages and commands only print the message of the API
+        }
         visitor.open("/ui/jobs?q=" + row.job());
         PlaywrightAssertions.assertThat(
                         visitor.at("tr:has(.job-name[href='/ui/jobs/" + row.job() + "']) .situation-message"))

@@ -11,7 +11,6 @@ import io.dkron.core.store.StoreServerSource;
 import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Api;
 import io.dkron.tests.support.Cluster;
-import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.Node;
 import io.dkron.tests.support.PythonWorker;
 import java.io.IOException;
@@ -43,8 +42,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  *                    └ app-step (worker) ┘
  * </pre>
  *
- * The whole run adds an agent, and a second round with {@code stop-jobs=wait}. The shared cluster does not fit: it gives a node up sooner than a server restarts.
+ * A second round has {@code stop-jobs=wait}. The shared cluster does not fit: it gives a node up sooner than a server restarts.
  */
+@WholeRun
 @ResourceLock(Cluster.ONE_AT_A_TIME)
 class RollingRestartIT {
     private static final List<String> PIPELINE = List.of("root", "left", "right", "app-step", "join");
@@ -63,7 +63,6 @@ class RollingRestartIT {
         run();
     }
 
-    @WholeRun
     @Test
     void onEtcd() throws Exception {
         StoreServerSource etcd = ServiceLoader.load(StoreServerSource.class).stream()
@@ -87,8 +86,7 @@ class RollingRestartIT {
                                 "--executions-kept=100000"),
                         Stream.of(storeFlags))
                 .toArray(String[]::new);
-        int agents = Distribution.longRuns() ? 1 : 0;
-        try (Cluster own = Cluster.of(folder.resolve("cluster"), 3, agents, Optional.empty(), flags);
+        try (Cluster own = Cluster.of(folder.resolve("cluster"), 3, 1, Optional.empty(), flags);
                 WebhookSender sender = new WebhookSender(own.servers(), "hooked", TOKEN)) {
             cluster = own.withDefaultJvmFlags();
             cluster.start();
@@ -113,11 +111,9 @@ class RollingRestartIT {
             startBackfill();
             restart(node, sender);
         }
-        if (Distribution.longRuns()) {
-            for (Node node : cluster.nodes()) {
-                startBackfill();
-                restart(node, sender);
-            }
+        for (Node node : cluster.nodes()) {
+            startBackfill();
+            restart(node, sender);
         }
 
         awaitNewRuns(sender);
@@ -210,7 +206,7 @@ class RollingRestartIT {
         String parentsRan = "for job in left right app-step; do grep -q $DKRON_SCHEDULED_AT $job || exit 1; done";
         api().save(step("join", parentsRan, """
                 {"needs": [{"job": "left"}, {"job": "right"}, {"job": "app-step"}], "tags": {"host": "s3"}}"""));
-        String lastNode = cluster.agents().isEmpty() ? "{\"host\": \"s3\"}" : "{\"role\": \"web\"}";
+        String lastNode = "{\"role\": \"web\"}";
         api().save(job("hooked", "echo $DKRON_PARAM_N >> hooked", """
                 {"tags": %s, "pools": {"db": 1}, "queue_limit": 1000, "params": {"n": {"type": "string"}},
                  "hook": {"secret": "hook", "verify": "token", "params": {"n": "/n"}}}""".formatted(lastNode)));

@@ -3,6 +3,7 @@ package io.dkron.tests.libraries;
 import static io.dkron.tests.libraries.LibraryInstallation.LIBRARIES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dkron.core.testing.WholeRun;
 import io.dkron.tests.support.Command;
 import io.dkron.tests.support.Distribution;
 import io.dkron.tests.support.Manual;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's command deploys the libraries to a folder, and a project that has no other repository uses them. */
+@WholeRun
 class PublishedLibrariesIT {
     private static final String COPY = """
             cd "$0" && tar -c --exclude=target pom.xml .mvn liberty dkron-!(tests) dkron-tests/pom.xml | tar -x -C "$1"
