@@ -24,6 +24,9 @@ class SimulationTest {
     private static final int USUAL_SEEDS = 15;
     private static final int LONG_SEEDS = 500;
 
+    /** Seeds with a rare situation that the usual ones miss: the result of a superseded attempt. */
+    private static final long[] RARE_SEEDS = {2580450};
+
     @Test
     void whateverFailsEachAcceptedRunGetsOneOutcomeAndEveryRuleIsKept() {
         Optional<Long> given = Optional.ofNullable(Long.getLong("dkron.simulation.seed"));
@@ -33,7 +36,8 @@ class SimulationTest {
         System.out.printf("simulation: %d seeds from %d%n", count, first);
         Map<Situation, Long> situations = Collections.synchronizedMap(new EnumMap<>(Situation.class));
 
-        List<String> failures = LongStream.range(first, first + count)
+        LongStream rare = count >= USUAL_SEEDS ? LongStream.of(RARE_SEEDS) : LongStream.empty();
+        List<String> failures = LongStream.concat(LongStream.range(first, first + count), rare)
                 .parallel()
                 .mapToObj(seed -> firstViolation(Scenario.of(seed), situations))
                 .flatMap(Optional::stream)
