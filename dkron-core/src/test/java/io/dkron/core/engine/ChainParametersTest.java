@@ -80,6 +80,72 @@ class ChainParametersTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"load,eu,true", "load,us,false", "extract,eu,true", "extract,us,false"})
+    void onlyARerunWithTheDefaultsClearsAFailureAndMeetsItsDeadline(String job, String region, boolean repairs) {
+        failPastDeadline(job);
+
+        extract(RunInput.NONE.withAt(march(2, 2)), region);
+
+        assertThat(bench.job(job).state().successCount()).isPositive();
+        assertThat(bench.job(job).state().status()).isEqualTo(repairs ? JobStatus.SUCCESS : JobStatus.FAILED);
+        assertThat(bench.job(job).state().watch().isOpen(Alert.Kind.DONE_BY)).isEqualTo(!repairs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"load,eu,true", "load,us,false", "extract,eu,true", "extract,us,false"})
+    void onlyAPlainRunWithTheDefaultsMeetsADeadline(String job, String region, boolean repairs) {
+        failPastDeadline(job);
+
+        extract(RunInput.NONE, region);
+
+        assertThat(bench.job(job).state().watch().isOpen(Alert.Kind.DONE_BY)).isEqualTo(!repairs);
+    }
+
+    @Test
+    void aFollowerOwesNoDeadlineForOtherParameters() {
+        days.runs.save("load", "'parent_job':'extract'", "'expect':{'done_by':'06:00'}");
+        pipeline.until(2, 9);
+
+        extract(RunInput.NONE, "us");
+
+        assertThat(bench.job("load").state().watch().owed()).isEmpty();
+    }
+
+    @Test
+    void aResumeClearsTheFailureOfAPlainRunWithOtherParameters() {
+        days.runs.save("load", "'parent_job':'extract'");
+        pipeline.until(2, 9);
+        days.failing.add("load 03-02");
+        extract(RunInput.NONE, "us");
+        assertThat(bench.job("load").state().status()).isEqualTo(JobStatus.FAILED);
+        ChainRun failed = pipeline.chains.all().stream()
+                .filter(run -> run.state() == ChainRun.State.FAILED)
+                .findFirst()
+                .orElseThrow();
+
+        pipeline.during(() -> pipeline.resume(failed));
+
+        assertThat(bench.job("load").state().status()).isEqualTo(JobStatus.SUCCESS);
+    }
+
+    @Test
+    void withoutAScheduleAnyParametersSetTheStatus() {
+        days.runs.save("extract", "'params':{'region':{'default':'eu'}}");
+
+        extract("us");
+
+        assertThat(bench.job("extract").state().status()).isEqualTo(JobStatus.SUCCESS);
+    }
+
+    private void failPastDeadline(String job) {
+        String fields =
+                job.equals("load") ? "'parent_job':'extract'" : daily(2) + ",'params':{'region':{'default':'eu'}}";
+        days.runs.save(job, fields, "'expect':{'done_by':'06:00'}");
+        days.failing.add(job + " 03-02");
+        pipeline.until(2, 9);
+    }
+
+    @ParameterizedTest
     @CsvSource({"eu,true", "us,false"})
     void onlyTheDefaultsMakeUpAFollowersMissedRun(String region, boolean repairs) {
         RunOrder holder = holdPool("'queue_timeout':'1m'");
@@ -207,8 +273,11 @@ class ChainParametersTest {
     }
 
     private void extract(String region) {
-        pipeline.chains.run(
-                "extract", RunInput.NONE.withAt(march(0, 2)).withParams(new TreeMap<>(Map.of("region", region))));
+        extract(RunInput.NONE.withAt(march(0, 2)), region);
+    }
+
+    private void extract(RunInput input, String region) {
+        pipeline.chains.run("extract", input.withParams(new TreeMap<>(Map.of("region", region))));
         pipeline.work();
     }
 

@@ -8,6 +8,7 @@ import io.dkron.core.engine.placement.Placement;
 import io.dkron.core.engine.run.RunLifecycle;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.run.Runs;
+import io.dkron.core.engine.run.VariantRule;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -122,7 +123,9 @@ public final class RunAdmission {
                 feature.use();
             }
             if (run.trigger() == Trigger.DEPENDENT && lane == Lane.IN_TURN) {
-                new RunWatch(jobs, writes).followerDue(entry, run.input(), now); // waiting counts for start_within
+                // Waiting counts for start_within.
+                boolean variant = new VariantRule(jobs).isVariant(entry, run.trigger(), run.input());
+                new RunWatch(jobs, writes).followerDue(entry, run.input(), variant, now);
             }
             dispatcher.add(entry, queue.draft(entry, run, lane, now).withAwaitsNode(enqueue.awaitsNode()));
             lifecycle.queued(run);

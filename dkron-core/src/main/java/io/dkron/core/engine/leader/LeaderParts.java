@@ -202,6 +202,7 @@ final class LeaderParts {
                 commits, takeover.records(StoredKinds.BACKFILLS), takeover.records(StoredKinds.BACKFILL_PLANS));
         backfills = new BackfillRunner(registry, jobs, commits, admission);
         chains = new ChainRunner(takeover, jobs, commits, sizes, admission, lifecycle, periods, backfills, feature);
+        jobs.connect(chains::findOpen);
         duplicates = new BackfillInstantRemover(registry, jobs, admission, chains::beingRepaired);
 
         tasks = new TaskCoordinator(
@@ -346,7 +347,7 @@ final class LeaderParts {
         runs.lifecycle()
                 .connect(List.of(
                         runs.bookkeeping(),
-                        new RepairRecorder(jobs, commits, chains::findOpen),
+                        new RepairRecorder(jobs, commits),
                         new QueuedRequestRecorder(memory, commits),
                         hooks,
                         backfills,

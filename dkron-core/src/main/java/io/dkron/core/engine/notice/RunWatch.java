@@ -69,9 +69,10 @@ public record RunWatch(Jobs jobs, Writes writes) {
                 .toList();
     }
 
-    public void followerDue(JobEntry entry, RunInput input, Instant now) {
+    /** @param variant it has other parameters than the scheduled runs, so {@code done_by} does not apply to it */
+    public void followerDue(JobEntry entry, RunInput input, boolean variant, Instant now) {
         if (input.runClass().isFresh()) {
-            change(entry, now, rules -> rules.followerDue(input.at().orElse(now)));
+            change(entry, now, rules -> rules.followerDue(input.at().orElse(now), variant));
         }
     }
 
@@ -85,8 +86,9 @@ public record RunWatch(Jobs jobs, Writes writes) {
         }
     }
 
-    public void settled(JobEntry entry, RunGroup group, Instant now) {
-        change(entry, now, rules -> rules.settled(group, instantOf(entry, group)));
+    /** @param variant see {@link #followerDue} */
+    public void settled(JobEntry entry, RunGroup group, boolean variant, Instant now) {
+        change(entry, now, rules -> rules.settled(group, instantOf(entry, group), variant));
     }
 
     /** A success that does not decide the job's health has done the work of its instant. */

@@ -45,9 +45,13 @@ record WatchRules(JobEntry job, Instant now) {
     }
 
     /** Its parents have ended for that instant. If its deadline has passed, the next one is not this run's to meet. */
-    JobWatch followerDue(Instant worksFor) {
+    JobWatch followerDue(Instant worksFor, boolean variant) {
         JobWatch due = due(now);
-        return due.owed().filter(deadline -> !serves(worksFor, deadline)).isPresent() ? due.owing(watch().owed()) : due;
+        return due.owed()
+                        .filter(deadline -> variant || !serves(worksFor, deadline))
+                        .isPresent()
+                ? due.owing(watch().owed())
+                : due;
     }
 
     /** Whether a run for that instant does the work that is due by this deadline, and not that of an earlier day. */
@@ -87,7 +91,7 @@ record WatchRules(JobEntry job, Instant now) {
     }
 
     /** All of a group has ended. What broke while no server looked is told now. */
-    JobWatch settled(RunGroup group, Instant worksFor) {
+    JobWatch settled(RunGroup group, Instant worksFor, boolean variant) {
         if (!group.runClass().isTimed(job.definition())) {
             return watch();
         }
@@ -111,7 +115,10 @@ record WatchRules(JobEntry job, Instant now) {
         watch = watch.with(watch.alerts().stream()
                 .map(alert -> alert.awaitsEnding() ? alert.endedWith(ending) : alert)
                 .toList());
-        return ending.isEmpty() ? succeeded(watch, group, worksFor) : watch;
+        if (ending.isPresent()) {
+            return watch;
+        }
+        return succeeded(variant ? watch : done(watch, group.at().plus(group.took()), worksFor), group.took());
     }
 
     /** Empty if the group succeeded. */
@@ -151,9 +158,7 @@ record WatchRules(JobEntry job, Instant now) {
         return serves(worksFor, watch.judged()) ? watch.good(Kind.DONE_BY, now) : watch;
     }
 
-    private JobWatch succeeded(JobWatch before, RunGroup group, Instant worksFor) {
-        Duration took = group.took();
-        JobWatch watch = done(before, group.at().plus(took), worksFor);
+    private JobWatch succeeded(JobWatch watch, Duration took) {
         if (!expect().has(Kind.UNUSUAL)) {
             return watch;
         }

@@ -25,24 +25,26 @@ import java.util.List;
 record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
 
     void started(JobEntry entry, RunGroup group, Instant now) {
-        Trigger trigger = group.executions().iterator().next().trigger();
+        Trigger trigger = triggerOf(group);
+        VariantRule variants = new VariantRule(jobs);
         if (trigger == Trigger.SCHEDULE || trigger == Trigger.DEPENDENT) {
             entry.set(entry.state()
                     .with()
                     .tally(entry.state().tally().sums().add(Count.FIRED, 1).tally()));
         }
         if (trigger == Trigger.DEPENDENT) {
-            watch.followerDue(entry, group.input(), now);
+            watch.followerDue(entry, group.input(), variants.isVariant(entry, trigger, group.input()), now);
         }
         RecentGroup begun = new RecentGroup(group.number(), now, JobStatus.RUNNING, Duration.ZERO);
+        boolean leavesStatus = variants.leavesStatus(entry, trigger, group.input());
         entry.set(
-                isOutdated(entry, group)
+                leavesStatus || isOutdated(entry, group)
                         ? entry.state().with().addRerun(begun)
                         : entry.state().with().status(JobStatus.RUNNING).addRecent(begun, JobState.MAX_RECENT));
         if (group.input().alone() && group.runClass().servesSchedule()) {
             entry.set(entry.state().with().lastAlone(group.number()));
         }
-        if (trigger != Trigger.SCHEDULE) {
+        if (trigger != Trigger.SCHEDULE && !leavesStatus) {
             Instant newest = entry.state()
                     .lastInstant()
                     .filter(group.worksFor()::isBefore)
@@ -50,6 +52,10 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
             entry.set(entry.state().with().lastInstant(Collections.min(List.of(newest, now))));
         }
         follow(entry, now);
+    }
+
+    private static Trigger triggerOf(RunGroup group) {
+        return group.executions().iterator().next().trigger();
     }
 
     /** The success of such a run must not clear the failure of a newer instant. */
@@ -64,7 +70,9 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
     @Override
     public void ended(RunOutcome outcome, Instant now) {
         if (outcome instanceof RunOutcome.Started run && run.isFinal()) {
-            watch.settled(run.entry(), run.group(), now);
+            boolean variant = new VariantRule(jobs)
+                    .isVariant(run.entry(), triggerOf(run.group()), run.group().input());
+            watch.settled(run.entry(), run.group(), variant, now);
             if (run.entry().countsInTotals(run.group())) {
                 count(run.entry(), run.group(), now);
             }

@@ -1,6 +1,5 @@
 package io.dkron.core.engine.run;
 
-import io.dkron.core.chain.ChainRun;
 import io.dkron.core.engine.InstantAxis;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.RunWatch;
@@ -21,16 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /**
  * Notes in a job's record that a success has repaired an instant: its deadline, its miss, and the job's status if that was its
  * failure.
- *
- * @param openChains finds a chain run by its id
  */
-public record RepairRecorder(Jobs jobs, Writes writes, Function<String, Optional<ChainRun>> openChains)
-        implements RunListener {
+public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
     @Override
     public void ended(RunOutcome outcome, Instant now) {
         if (outcome instanceof RunOutcome.Succeeded run
@@ -62,7 +57,7 @@ public record RepairRecorder(Jobs jobs, Writes writes, Function<String, Optional
 
     private boolean hasDefaultParams(JobEntry entry, RunInput input) {
         return jobs.graph().hasParams(entry.job(), input.params(), Map.of())
-                && openChains.apply(input.chain()).stream()
+                && jobs.findOpenChain(input.chain()).stream()
                         .allMatch(chain -> jobs.graph().hasParams(chain, Map.of()));
     }
 

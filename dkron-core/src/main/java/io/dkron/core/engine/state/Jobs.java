@@ -1,5 +1,6 @@
 package io.dkron.core.engine.state;
 
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.PipelineGraph;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** All jobs in memory: by name, by parent, and by when they are due. */
@@ -41,6 +43,7 @@ public final class Jobs {
     private final Map<String, Suspension> suspensions;
     private final Quarantine quarantine;
     private final Writes writes;
+    private Function<String, Optional<ChainRun>> openChains = id -> Optional.empty();
 
     /**
      * @param calendars a view of all calendars; after a change, call {@link #retime} for the jobs that use it
@@ -68,6 +71,15 @@ public final class Jobs {
 
     public Optional<JobEntry> find(JobName name) {
         return Optional.ofNullable(entries.get(name));
+    }
+
+    /** Call it once, before the first decision. The chain runs need the jobs, so they exist only later. */
+    public void connect(Function<String, Optional<ChainRun>> openChainsById) {
+        openChains = openChainsById;
+    }
+
+    public Optional<ChainRun> findOpenChain(String id) {
+        return openChains.apply(id);
     }
 
     /** All jobs, in no order. */
