@@ -20,7 +20,7 @@ public enum Exclusion {
     CORDONED,
     /** It has left the cluster. */
     LEFT,
-    /** It is out of reach or shutting down, and expected back. */
+    /** It is out of reach or shutting down, and expected back; or it is replaceable, and its successor is expected. */
     AWAY;
 
     /** Whether it may end by itself, so that an execution which is bound to the member waits for a while. */

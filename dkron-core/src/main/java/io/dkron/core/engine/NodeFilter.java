@@ -2,6 +2,7 @@ package io.dkron.core.engine;
 
 import io.dkron.core.access.KubernetesPolicy;
 import io.dkron.core.cluster.Member;
+import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobDefinition;
@@ -10,9 +11,11 @@ import io.dkron.core.job.KubernetesConfig;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Cordon;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Says whether a member can take a job, and why not. The leader chooses by it, and the API explains by it. Load is not
@@ -36,6 +39,26 @@ public final class NodeFilter {
         return mismatch(member, job)
                 .or(() -> TargetSelector.inRegion(member, region) ? Optional.empty() : Optional.of(Exclusion.REGION))
                 .or(() -> unavailable(member));
+    }
+
+    /**
+     * {@link #check} for the members of one cluster. A replaceable agent that has left counts as away while no other node matches
+     * the job, since its successor is expected.
+     */
+    public Function<Member, Optional<Exclusion>> among(Collection<Member> members, JobDefinition job) {
+        boolean awaitsSuccessor = members.stream().anyMatch(member -> member.isReplaceable() && hasLeft(member))
+                && members.stream().noneMatch(member -> !hasLeft(member) && matches(member, job));
+        return member -> check(member, job)
+                .map(why -> awaitsSuccessor && why == Exclusion.LEFT && member.isReplaceable() ? Exclusion.AWAY : why);
+    }
+
+    /** Whether the member can take the job whenever it is available. */
+    public boolean matches(Member member, JobDefinition job) {
+        return mismatch(member, job).isEmpty() && TargetSelector.inRegion(member, region);
+    }
+
+    private static boolean hasLeft(Member member) {
+        return member.status() == MemberStatus.LEFT;
     }
 
     /** Why the member does not run this job, whatever its state. */
@@ -98,8 +121,16 @@ public final class NodeFilter {
             case CORDONED ->
                 "is cordoned: " + cordons.get(member.name()).window().summary();
             case LEFT -> "has left the cluster";
-            case AWAY -> member.present() ? "is shutting down" : "is out of reach";
+            case AWAY -> describeAbsence(member);
         };
+    }
+
+    /** For a member that is not alive, and that no other node stands in for. It completes "node a1 ...". */
+    public static String describeAbsence(Member member) {
+        if (hasLeft(member)) {
+            return member.isReplaceable() ? "has left, and no successor has joined" : "has left the cluster";
+        }
+        return member.present() ? "is shutting down" : "is out of reach";
     }
 
     private static String executorSetting(Member member, JobDefinition job) {

@@ -141,7 +141,7 @@ record BenchReader(
     }
 
     private Map<String, Optional<Exclusion>> exclusions(JobDefinition job) {
-        return members.get().stream().collect(Collectors.toMap(Member::name, member -> filter().check(member, job)));
+        return members.get().stream().collect(Collectors.toMap(Member::name, filter().among(members.get(), job)));
     }
 
     BackfillHistory backfills(String uid) {

@@ -98,7 +98,7 @@ record WaitReasonChecker(SimulatedCluster cluster) {
                 maintenance.of(StoredKinds.SUSPENSIONS).values(),
                 Map.of(),
                 Map.of(),
-                job -> members.stream().collect(Collectors.toMap(Member::name, member -> filter.check(member, job))),
+                job -> members.stream().collect(Collectors.toMap(Member::name, filter.among(members, job))),
                 Set.of(),
                 uid -> {
                     throw new AssertionError("no wait depends on backfills");

@@ -192,13 +192,13 @@ public final class Delivery {
         return away && restart.compareTo(usual) > 0 ? restart : usual;
     }
 
-    /** Takes the order back if no copy of it can arrive, no other member can run it, and its node is expected back. */
+    /** Takes the order back if no copy of it can arrive, no other member can run it, and its node or a successor is expected. */
     private boolean deferred(OpenOrder sent, Instant now) {
         return !now.isBefore(sent.underWayUntil)
-                && placement.isExpectedBack(sent.key().node())
                 && !replaceable(sent, now)
                 && orders.execution(sent)
                         .filter(e -> e.state() == ExecutionState.RUNNING && !e.cancelAsked())
+                        .filter(e -> placement.isExpectedBack(e.node()) || placement.awaitsSuccessor(entry(e), e))
                         .filter(defer)
                         .isPresent();
     }

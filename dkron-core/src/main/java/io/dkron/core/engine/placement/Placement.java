@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
@@ -223,7 +224,7 @@ public final class Placement {
         return TargetSelector.wantsMoreThan(available(job).size(), job.tags());
     }
 
-    /** The members that match the job, are out of reach, and are expected back. */
+    /** The members that match the job, are out of reach, and are expected back or to be replaced. */
     public List<Member> away(JobDefinition job) {
         return TargetSelector.wantsMoreThan(0, job.tags()) ? judged(job, Optional.of(Exclusion.AWAY)) : List.of();
     }
@@ -323,6 +324,15 @@ public final class Placement {
                 || members.find(node)
                         .filter(member -> member.isReplaceable() && !member.present() && (awaited || !member.away()))
                         .isPresent();
+    }
+
+    /** Whether the execution's replaceable node is gone, and the successor that could take it has yet to join. */
+    public boolean awaitsSuccessor(JobEntry entry, Execution execution) {
+        JobDefinition job = entry.definition();
+        return wasReplaced(execution.node(), false)
+                && isMovable(entry, execution)
+                && !canPlace(job)
+                && !away(job).isEmpty();
     }
 
     /** Whether another node may take the execution if its own stays away. */
@@ -433,8 +443,9 @@ public final class Placement {
             return verdict.isEmpty() || away ? List.of(application(method.get())) : List.of();
         }
         List<Member> found = new ArrayList<>();
+        Function<Member, Optional<Exclusion>> check = filter.among(members.all(), job);
         for (Member member : members.all()) {
-            if (filter.check(member, job).equals(verdict)) {
+            if (check.apply(member).equals(verdict)) {
                 found.add(member);
             }
         }

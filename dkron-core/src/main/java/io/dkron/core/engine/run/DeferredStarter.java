@@ -178,7 +178,8 @@ final class DeferredStarter implements LeaderTask {
     private boolean awaitsOtherNode(JobEntry entry, Execution waiting) {
         boolean retried = waiting.attempt() > 1
                 || (waiting.trigger() != Trigger.SCHEDULE && RetryCauses.coverMissingNode(entry.definition()));
-        return retried && !waiting.runClass().retriesAsNewRun() && placement.isMovable(entry, waiting);
+        return !waiting.runClass().retriesAsNewRun()
+                && (retried ? placement.isMovable(entry, waiting) : placement.awaitsSuccessor(entry, waiting));
     }
 
     /** A repeat waits on, unless there is a node that has seen its run key, and can only take a further attempt (protocol P45). */

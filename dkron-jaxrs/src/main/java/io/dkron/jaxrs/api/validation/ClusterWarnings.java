@@ -44,11 +44,14 @@ public record ClusterWarnings(List<Member> members, String region, boolean sends
                 .list();
     }
 
-    /** Nodes that are cordoned or expected back count, since a run waits for them. */
+    /** Nodes that are cordoned, expected back or about to be replaced count, since a run waits for them. */
     private Optional<Problem> noNode(JobDefinition job) {
         NodeFilter filter = new NodeFilter(region, Map.of());
         Set<Exclusion> reasons = EnumSet.noneOf(Exclusion.class);
         for (Member member : members) {
+            if (member.isReplaceable() && filter.matches(member, job)) {
+                return Optional.empty();
+            }
             if (member.alive() || member.away()) {
                 Optional<Exclusion> lasting = filter.check(member, job).filter(reason -> !reason.isTemporary());
                 if (lasting.isEmpty()) {

@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -57,9 +58,11 @@ public final class PlacementService {
     public List<Verdict> explain(JobDefinition job) {
         NodeFilter filter = filters.get();
         Map<String, Long> loads = loads();
-        return members.get().stream()
+        List<Member> all = members.get();
+        Function<Member, Optional<Exclusion>> check = filter.among(all, job);
+        return all.stream()
                 .map(member -> {
-                    Optional<Exclusion> exclusion = filter.check(member, job);
+                    Optional<Exclusion> exclusion = check.apply(member);
                     String detail = exclusion
                             .map(why -> filter.describe(why, member, job))
                             .orElse("");
