@@ -7,6 +7,9 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Join;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.queue.RunKind;
+import io.dkron.core.queue.WaitPolicy;
+import io.dkron.core.queue.WaitReason;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
@@ -106,12 +109,17 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
                 .stream();
     }
 
-    /** Such a follower would be skipped again. A first job starts as if by hand, and the run of a backfill waits. */
+    /** Whether a suspension would drop the job's run again. */
     private static boolean isSuspended(ChainRun run, Job job, JobLookup jobs) {
-        return job.definition().hasParents()
-                && !job.name().equals(run.root())
-                && run.backfill().isEmpty()
+        return WaitPolicy.drops(kindOf(run, job), WaitReason.SUSPENSION)
                 && jobs.suspended().test(job);
+    }
+
+    private static RunKind kindOf(ChainRun run, Job job) {
+        if (run.backfill().isPresent()) {
+            return RunKind.BACKFILL;
+        }
+        return job.definition().hasParents() && !job.name().equals(run.root()) ? RunKind.RERUN : RunKind.RESUME;
     }
 
     /**

@@ -45,6 +45,11 @@ public final class WaitPolicy {
         };
     }
 
+    /** Whether such a run does not happen if it is submitted now. */
+    public static boolean drops(RunKind kind, WaitReason reason) {
+        return onArrival(kind, reason) == Action.DROP;
+    }
+
     private static Action onOverlap(RunKind kind) {
         return switch (kind) {
             case SCHEDULED, FOLLOWER, WEBHOOK -> Action.BY_OVERLAP;

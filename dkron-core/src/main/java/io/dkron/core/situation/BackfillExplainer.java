@@ -21,7 +21,13 @@ import java.util.function.Function;
 /** Explains what backfills wait for, and what they have done or will do with an instant. For one request. */
 public final class BackfillExplainer {
     static final String CODE = "backfill";
-    private static final String FOLLOWERS = "followers";
+    private static final Obstacle FOLLOWERS = new Obstacle("followers", "a dependent job that is queued");
+
+    /**
+     * @param code its form in the API's {@code waits_for}
+     * @param awaited completes "waits for ..."
+     */
+    private record Obstacle(String code, String awaited) {}
 
     private final JobFacts facts;
     private final TimeFormatter times;
@@ -44,12 +50,12 @@ public final class BackfillExplainer {
         boolean allQueued =
                 !queued.isEmpty() && queued.size() == backfill.cursor().open().size();
         return obstacle(backfill, queued)
-                .map(List::of)
+                .map(why -> List.of(why.code()))
                 .orElseGet(() -> allQueued ? queued.get(0).waitsFor() : List.of());
     }
 
     /** What the job's own queued runs do not tell. A follower's reason is left out, since the caller may not see that job. */
-    private Optional<String> obstacle(Backfill backfill, List<Item> queued) {
+    private Optional<Obstacle> obstacle(Backfill backfill, List<Item> queued) {
         return queued.stream().anyMatch(item -> item.run().run().trigger() != Trigger.BACKFILL)
                 ? Optional.of(FOLLOWERS)
                 : facts.jobs()
@@ -59,11 +65,11 @@ public final class BackfillExplainer {
     }
 
     /** Why the leader does not submit the next instant. Only it knows the workers, so they are blamed if nothing else is. */
-    private Optional<String> obstacleAtCursor(Job job) {
+    private Optional<Obstacle> obstacleAtCursor(Job job) {
         return WaitRule.ofBacklog(facts, job, RunKind.BACKFILL, facts.now()).stream()
                 .findFirst()
                 .or(() -> WorkerTarget.of(job.definition()).map(any -> WaitReason.NO_WORKER))
-                .map(WaitReason::text);
+                .map(why -> new Obstacle(why.text(), awaited(why)));
     }
 
     /** @param queued the runs in the queue, by the id of their backfill */
@@ -71,20 +77,23 @@ public final class BackfillExplainer {
         return facts.backfillsOf(job).earlier().stream()
                 .filter(backfill -> backfill.state() == Backfill.State.RUNNING)
                 .flatMap(backfill -> obstacle(backfill, queued.apply(backfill.id()))
-                        .map(why -> new SituationReason(WAITING, CODE, "A backfill waits for " + awaited(why) + ".")
+                        .map(why -> new SituationReason(WAITING, CODE, "A backfill waits for " + why.awaited() + ".")
                                 .with("backfill", backfill.id()))
                         .stream())
                 .findFirst();
     }
 
-    private static String awaited(String obstacle) {
-        return switch (obstacle) {
-            case FOLLOWERS -> "a dependent job that is queued";
-            case "quarantine" -> "the end of the quarantine";
-            case "disabled" -> "the job to be enabled";
-            case "suspension" -> "the end of the suspension";
-            case "workers" -> "a free worker";
-            default -> "a node";
+    private static String awaited(WaitReason reason) {
+        return switch (reason) {
+            case QUARANTINE -> "the end of the quarantine";
+            case INACTIVE -> "the job to be enabled";
+            case SUSPENSION -> "the end of the suspension";
+            case OVERLAP -> "an earlier run";
+            case POOL -> "room in a pool";
+            case NODE_FULL -> "room on a node";
+            case NODE_AWAY -> "a node";
+            case CORDON -> "a node that is not cordoned";
+            case NO_WORKER, WORKERS_UNKNOWN, WORKERS_BUSY -> "a free worker";
         };
     }
 
@@ -129,7 +138,7 @@ public final class BackfillExplainer {
                         "A backfill will run " + time
                                 + (ahead == 0 ? " next" : " after " + MessageText.count(ahead, "other instant"))
                                 + obstacle(backfill, List.of())
-                                        .map(why -> ", but waits for " + awaited(why))
+                                        .map(why -> ", but waits for " + why.awaited())
                                         .orElse("")
                                 + "."))
                 .filter(any -> cursor.stopped().isEmpty());

@@ -100,16 +100,24 @@ public final class TaskExplainer {
         Optional<WaitReason> reason = WaitRule.ofBacklog(facts, job, RunKind.TASK, facts.now()).stream()
                 .findFirst();
         if (reason.filter(WaitReason::stopsJob).isPresent()) {
-            return Optional.of(new Cause("tasks-inactive", inactivity(job), ""));
+            return reason.map(why -> causeOf(job, why));
         }
         return totals.bulk()
                 .filter(bulk -> bulk.change().pausesStarts())
                 .map(bulk ->
                         new Cause("tasks-change", "the change " + bulk.change().text() + " is under way", ""))
-                .or(() -> reason.map(any -> ofNodes(job, "no node can take the job")))
+                .or(() -> reason.map(why -> causeOf(job, why)))
                 .or(() -> Optional.of(
                                 new Cause("tasks-nodes", "none of its available nodes supports tasks", "Upgrade them."))
                         .filter(any -> source.nodes(job.definition()) == TaskSource.Nodes.UNSUPPORTED));
+    }
+
+    private Cause causeOf(Job job, WaitReason reason) {
+        return switch (reason) {
+            case QUARANTINE, INACTIVE, SUSPENSION -> new Cause("tasks-inactive", inactivity(job), "");
+            case NODE_AWAY, CORDON -> ofNodes(job, "no node can take the job");
+            case OVERLAP, POOL, NODE_FULL, NO_WORKER, WORKERS_UNKNOWN, WORKERS_BUSY -> shortage(job);
+        };
     }
 
     private String inactivity(Job job) {

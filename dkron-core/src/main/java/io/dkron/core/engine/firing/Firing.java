@@ -21,6 +21,9 @@ import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.queue.RunKind;
+import io.dkron.core.queue.WaitPolicy;
+import io.dkron.core.queue.WaitReason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -123,7 +126,7 @@ public final class Firing implements LeaderTask {
 
     /** Why the job's instants are missed at present; empty if they fire. */
     private Optional<Reason> held(JobEntry entry) {
-        if (jobs.isSuspended(entry)) {
+        if (WaitPolicy.drops(RunKind.SCHEDULED, WaitReason.SUSPENSION) && jobs.isSuspended(entry)) {
             return Optional.of(Reason.SUSPENDED);
         }
         return jobs.quarantine().contains(entry.name()) ? Optional.of(Reason.QUARANTINED) : Optional.empty();
