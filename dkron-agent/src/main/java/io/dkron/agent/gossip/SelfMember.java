@@ -8,8 +8,10 @@ import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.config.HostPort;
 import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
+import io.dkron.core.time.GoDuration;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +27,7 @@ public final class SelfMember {
             Member.RUN_JOBS_TAG,
             Member.CONTAINERS_TAG,
             Member.REPLACEABLE_TAG,
+            Member.KILL_GRACE_TAG,
             Member.KUBERNETES_TAG,
             Member.KUBERNETES_ONLY_TAG,
             KubernetesPolicy.NAMESPACES_TAG,
@@ -102,6 +105,10 @@ public final class SelfMember {
         }
         if (settings.bool(Setting.REPLACEABLE)) {
             tags.put(Member.REPLACEABLE_TAG, "true");
+        }
+        Duration killGrace = settings.duration(Setting.KILL_GRACE);
+        if (killGrace.compareTo(Member.DEFAULT_KILL_GRACE) > 0) {
+            tags.put(Member.KILL_GRACE_TAG, GoDuration.format(killGrace));
         }
         return tags;
     }

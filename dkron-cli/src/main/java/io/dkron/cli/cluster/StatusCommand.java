@@ -57,6 +57,9 @@ public final class StatusCommand extends ApiCommand {
         for (Map<String, Object> alert : Fields.objects(Fields.list(overview, "blocking"))) {
             rows.add(row("Lost run", Fields.text(alert, "job") + " " + Fields.text(alert, "text")));
         }
+        for (Map<String, Object> alert : Fields.objects(Fields.list(overview, "stalled"))) {
+            rows.add(row("Stalled", Fields.text(alert, "job") + " " + Fields.text(alert, "text")));
+        }
         List<String> cordoned =
                 nodes.stream().filter(NodeRow::cordoned).map(NodeRow::name).toList();
         if (!cordoned.isEmpty()) {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "ack", description = "Acknowledge the open alerts of a job.")
 public final class AcknowledgeCommand extends ApiCommand {
     private static final String KINDS =
-            "start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late or run_lost";
+            "start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late, run_lost or work_stalled";
 
     @Spec
     private CommandSpec command;

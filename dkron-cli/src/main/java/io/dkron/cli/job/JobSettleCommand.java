@@ -2,7 +2,9 @@ package io.dkron.cli.job;
 
 import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
+import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.feature.Feature;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +18,8 @@ import picocli.CommandLine.Parameters;
         name = "settle",
         description = {
             "End the lost executions of a job, or one of them, and free what they block.",
-            "This stops no process. Exits with 1 if none is lost."
+            "By its id, also an execution that has not stopped after its timeout or cancellation.",
+            "This stops no process. Exits with 1 if there is none."
         })
 final class JobSettleCommand extends ApiCommand {
     @Parameters(index = "0", paramLabel = "<job>", description = "also a deleted one")
@@ -52,6 +55,9 @@ final class JobSettleCommand extends ApiCommand {
             return FAILED;
         }
         settled.forEach(run -> out().println(Safe.text("settled " + Runs.id(run))));
+        if (Fields.texts(settled.get(0), "details").containsKey(RunDetails.OVERDUE)) {
+            err().println("warning: it still runs, so the job's next run can start beside it; end it on its machine");
+        }
         return OK;
     }
 }

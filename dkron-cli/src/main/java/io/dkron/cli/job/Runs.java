@@ -157,6 +157,7 @@ final class Runs {
         if ("true".equals(details.values().get(RunDetails.LATE))) {
             remarks.add("late");
         }
+        details.overdue().ifPresent(cause -> remarks.add("not stopped by its " + cause));
         if (details.hasNotBegun()) {
             remarks.add("not begun");
         }

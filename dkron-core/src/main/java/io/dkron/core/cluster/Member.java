@@ -1,7 +1,10 @@
 package io.dkron.core.cluster;
 
+import io.dkron.core.time.GoDuration;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -58,6 +61,11 @@ public record Member(
     /** Has the value {@code true} on an agent with {@code replaceable}; other nodes lack it. */
     public static final String REPLACEABLE_TAG = "dkron_replaceable";
 
+    /** Holds the node's setting {@code kill-grace} if that is longer than the default; other nodes lack it. */
+    public static final String KILL_GRACE_TAG = "dkron_kill_grace";
+
+    public static final Duration DEFAULT_KILL_GRACE = Duration.ofSeconds(5);
+
     /** A member whose executors and heap are not known, and that runs no tasks. */
     public Member(
             String id,
@@ -91,6 +99,13 @@ public record Member(
     public int slots() {
         String slots = tags.get(SLOTS_TAG);
         return slots != null && SLOTS.matcher(slots).matches() ? Integer.parseInt(slots) : 0;
+    }
+
+    /** The longest time that it gives a run to stop. */
+    public Duration killGrace() {
+        return Optional.ofNullable(tags.get(KILL_GRACE_TAG))
+                .flatMap(GoDuration::parse)
+                .orElse(DEFAULT_KILL_GRACE);
     }
 
     /** Whether it has {@code container-socket}. */

@@ -241,6 +241,11 @@ public record Execution(
         return journal.equals(NO_JOURNAL) && state != ExecutionState.WAITING;
     }
 
+    /** Whether it runs although its timeout or a cancellation should have ended it (protocol P50). */
+    public boolean isOverdue() {
+        return state == ExecutionState.RUNNING && details.overdue().isPresent();
+    }
+
     /** This execution without a node that follows it. */
     public Execution released() {
         return with().journal(NO_JOURNAL).build();

@@ -1,7 +1,9 @@
 package io.dkron.core.execution;
 
 import io.dkron.core.json.JsonOut;
+import io.dkron.core.time.GoDuration;
 import io.dkron.core.time.Rfc3339;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Map;
@@ -40,6 +42,12 @@ public record RunDetails(SortedMap<String, String> values) {
     public static final String RETRY_AT = "retry_at";
     /** {@code false} if no worker called the method, so that a task has not used an attempt. */
     public static final String BEGUN = "begun";
+    /** {@code timeout} or {@code cancellation} if the leader has found that this has not stopped the run. */
+    public static final String OVERDUE = "overdue";
+
+    /** The limit that the run started with, if its job's has changed since; {@code 0s} for none. */
+    public static final String TIMEOUT = "timeout";
+
     /** What a run does or waits for before its own work begins. Never stored. */
     public static final String PHASE = "phase";
 
@@ -80,6 +88,14 @@ public record RunDetails(SortedMap<String, String> values) {
     /** Empty if none was asked for, or it is no time. */
     public Optional<Instant> retryAt() {
         return Optional.ofNullable(values.get(RETRY_AT)).flatMap(Rfc3339::parse);
+    }
+
+    public Optional<String> overdue() {
+        return Optional.ofNullable(values.get(OVERDUE));
+    }
+
+    public Optional<Duration> timeout() {
+        return Optional.ofNullable(values.get(TIMEOUT)).flatMap(GoDuration::parse);
     }
 
     public boolean isReleased() {

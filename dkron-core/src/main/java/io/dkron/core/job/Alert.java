@@ -39,7 +39,9 @@ public record Alert(
         /** The job's oldest due task has waited for longer than {@code start_within}. */
         TASKS_LATE,
         /** Not an expectation: a run whose node or worker is missing blocks other work. */
-        RUN_LOST;
+        RUN_LOST,
+        /** Not an expectation: work has no node or worker, or a run does not stop. */
+        WORK_STALLED;
 
         /** Whether it is named after a field of {@link Expectations}, and closes if that is removed. */
         public boolean isExpectation() {

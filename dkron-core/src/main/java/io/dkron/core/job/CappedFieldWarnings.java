@@ -66,7 +66,7 @@ final class CappedFieldWarnings {
     }
 
     /** Empty if there is no limit, or the text is invalid, which other rules report. */
-    private static Optional<Duration> executorTimeout(String executor, String text) {
+    static Optional<Duration> executorTimeout(String executor, String text) {
         return switch (executor) {
             case "shell" -> positive(text);
             case "http", "grpc" -> CallTimeout.parse(text, why -> {}).filter(limit -> !limit.isZero());

@@ -31,7 +31,7 @@ public record Expectations(String startWithin, String doneBy, String longest, do
             case DONE_BY -> !doneBy.isEmpty();
             case LONGEST -> !longest.isEmpty();
             case UNUSUAL -> unusual > 0;
-            case SUSPEND_AFTER, QUARANTINE, TASKS_HELD, TASKS_LATE, RUN_LOST -> false;
+            case SUSPEND_AFTER, QUARANTINE, TASKS_HELD, TASKS_LATE, RUN_LOST, WORK_STALLED -> false;
         };
     }
 

@@ -110,7 +110,13 @@ public record JobWatch(
     }
 
     public boolean isOpen(Alert.Kind kind) {
-        return alerts.stream().anyMatch(alert -> alert.isOpen() && alert.kind() == kind);
+        return !alerts.isEmpty() && open(kind).isPresent();
+    }
+
+    public Optional<Alert> open(Alert.Kind kind) {
+        return alerts.stream()
+                .filter(alert -> alert.isOpen() && alert.kind() == kind)
+                .findFirst();
     }
 
     /** With a new alert, unless one of its kind is open. */

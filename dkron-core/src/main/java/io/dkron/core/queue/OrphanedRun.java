@@ -5,6 +5,7 @@ import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.Alert;
+import io.dkron.core.job.AttemptLimit;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -14,6 +15,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.json.Json;
+import io.dkron.core.time.GoDuration;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collection;
@@ -27,14 +29,15 @@ import java.util.stream.Collectors;
  * An execution whose job was deleted while its process may still run. It keeps its slots until that has ended (protocol P44).
  *
  * @param execution running or lost; of its input, only the ticket is kept
- * @param job the part of the definition that still applies: name and metadata for grants, the weight, the owner for alerts, and
- *     {@code lost_after}
+ * @param job the part of the definition that still applies: name and metadata for grants, the weight, the owner for alerts, the
+ *     timeout, and {@code lost_after}
  */
 public record OrphanedRun(Execution execution, JobDefinition job) {
     /** Each execution of the job gets a copy. Without it, only grants by name cover the run. */
     private static final int MAX_METADATA_BYTES = 4 << 10;
 
     private static final int MAX_OWNER_LENGTH = 500;
+    private static final String DELETED = "was deleted, but ";
 
     /** @param weight the slots that it has taken on its node */
     public static OrphanedRun of(Execution execution, JobDefinition job, int weight) {
@@ -50,6 +53,9 @@ public record OrphanedRun(Execution execution, JobDefinition job) {
                         .set(JobFields.OWNER_EMAIL, shortOrEmpty(job.ownerEmail()))
                         .set(JobFields.WEIGHT, weight)
                         .set(JobFields.LOST_AFTER, job.lostAfter())
+                        .set(
+                                JobFields.TIMEOUT,
+                                AttemptLimit.of(job).map(GoDuration::format).orElse(""))
                         .build());
     }
 
@@ -57,27 +63,41 @@ public record OrphanedRun(Execution execution, JobDefinition job) {
         return owner.length() <= MAX_OWNER_LENGTH ? owner : "";
     }
 
-    /** A stand-in for each deleted job whose lost runs hold a pool, with the open alert {@code run_lost}. */
+    /** A stand-in for each deleted job that has an open alert: its lost runs hold a pool, or a run does not stop. */
     public static List<Job> alerted(Collection<OrphanedRun> runs) {
         Map<String, List<OrphanedRun>> byJob = runs.stream()
-                .filter(run -> run.isLost() && !run.pools().isEmpty())
+                .filter(run -> (run.isLost() && !run.pools().isEmpty()) || run.execution.isOverdue())
                 .collect(Collectors.groupingBy(run -> run.execution.key().jobUid(), TreeMap::new, Collectors.toList()));
-        return byJob.values().stream().map(OrphanedRun::withAlert).toList();
+        return byJob.values().stream().map(OrphanedRun::withAlerts).toList();
     }
 
-    private static Job withAlert(List<OrphanedRun> runs) {
-        List<Execution> lost = runs.stream().map(OrphanedRun::execution).toList();
-        String text = "was deleted, but "
-                + LostRunText.ofLost(lost, LostRunText.pools(lost).stream().toList(), false);
-        Instant since = lost.stream()
-                .flatMap(run -> run.finishedAt().stream())
+    private static Job withAlerts(List<OrphanedRun> runs) {
+        List<Execution> lost = runs.stream()
+                .filter(OrphanedRun::isLost)
+                .map(OrphanedRun::execution)
+                .toList();
+        List<Execution> overdue = runs.stream()
+                .map(OrphanedRun::execution)
+                .filter(Execution::isOverdue)
+                .toList();
+        JobWatch watch = JobWatch.NONE;
+        if (!lost.isEmpty()) {
+            String text =
+                    LostRunText.ofLost(lost, LostRunText.pools(lost).stream().toList(), false);
+            watch = watch.broken(Alert.Kind.RUN_LOST, DELETED + text, since(lost));
+        }
+        if (!overdue.isEmpty()) {
+            watch = watch.broken(Alert.Kind.WORK_STALLED, DELETED + LostRunText.ofOverdue(overdue), since(overdue));
+        }
+        Job job = runs.get(0).asJob();
+        return job.with(job.state().with().watch(watch).build());
+    }
+
+    private static Instant since(List<Execution> runs) {
+        return runs.stream()
+                .map(run -> run.finishedAt().orElse(run.startedAt()))
                 .min(Instant::compareTo)
                 .orElseThrow();
-        Job job = runs.get(0).asJob();
-        return job.with(job.state()
-                .with()
-                .watch(JobWatch.NONE.broken(Alert.Kind.RUN_LOST, text, since))
-                .build());
     }
 
     /** The name of its record. Names of jobs and nodes together can be too long for a key. */

@@ -68,6 +68,9 @@ record OrphanExplainer(JobFacts facts, Collection<OrphanedRun> orphans, WaitExpl
         if (!visible) {
             return reason;
         }
+        if (execution.isOverdue()) {
+            return new StallExplainer(facts).withRemedy(reason, run.job(), execution);
+        }
         return run.isLost()
                 ? new LostRunExplainer(facts).withRemedy(reason, run.job(), execution)
                 : reason.withAdvice("To stop it: dkron job cancel " + MessageText.argument(execution.job()) + " "

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class SituationReader {
     /** These never give the job's state. */
     private static final Set<String> SIDE_NOTES =
-            Set.of(StepExplainer.NOT_NEEDED, StepReason.PERIOD_JOINED, BackfillExplainer.CODE);
+            Set.of(StepExplainer.NOT_NEEDED, StepReason.PERIOD_JOINED, BackfillExplainer.CODE, StallExplainer.STALLED);
 
     private final JobFacts facts;
     private final TimeFormatter times;
@@ -111,6 +111,8 @@ public final class SituationReader {
         List<SituationReason> reasons = new ArrayList<>();
         outcomes.ofQuarantine(job).ifPresent(reasons::add);
         reasons.addAll(waits.ofUnended(job, waits.unsettled(job)));
+        StallExplainer stalls = new StallExplainer(facts);
+        stalls.ofOverdue(job, waits.unsettled(job)).forEach(reasons::add);
         reasons.addAll(waits.ofQueued(waits.queued(job)));
         waits.ofOverdue(job).ifPresent(reasons::add);
 
@@ -119,6 +121,7 @@ public final class SituationReader {
         reasons.addAll(past(job));
         reasons.replaceAll(reason -> lost.withBlocker(reason, waits.unsettled(job)));
         lost.ofLost(job, waits.unsettled(job)).ifPresent(reasons::add);
+        stalls.ofMissingTarget(job).ifPresent(reasons::add);
         schedules.ofExclusion(job).ifPresent(reasons::add);
         backfills.ofWaiting(job, waits::queuedFor).ifPresent(reasons::add);
         if (reasons.stream().allMatch(SituationReader::isSideNote)) {

@@ -21,8 +21,11 @@ final class MachineReplacement {
     private final ProgressChecker checker;
     private final List<SimulatedAgent> agents;
     private final List<SimulatedWorker> workers;
+    private final boolean idle;
 
-    MachineReplacement(SimulatedCluster cluster, ProgressChecker checker) {
+    /** @param idle the agents go without long runs, and their successors come late */
+    MachineReplacement(SimulatedCluster cluster, ProgressChecker checker, boolean idle) {
+        this.idle = idle;
         this.cluster = cluster;
         this.simulation = cluster.simulation;
         this.checker = checker;
@@ -40,6 +43,9 @@ final class MachineReplacement {
     /** From now on, runs on most of those machines last until they are lost and found again. */
     void prepare() {
         machines().filter(any -> !simulation.oneIn(4)).forEach(machine -> machine.runsTake = LONG_RUN);
+        if (idle) {
+            agents.forEach(agent -> agent.node.runsTake = Duration.ZERO);
+        }
     }
 
     void replace() {
@@ -51,7 +57,7 @@ final class MachineReplacement {
 
     private void replace(SimulatedAgent agent) {
         SimulatedNode node = agent.node;
-        switch (simulation.random.nextInt(7)) {
+        switch (simulation.random.nextInt(idle ? 3 : 0, 7)) {
             case 0 -> pause(node);
             case 1 -> restart(agent, untilLost());
             case 2 -> {
@@ -60,8 +66,9 @@ final class MachineReplacement {
                 restart(agent, simulation.millis(1_000, 100_000));
             }
             default -> {
-                simulation.after(simulation.millis(0, 15_000), () -> cluster.agents.add(agent.successor()));
-                if (agent.replaceable && simulation.oneIn(2)) {
+                Duration gap = idle ? simulation.millis(100_000, 110_000) : simulation.millis(0, 15_000);
+                simulation.after(gap, () -> cluster.agents.add(agent.successor()));
+                if ((agent.replaceable || idle) && simulation.oneIn(2)) {
                     node.draining = true;
                     node.later(simulation.millis(1_000, 10_000), () -> leave(agent));
                 } else {

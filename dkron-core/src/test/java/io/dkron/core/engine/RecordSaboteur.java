@@ -71,6 +71,7 @@ record RecordSaboteur(Store inner, SimulatedCluster cluster, Rule broken) implem
                         key,
                         new String(value.get(), StandardCharsets.UTF_8)
                                 .replace("run_lost", "unknown")
+                                .replace("work_stalled", "unknown")
                                 .getBytes(StandardCharsets.UTF_8));
             } else if (broken != needed || !is(StoredKinds.PENDING_JOINS, key)) {
                 value.ifPresentOrElse(bytes -> changed.put(key, bytes), () -> changed.delete(key));

@@ -100,6 +100,7 @@ class SabotagedSimulationTest {
         "INSTANTS_OF_ENDS, PERIODS, 3, P39 inputs of different rounds",
         "INSTANTS_OF_ENDS, PERIODS RERUNS, 2, P39 inputs of different periods",
         "ALERTS_ARE_STORED, POOLS, 2, P46 no alert though it holds",
+        "ALERTS_ARE_STORED, EDITS, 4, P50 no alert though its machine is gone",
         "CURSOR, BACKFILLS, 1, P32 an instant ran twice",
         "OPEN_INSTANTS, BACKFILLS, 1, P32 more than parallel",
         "PLAN, BACKFILLS, 1, P32 not an instant of the plan",

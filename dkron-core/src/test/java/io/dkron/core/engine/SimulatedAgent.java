@@ -62,7 +62,7 @@ final class SimulatedAgent {
 
     final SimulatedNode node;
     final boolean replaceable;
-    private final String place; // its tag "n", which a successor inherits
+    final String place; // its tag "n", which a successor inherits
     private final SimulatedCluster cluster;
     private final Simulation simulation;
     private final Map<RunKey, Run> journal = new LinkedHashMap<>();

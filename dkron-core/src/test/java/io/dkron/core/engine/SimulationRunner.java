@@ -31,6 +31,7 @@ final class SimulationRunner {
     private final JobWorkload jobs;
     private final BackfillChecker backfills;
     private final ProgressChecker progress;
+    private final StallChecker stalls;
     private final List<Workload> workloads = new ArrayList<>();
 
     SimulationRunner(Scenario scenario, SimulatedCluster.Sabotage sabotage) {
@@ -51,6 +52,7 @@ final class SimulationRunner {
         TaskChecker tasks = new TaskChecker(cluster, generator::intended);
         RepeatChecker repeats = new RepeatChecker(history, generator::intended);
         progress = new ProgressChecker(cluster, joins, repeats);
+        stalls = new StallChecker(cluster, backfills);
         int slots = scenario.has(Option.NODE_SLOTS) ? NodeSlotWorkload.SLOTS : Integer.MAX_VALUE;
         history.checkers.addAll(List.of(
                 new RetentionChecker(cluster), // first, since it marks the groups that the others cannot judge
@@ -69,6 +71,7 @@ final class SimulationRunner {
                 new OutcomeChecker(history),
                 repeats,
                 progress,
+                stalls,
                 new VerdictChecker(cluster),
                 new GraceChecker(cluster)));
         history.queue.awaitsChain = turns::mayWait;
@@ -178,14 +181,16 @@ final class SimulationRunner {
 
     /** Most seeds end their schedules early. That is cheaper, and shows that no alert depends on a later firing. */
     private void replaceMachines() {
-        MachineReplacement replacement = new MachineReplacement(cluster, progress);
+        boolean idle = scenario.seed() % 4 == 0;
+        MachineReplacement replacement = new MachineReplacement(cluster, progress, idle);
         replacement.prepare();
         workloads.forEach(Workload::occupy);
         simulation.runFor(simulation.millis(3_000, 13_000));
         replacement.replace();
         long deadline = simulation.nanos() + ProgressChecker.LIMIT.toNanos();
+        stalls.watchUntil(deadline);
         simulation.runFor(Duration.ofSeconds(20));
-        if (!simulation.oneIn(4)) {
+        if (!idle && !simulation.oneIn(4)) {
             jobs.endSchedules();
         }
         simulation.runFor(Duration.ofNanos(deadline - simulation.nanos()));

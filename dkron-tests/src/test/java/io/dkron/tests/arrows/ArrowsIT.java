@@ -67,6 +67,7 @@ class ArrowsIT {
                                     "firing",
                                     "job",
                                     "worker",
+                                    "stall",
                                     "request",
                                     "leader")
                             .map(name -> ENGINE + "." + name))

@@ -8,6 +8,7 @@ import io.dkron.core.time.Nanos;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The runs that wait. Each has a record of its own, which is written and deleted in the step that changes this set. */
@@ -52,6 +53,10 @@ public final class PendingRuns {
         if (removed != null) {
             removed.keySet().forEach(this::discard);
         }
+    }
+
+    Set<JobName> jobs() {
+        return byJob.keySet();
     }
 
     List<PendingRun> all() {

@@ -25,9 +25,11 @@ import io.dkron.core.queue.RunKind;
 import io.dkron.core.queue.WaitRule;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The gate that every run passes: firings, dependents, manual runs and runs at creation. It decides whether a run starts,
@@ -167,6 +169,21 @@ public final class RunAdmission {
     public Optional<PendingRun> find(String id) {
         index.refresh();
         return queue.find(id).map(QueuedRun::run);
+    }
+
+    /** Whether any run is queued, or waits for its nodes as a due firing. */
+    public boolean hasWaitingRuns() {
+        return !pending.jobs().isEmpty() || !queue.jobs().isEmpty();
+    }
+
+    public boolean hasWaitingRuns(JobName job) {
+        return pending.any(job) || queue.of(job).isPresent();
+    }
+
+    public Set<JobName> jobsWithWaitingRuns() {
+        Set<JobName> names = new HashSet<>(pending.jobs());
+        queue.jobs().forEach(waiting -> names.add(waiting.entry().name()));
+        return names;
     }
 
     /** The queued runs of the job. */

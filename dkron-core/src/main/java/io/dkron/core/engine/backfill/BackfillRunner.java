@@ -25,9 +25,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -176,6 +178,19 @@ public final class BackfillRunner implements RunListener, LeaderTask, BackfillOu
                 .mapToObj(registry.plan(backfill.id())::get)
                 .takeWhile(range.until()::isAfter);
         return Stream.concat(backfill.cursor().open().stream(), unstarted).filter(range::contains);
+    }
+
+    public boolean isActive() {
+        return !registry.active().isEmpty();
+    }
+
+    /** The jobs with a backfill that would start an instant if it could. */
+    public Set<JobName> jobsWantingMore() {
+        return registry.active().stream()
+                .flatMap(id -> registry.find(id).stream())
+                .filter(Backfill::wantsMore)
+                .map(Backfill::job)
+                .collect(Collectors.toSet());
     }
 
     /** The ids of the job's backfills that may still start instants. */

@@ -59,6 +59,7 @@ import io.dkron.core.engine.run.RepairRecorder;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.run.RunLifecycle;
 import io.dkron.core.engine.run.Runs;
+import io.dkron.core.engine.stall.StallMonitor;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -123,6 +124,7 @@ final class LeaderParts {
     final MaintenanceHandler maintenance;
     final Requests requests;
     final Alerts alerts;
+    final StallMonitor stalls;
     final DayClosing days;
     final HourCloser hours;
 
@@ -219,6 +221,10 @@ final class LeaderParts {
                 lostRuns,
                 new FeatureSwitch(TASK_CONTROLS, members, commits),
                 compactRecords);
+        stalls = new StallMonitor(
+                context, jobs, members, commits, runs, applications, admission, tasks, backfills, notifications);
+        commits.onJobWrite(stalls::jobChanged);
+        jobs.beforeChange(stalls::beforeEdit);
         firing = new Firing(context, jobs, commits, admission, pending, misses);
         ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
         removal = new Removal(
@@ -347,6 +353,7 @@ final class LeaderParts {
         runs.lifecycle()
                 .connect(List.of(
                         runs.bookkeeping(),
+                        stalls.listener(),
                         new RepairRecorder(jobs, commits),
                         new QueuedRequestRecorder(memory, commits),
                         hooks,

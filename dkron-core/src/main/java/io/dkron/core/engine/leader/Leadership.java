@@ -84,6 +84,7 @@ final class Leadership {
                                 parts.retention,
                                 parts.quarantines,
                                 parts.alerts,
+                                parts.stalls, // leaves out what those alerts report
                                 new RequestExpirer(parts.commits, parts.memory)))
                 .toList();
     }
@@ -112,6 +113,7 @@ final class Leadership {
         parts.backfills.recover(backfill -> context.mayHaveLost(backfill.createdAt()), clock.now());
         parts.tasks.recover(context.acceptedRollback(), clock.now());
         parts.admission.resume(takeover.records(StoredKinds.PENDING_RUNS), clock.now());
+        parts.stalls.recover();
         parts.commits.found(UnrecordedFeatures.in(takeover));
         parts.commits.endStep();
     }

@@ -183,6 +183,10 @@ public final class NotificationPolicy {
 
     /** Sends the next message of an alert, whatever {@code notify_on} says. */
     public void alert(JobDefinition job, Alert alert, Instant now) {
+        alert(job, alert, receivers(job, "alert"), now);
+    }
+
+    void alert(JobDefinition job, Alert alert, List<Receiver> receivers, Instant now) {
         boolean closing = alert.told() > 0;
         Moment moment = closing ? Moment.RESOLVED : Moment.ALERT;
         long number = Nanos.of(alert.opened());
@@ -199,9 +203,9 @@ public final class NotificationPolicy {
                 0,
                 closing ? closingHeadline(job, alert, status) : "Alert: " + job.name() + " " + alert.text());
         Instant due = closing ? now.plus(IN_ORDER) : now;
-        send(receivers(job, "alert"), moment, about, due, now);
-        // Cronitor has had the lost run as a failure, and would take the closing message for a recovery.
-        if (on(Channel.CRONITOR) && alert.kind() != Alert.Kind.RUN_LOST) {
+        send(receivers, moment, about, due, now);
+        // Cronitor would take the closing message of these two for a successful run.
+        if (on(Channel.CRONITOR) && alert.kind() != Alert.Kind.RUN_LOST && alert.kind() != Alert.Kind.WORK_STALLED) {
             outbox.add(new Notice(Channel.CRONITOR, moment, about, "", 0, due, false), now);
         }
         String facts = " job=" + job.name() + " kind=" + alert.kind().text();
@@ -227,6 +231,9 @@ public final class NotificationPolicy {
         }
         if (alert.kind() == Alert.Kind.RUN_LOST) {
             return "No longer blocked by a missing machine: " + job.name();
+        }
+        if (alert.kind() == Alert.Kind.WORK_STALLED) {
+            return "No longer stalled: " + job.name();
         }
         if (alert.kind() == Alert.Kind.QUARANTINE) {
             return "Quarantine lifted: " + job.name();

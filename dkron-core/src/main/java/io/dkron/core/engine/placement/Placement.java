@@ -229,6 +229,13 @@ public final class Placement {
         return TargetSelector.wantsMoreThan(0, job.tags()) ? judged(job, Optional.of(Exclusion.AWAY)) : List.of();
     }
 
+    /** The members that match the job, whatever their state. */
+    public List<Member> matching(JobDefinition job) {
+        return members.all().stream()
+                .filter(member -> filter.matches(member, job))
+                .toList();
+    }
+
     /** Whether cordons are the only reason why the job has no node: none is available or about to come back. */
     public boolean allCordoned(JobDefinition job) {
         return !cordons.isEmpty()

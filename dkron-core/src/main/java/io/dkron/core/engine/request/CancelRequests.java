@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Cancels executions on request, settles lost ones, and ends a job's queued runs and backfills with them. */
 public record CancelRequests(
@@ -143,11 +144,12 @@ public record CancelRequests(
         return ExecutionCanceller.asSettled(run.execution(), caller, now);
     }
 
-    /** Ends lost executions, and touches nothing else. */
+    /** Ends lost executions, or one overdue execution that the caller names. It touches nothing else. */
     private Outcome settle(Event.SettleRuns event) {
         Caller caller = event.request().caller();
-        Predicate<Execution> meant =
-                run -> isLost(run) && event.id().map(run.id()::equals).orElse(true);
+        Predicate<Execution> meant = run -> event.id()
+                .map(id -> id.equals(run.id()) && (isLost(run) || isOverdue(run)))
+                .orElseGet(() -> isLost(run));
         Optional<JobEntry> entry = jobs.find(event.job());
         List<OrphanedRun> visible = runs.orphans().of(event.job()).stream()
                 .filter(run -> caller.may(Role.READ, run.job()))
@@ -177,12 +179,15 @@ public record CancelRequests(
         own.forEach(run -> steps.add(
                 () -> settled.add(canceller.settle(entry.orElseThrow(), run, name, event.retry(), event.now()))));
         if (!steps.isEmpty()) {
+            boolean overdue = Stream.concat(own.stream(), orphans.stream().map(OrphanedRun::execution))
+                    .anyMatch(Execution::isOverdue);
             changes.note(
                     event,
                     new Change.Subject(Change.Subject.RUN, event.job().value()),
                     "settled",
                     steps.size()
-                            + (steps.size() == 1 ? " lost execution" : " lost executions")
+                            + (overdue ? " overdue" : " lost")
+                            + (steps.size() == 1 ? " execution" : " executions")
                             + (event.retry() ? ", with retry" : ""));
         }
         perform(steps);
@@ -244,6 +249,10 @@ public record CancelRequests(
     /** Not if its result has come, and only waits for the job's processors. */
     private boolean isLost(Execution execution) {
         return execution.state() == ExecutionState.LOST && !runs.reports().processing(execution.key());
+    }
+
+    private boolean isOverdue(Execution execution) {
+        return execution.isOverdue() && !runs.reports().processing(execution.key());
     }
 
     private String describe(Event.CancelExecutions event, List<Execution> wanted, int queued) {

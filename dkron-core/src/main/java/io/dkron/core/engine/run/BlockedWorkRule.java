@@ -21,7 +21,7 @@ import java.util.Optional;
 /** Finds the work that a missing node or worker blocks, for the alert {@code run_lost} (protocol P46). It changes nothing. */
 public record BlockedWorkRule(LeaderContext context, Members members, Runs runs, FeatureSwitch repeats) {
     /** With the default grace, a waiting execution moves or fails just as its node has been away for too long. */
-    private static final Duration MARGIN = Duration.ofSeconds(5);
+    public static final Duration MARGIN = Duration.ofSeconds(5);
 
     private static final String NEXT_RUNS = "the job's next runs";
 

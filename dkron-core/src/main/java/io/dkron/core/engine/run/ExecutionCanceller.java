@@ -7,6 +7,7 @@ import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.Termination;
+import io.dkron.core.queue.LostRunText;
 import java.time.Instant;
 
 /** Cancels executions: one that waits ends at once, and the node of any other one is asked to end it. */
@@ -63,7 +64,7 @@ public record ExecutionCanceller(Writes writes, Results results, Cancellations c
                 .build();
     }
 
-    /** Ends a lost execution whose process the caller knows to be dead. No later result counts. */
+    /** Ends a lost execution whose process the caller knows to be dead, or an overdue one. No later result counts. */
     public Execution settle(JobEntry entry, Execution lost, String caller, boolean repeat, Instant now) {
         Execution ended = asSettled(lost, caller, now);
         results.finishOnRequest(entry, ended, repeat, now);
@@ -72,13 +73,13 @@ public record ExecutionCanceller(Writes writes, Results results, Cancellations c
 
     public static Execution asSettled(Execution lost, String caller, Instant now) {
         Instant start = lost.startedAt().isAfter(now) ? now : lost.startedAt();
-        return lost.ended(
-                        ExecutionState.FAILED,
-                        start,
-                        now,
-                        Outputs.reason("outcome unknown: it was lost, and was settled on request"))
+        String how = lost.isOverdue()
+                ? "it was settled on request, and still runs on " + LostRunText.machineOf(lost)
+                : "it was lost, and was settled on request";
+        return lost.ended(ExecutionState.FAILED, start, now, Outputs.reason("outcome unknown: " + how))
                 .because(Termination.Reason.OUTCOME_UNKNOWN)
                 .with()
+                .details(lost.isOverdue() ? lost.details() : lost.details().with(RunDetails.OVERDUE, ""))
                 .cancelledBy(lost.cancelAsked() ? lost.cancelledBy() : caller)
                 .build();
     }

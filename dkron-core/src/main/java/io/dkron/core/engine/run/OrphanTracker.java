@@ -19,9 +19,9 @@ import io.dkron.core.execution.OutputTail;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.WorkerClaim;
-import io.dkron.core.job.Alert;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobWatch;
 import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
@@ -168,27 +168,34 @@ public final class OrphanTracker {
         alerting(run, now, () -> remove(run, reason));
     }
 
-    /** Makes a change of this run, and notifies if that opens or closes its job's alert. That alert has no record of its own. */
+    /** Stores other details of the running execution in the present step. */
+    public void revise(OrphanedRun run, Execution revised, Instant now) {
+        alerting(run.with(revised), now, () -> update(tracked(run), revised));
+    }
+
+    /** Makes a change of this run, and notifies if that opens or closes an alert of its job. Those have no record of their own. */
     private void alerting(OrphanedRun run, Instant now, Runnable change) {
-        Optional<Alert> before = alertOf(run);
+        JobWatch before = watchOf(run);
         change.run();
-        Optional<Alert> after = alertOf(run);
-        if (before.isPresent() != after.isPresent()) {
-            notifications.alert(
-                    run.job(),
-                    after.orElseGet(() -> before.orElseThrow().withTold(1).closedAt(now)),
-                    now);
-        }
+        JobWatch after = watchOf(run);
+        before.alerts().stream()
+                .filter(alert -> !after.isOpen(alert.kind()))
+                .forEach(alert ->
+                        notifications.alert(run.job(), alert.withTold(1).closedAt(now), now));
+        after.alerts().stream()
+                .filter(alert -> !before.isOpen(alert.kind()))
+                .forEach(alert -> notifications.alert(run.job(), alert, now));
         jobs.find(run.job().name()).ifPresent(jobs::lookNow);
     }
 
-    private Optional<Alert> alertOf(OrphanedRun run) {
-        return OrphanedRun.alerted(
-                        run.pools().isEmpty() ? List.of() : of(run.job().name()))
-                .stream()
+    private JobWatch watchOf(OrphanedRun run) {
+        boolean mayAlert =
+                !run.pools().isEmpty() || run.execution().details().overdue().isPresent();
+        return OrphanedRun.alerted(mayAlert ? of(run.job().name()) : List.of()).stream()
                 .filter(job -> job.state().uid().equals(run.execution().key().jobUid()))
-                .flatMap(job -> job.state().watch().alerts().stream())
-                .findFirst();
+                .map(job -> job.state().watch())
+                .findFirst()
+                .orElse(JobWatch.NONE);
     }
 
     private void remove(OrphanedRun run, String reason) {

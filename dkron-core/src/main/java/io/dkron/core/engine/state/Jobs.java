@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -44,6 +45,7 @@ public final class Jobs {
     private final Quarantine quarantine;
     private final Writes writes;
     private Function<String, Optional<ChainRun>> openChains = id -> Optional.empty();
+    private BiConsumer<JobEntry, JobDefinition> beforeChange = (entry, changed) -> {};
 
     /**
      * @param calendars a view of all calendars; after a change, call {@link #retime} for the jobs that use it
@@ -144,8 +146,14 @@ public final class Jobs {
         return entry;
     }
 
+    /** The listener gets a job with the definition that it is about to have. It is called in the middle of a step. */
+    public void beforeChange(BiConsumer<JobEntry, JobDefinition> listener) {
+        beforeChange = listener;
+    }
+
     /** Changes a job in memory and in the present step, and schedules its next firing. */
     public void change(JobEntry entry, Job changed) {
+        beforeChange.accept(entry, changed.definition());
         unlink(entry);
         memory.changed(-entry.footprint());
         entry.set(changed);

@@ -19,13 +19,16 @@ import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
 import io.dkron.core.task.Task;
 import io.dkron.core.task.TaskResult;
 import io.dkron.core.task.TaskState;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -99,6 +102,19 @@ public final class TaskCoordinator implements LeaderTask {
 
     public RunListener listener() {
         return results;
+    }
+
+    public Set<JobName> jobsWithDueTasks() {
+        return Collections.unmodifiableSet(dispatcher.withDueTasks);
+    }
+
+    /** Whether a task of the job is due, and the job lets its tasks start. */
+    public boolean hasStartableTask(JobEntry entry, Instant now) {
+        return dispatcher.withDueTasks.contains(entry.name())
+                && ledger.find(entry)
+                        .filter(tasks ->
+                                tasks.totals.count(TaskState.SCHEDULED) > 0 && !dispatcher.isStopped(tasks, entry, now))
+                        .isPresent();
     }
 
     public TaskGate gate() {

@@ -14,6 +14,7 @@ import io.dkron.core.execution.TaskInput;
 import io.dkron.core.execution.Termination;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.TaskPolicy;
 import io.dkron.core.queue.WaitReason;
 import io.dkron.core.task.Task;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +52,9 @@ final class TaskDispatcher {
     private final PartitionScheduler partitions;
     private final Set<JobTasks> withoutNodes = new LinkedHashSet<>();
     final TaskAgenda agenda;
+
+    /** The jobs whose first task was due at the last look. */
+    final Set<JobName> withDueTasks = new HashSet<>();
 
     TaskDispatcher(
             Jobs jobs,
@@ -99,6 +104,7 @@ final class TaskDispatcher {
         Optional<Listed<TaskIndexEntry>> first =
                 window.first(StoredKinds.TASK_INDEX, due).findFirst();
         if (first.isEmpty()) {
+            withDueTasks.remove(entry.name());
             watchAge(tasks, entry, Optional.empty(), now);
         } else if (first.get().value().isEmpty()) {
             discard(tasks, first.get().name(), now);
@@ -135,6 +141,7 @@ final class TaskDispatcher {
     private void dispatch(JobTasks tasks, JobEntry entry, String name, TaskIndexEntry first, Instant now) {
         watchAge(tasks, entry, Optional.of(first.dueAt()), now);
         if (first.time().isAfter(now)) {
+            withDueTasks.remove(entry.name());
             agenda.by(tasks, first.time());
             // The end of a running task may hand on its partition, which needs the index again.
             if (first.time().isAfter(now.plus(SOON)) && tasks.totals.count(TaskState.RUNNING) == 0) {
@@ -142,6 +149,7 @@ final class TaskDispatcher {
             }
             return;
         }
+        withDueTasks.add(entry.name());
         Set<WaitReason> reasons = admission.reasons(entry, now);
         if (isStopped(tasks, reasons) || tasks.running.size() >= policy(entry).parallel()) {
             // The end of a task or of a bulk change brings it back too.

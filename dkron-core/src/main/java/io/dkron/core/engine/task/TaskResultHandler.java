@@ -127,6 +127,7 @@ final class TaskResultHandler implements RunListener {
 
     @Override
     public void jobDeleted(JobEntry entry) {
+        dispatcher.withDueTasks.remove(entry.name());
         ledger.find(entry).ifPresent(tasks -> sweeper.agenda.by(tasks, Instant.EPOCH));
     }
 }

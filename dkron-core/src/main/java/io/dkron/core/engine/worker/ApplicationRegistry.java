@@ -86,6 +86,21 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
         onRoom = listener;
     }
 
+    /**
+     * Whether a worker has the method, and a thread that is free or is busy with an open run. One that has missed a poll does not
+     * count, although it stays registered for longer.
+     */
+    public boolean hasUsableWorker(WorkerTarget target, boolean forTasks) {
+        long maxSilence = context.settings().lostAfter().toSeconds() / 2;
+        return find(target.app()).stream()
+                .anyMatch(app -> app.workers().stream()
+                        .anyMatch(worker -> worker.has(target.method())
+                                && second - worker.heard <= maxSilence
+                                && (worker.takesTasks || !forTasks)
+                                && (worker.givenUp < worker.slots
+                                        || !app.claimedBy(worker.id).isEmpty())));
+    }
+
     /** A run may find a worker now, and a task a slot. */
     void slotsChanged(Application app) {
         changed.add(app);

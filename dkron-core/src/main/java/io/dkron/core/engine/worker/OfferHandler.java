@@ -53,6 +53,10 @@ final class OfferHandler {
         }
         worker.missedOffer = false;
         worker.slots = poll.slots();
+        worker.givenUp = poll.running().stream()
+                .filter(id -> app.run(id).isEmpty()
+                        && orphans.find(app.name, worker.id, id).isEmpty())
+                .count();
         worker.heard = applications.second();
         worker.poll = Optional.of(requestId);
         app.polling.add(worker);

@@ -56,7 +56,7 @@ record OrphanedClaims(OrphanTracker orphans, SupersededRunTracker superseded) {
         return orphans.find(execution.job(), execution.id()).isPresent();
     }
 
-    private Optional<OrphanedRun> find(String app, String worker, String id) {
+    Optional<OrphanedRun> find(String app, String worker, String id) {
         return orphans.isEmpty()
                 ? Optional.empty()
                 : WorkerRunId.parse(app, id)

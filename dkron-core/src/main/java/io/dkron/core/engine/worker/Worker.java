@@ -12,6 +12,7 @@ final class Worker {
     final boolean takesTasks;
     final Request registration; // the audit log names its caller if this worker's deployment comes to rule
     int slots;
+    long givenUp; // runs that its last poll named, and that have ended for the leader
     int offered; // offers that are neither claimed nor lapsed
     boolean missedOffer; // an offer has lapsed and it has not polled since, so it may be dead
     long heard; // see ApplicationRegistry.second()

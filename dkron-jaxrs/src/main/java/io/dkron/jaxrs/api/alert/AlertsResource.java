@@ -76,7 +76,7 @@ public class AlertsResource {
                 in.choice(
                         "kind",
                         Alert.Kind::named,
-                        "start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late, run_lost"),
+                        "start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late, run_lost, work_stalled"),
                 AlertQuery.states(
                         in.choice("state", AlertQuery.State::named, "unacknowledged, acknowledged, closed"),
                         call.query().flag("open")));

@@ -113,7 +113,8 @@ public class OverviewResource {
         json.number("running", unended.size());
         quarantined(json.name("quarantined"), sight);
         orphaned(json.name("orphaned"), sight);
-        blocking(json.name("blocking"), all, sight);
+        alerts(json.name("blocking"), Alert.Kind.RUN_LOST, all, sight);
+        alerts(json.name("stalled"), Alert.Kind.WORK_STALLED, all, sight);
         json.number(
                 "waiting",
                 unended.stream()
@@ -164,14 +165,12 @@ public class OverviewResource {
         json.endArray();
     }
 
-    private void blocking(JsonOut json, List<Job> all, JobVisibility visibility) {
+    private void alerts(JsonOut json, Alert.Kind kind, List<Job> all, JobVisibility visibility) {
         List<Job> deleted =
                 visibility.alertedAmong(records.all(StoredKinds.ORPHANED_RUNS).values());
         json.startArray();
         Stream.concat(all.stream(), deleted.stream())
-                .flatMap(job -> job.state().watch().alerts().stream()
-                        .filter(alert -> alert.isOpen() && alert.kind() == Alert.Kind.RUN_LOST)
-                        .map(alert -> Map.entry(job.name(), alert)))
+                .flatMap(job -> job.state().watch().open(kind).stream().map(alert -> Map.entry(job.name(), alert)))
                 .sorted(Map.Entry.comparingByValue(Comparator.comparing(Alert::opened)))
                 .limit(MOST_BROKEN)
                 .forEach(each -> json.startObject()

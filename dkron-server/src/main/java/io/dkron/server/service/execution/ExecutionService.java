@@ -6,6 +6,7 @@ import io.dkron.core.engine.Request;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.GroupResult;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
@@ -150,7 +151,13 @@ public final class ExecutionService {
                                 found.job().definition().executor()))
                         .isPresent();
         return inContainer
-                ? execution.with().details(outputs.details(execution)).build()
+                ? execution
+                        .with()
+                        .details(outputs.details(execution)
+                                .with(
+                                        RunDetails.OVERDUE,
+                                        execution.details().overdue().orElse("")))
+                        .build()
                 : execution;
     }
 

@@ -1,0 +1,166 @@
+package io.dkron.core.engine.stall;
+
+import io.dkron.core.engine.admission.RunAdmission;
+import io.dkron.core.engine.backfill.BackfillRunner;
+import io.dkron.core.engine.run.BlockedWorkRule;
+import io.dkron.core.engine.run.RunListener;
+import io.dkron.core.engine.run.RunOutcome;
+import io.dkron.core.engine.stall.MissingTargetRule.Work;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.task.TaskCoordinator;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.Termination;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkerClaim;
+import io.dkron.core.job.Alert;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.JobWatch;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Measures for how long each job's work has had no node or worker. A scheduled run or a follower that has failed for that reason
+ * keeps counting until the job has one again: the next one would fail too, and the alert must not close in between. The times are
+ * kept in memory, so a new leader measures them again, unless the alert is open already.
+ */
+final class MissingTargetDetector implements RunListener {
+    private final Duration lostAfter;
+    private final MissingTargetRule rule;
+    private final RunAdmission admission;
+    private final TaskCoordinator tasks;
+    private final BackfillRunner backfills;
+    private final Map<JobName, Instant> waitingSince = new HashMap<>();
+    private final Set<JobName> withFailedRun = new HashSet<>();
+
+    MissingTargetDetector(
+            Duration lostAfter,
+            MissingTargetRule rule,
+            RunAdmission admission,
+            TaskCoordinator tasks,
+            BackfillRunner backfills) {
+        this.lostAfter = lostAfter;
+        this.rule = rule;
+        this.admission = admission;
+        this.tasks = tasks;
+        this.backfills = backfills;
+    }
+
+    /** Takes over an alert that an earlier leader has opened. */
+    void recover(JobEntry entry) {
+        waitingSince.put(entry.name(), Instant.EPOCH);
+        if (entry.state().status() == JobStatus.FAILED) {
+            withFailedRun.add(entry.name());
+        }
+    }
+
+    /** Cheap, since it is asked after every event. */
+    boolean hasCandidates() {
+        return !waitingSince.isEmpty()
+                || !withFailedRun.isEmpty()
+                || admission.hasWaitingRuns()
+                || !tasks.jobsWithDueTasks().isEmpty()
+                || backfills.isActive();
+    }
+
+    /** The jobs that may have waiting work, apart from executions. */
+    Stream<JobName> candidates() {
+        return Stream.of(
+                        waitingSince.keySet(),
+                        withFailedRun,
+                        admission.jobsWithWaitingRuns(),
+                        tasks.jobsWithDueTasks(),
+                        backfills.jobsWantingMore())
+                .flatMap(Set::stream);
+    }
+
+    Optional<Stall> check(JobEntry entry, Instant now) {
+        Set<Work> waiting = rule.unserved(entry);
+        waiting.removeIf(work -> !isWaiting(work, entry, now));
+        if (waiting.isEmpty()) {
+            forget(entry.name());
+            return Optional.empty();
+        }
+        Instant since = waitingSince.computeIfAbsent(entry.name(), job -> now);
+        JobWatch watch = entry.state().watch();
+        boolean stalled = !now.isBefore(since.plus(lostAfter))
+                && (watch.isOpen(Alert.Kind.WORK_STALLED)
+                        || !waiting.stream().allMatch(work -> isReported(work, watch)));
+        return stalled ? Optional.of(rule.describe(entry, waiting)) : Optional.empty();
+    }
+
+    private boolean isWaiting(Work work, JobEntry entry, Instant now) {
+        return switch (work) {
+            case TASKS -> tasks.hasStartableTask(entry, now);
+            case BACKFILL -> backfills.jobsWantingMore().contains(entry.name());
+            case RUNS ->
+                admission.hasWaitingRuns(entry.name())
+                        || entry.unsettled().stream().anyMatch(run -> isDue(run, now))
+                        || (withFailedRun.contains(entry.name()) && expectsRuns(entry, now));
+        };
+    }
+
+    private static boolean expectsRuns(JobEntry entry, Instant now) {
+        return entry.definition().isActiveAt(now)
+                && (entry.definition().hasParents() || entry.state().next().isPresent());
+    }
+
+    /** The margin lets {@code run_lost} come first if the execution blocks other work. */
+    private static boolean isDue(Execution run, Instant now) {
+        return !WorkerClaim.mayHaveStarted(run)
+                && !run.awaitsWave()
+                && now.isAfter(run.notBefore().orElse(run.startedAt()).plus(BlockedWorkRule.MARGIN.multipliedBy(2)));
+    }
+
+    private static boolean isReported(Work work, JobWatch watch) {
+        return watch.isOpen(Alert.Kind.RUN_LOST)
+                || switch (work) {
+                    case RUNS -> watch.isOpen(Alert.Kind.START_WITHIN);
+                    case TASKS -> watch.isOpen(Alert.Kind.TASKS_LATE);
+                    case BACKFILL -> false;
+                };
+    }
+
+    /** A worker that comes and goes between two checks still moves the backlog. */
+    @Override
+    public void ended(RunOutcome outcome, Instant now) {
+        if (!(outcome instanceof RunOutcome.Started run)) {
+            return;
+        }
+        Execution last = run.last().execution();
+        if (last.termination().isAnyOf(Termination.Reason.NO_TARGET)) {
+            if (last.trigger() == Trigger.SCHEDULE || last.trigger() == Trigger.DEPENDENT) {
+                withFailedRun.add(run.entry().name());
+            }
+        } else if (hasRun(last)
+                && last.startedAt()
+                        .isAfter(waitingSince.getOrDefault(run.entry().name(), Instant.MAX))
+                && (last.input().task().isPresent()
+                        || !tasks.jobsWithDueTasks().contains(run.entry().name()))) {
+            forget(run.entry().name());
+        }
+    }
+
+    private static boolean hasRun(Execution ended) {
+        return ended.state() != ExecutionState.CANCELLED
+                && !ended.details().hasNotBegun()
+                && !ended.termination().isAnyOf(Termination.Reason.NOT_STARTED, Termination.Reason.OUTCOME_UNKNOWN);
+    }
+
+    @Override
+    public void jobDeleted(JobEntry entry) {
+        forget(entry.name());
+    }
+
+    void forget(JobName job) {
+        waitingSince.remove(job);
+        withFailedRun.remove(job);
+    }
+}

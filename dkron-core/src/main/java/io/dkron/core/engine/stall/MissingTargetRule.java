@@ -1,0 +1,107 @@
+package io.dkron.core.engine.stall;
+
+import io.dkron.core.cluster.Member;
+import io.dkron.core.cluster.TargetSelector;
+import io.dkron.core.engine.NodeFilter;
+import io.dkron.core.engine.placement.Placement;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.worker.ApplicationRegistry;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.queue.LostRunText;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Says whether a job lacks a node or worker that nobody has taken away on purpose, and what helps. It changes nothing. */
+record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry applications) {
+
+    /** What can wait for a node or worker. */
+    enum Work {
+        RUNS("runs"),
+        TASKS("due tasks"),
+        BACKFILL("a backfill");
+
+        private final String text;
+
+        Work(String text) {
+            this.text = text;
+        }
+    }
+
+    /** Those kinds of work that the job has no node or worker for. */
+    Set<Work> unserved(JobEntry entry) {
+        JobDefinition job = entry.definition();
+        if (job.disabledOrRetired() || jobs.isSuspended(entry) || placement.allCordoned(job)) {
+            return EnumSet.noneOf(Work.class);
+        }
+        if (!hasTarget(job, false)) {
+            return EnumSet.allOf(Work.class);
+        }
+        return job.isSet(JobFields.TASKS) && !hasTarget(job, true)
+                ? EnumSet.of(Work.TASKS)
+                : EnumSet.noneOf(Work.class);
+    }
+
+    private boolean hasTarget(JobDefinition job, boolean forTasks) {
+        return WorkerTarget.of(job)
+                .map(method -> applications.hasUsableWorker(method, forTasks))
+                .orElseGet(() -> placement.canPlace(job)
+                        && (!forTasks || placement.available(job).stream().anyMatch(Member::runsTasks)));
+    }
+
+    Stall describe(JobEntry entry, Set<Work> waiting) {
+        JobDefinition job = entry.definition();
+        String head = waiting.stream()
+                .map(work -> work.text)
+                .collect(Collectors.joining(" and ", "has ", " that cannot start: "));
+        String tail = LostRunText.seeExplain(job.name());
+        Optional<WorkerTarget> method = WorkerTarget.of(job);
+        if (method.isPresent()) {
+            return new Stall(
+                    head + ofWorkers(method.get()) + tail,
+                    Set.of("application " + method.get().app()),
+                    false);
+        }
+        List<Member> nodes = placement.matching(job);
+        Set<String> causes = nodes.isEmpty()
+                ? Set.of("tags "
+                        + job.tags().entrySet().stream()
+                                .map(tag -> tag.getKey() + "=" + TargetSelector.value(tag.getValue()))
+                                .toList())
+                : nodes.stream().map(node -> "node " + node.name()).collect(Collectors.toSet());
+        return new Stall(head + ofNodes(job, nodes) + tail, causes, false);
+    }
+
+    private String ofWorkers(WorkerTarget method) {
+        String none = "no worker of " + method.app();
+        if (applications.absence(method).isPresent()) {
+            return none + " has its method. Start the application.";
+        }
+        return applications.hasUsableWorker(method, false)
+                ? none + " takes tasks. Start one that does."
+                : none
+                        + " has a thread for them, as when settled runs still hold all threads. Restart the application.";
+    }
+
+    private String ofNodes(JobDefinition job, List<Member> matching) {
+        if (placement.canPlace(job)) {
+            return "none of its available nodes supports tasks. Upgrade them.";
+        }
+        List<Member> absent = matching.stream().filter(node -> !node.alive()).toList();
+        String cause = switch (absent.size()) {
+            case 0 -> "no node matches the job";
+            case 1 -> "node " + names(absent) + " " + NodeFilter.describeAbsence(absent.get(0));
+            default -> "the nodes " + names(absent) + " are away or have left";
+        };
+        return cause + ". Start a node that matches the job, or change its tags.";
+    }
+
+    private static String names(List<Member> nodes) {
+        return LostRunText.names(nodes.stream().map(Member::name));
+    }
+}

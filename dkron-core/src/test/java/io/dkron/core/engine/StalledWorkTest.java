@@ -1,0 +1,249 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.cluster.MemberStatus.FAILED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.Notification;
+import io.dkron.core.notification.Notice;
+import io.dkron.core.notification.NoticeRoute;
+import io.dkron.core.task.TaskRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Work without a node or worker opens {@code work_stalled} (protocol P50). */
+class StalledWorkTest extends StallBench {
+    private static final String OFTEN = "'schedule':'@every 1s'";
+
+    enum Work {
+        TASK,
+        BACKFILL,
+        SCHEDULED,
+        QUEUED,
+        RETRY
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TASK,a1,FAILED,due tasks,is out of reach",
+        "TASK,a1,LEFT,due tasks,has left the cluster",
+        "BACKFILL,pod1,LEFT,a backfill,no successor has joined",
+        "SCHEDULED,a1,FAILED,runs,is out of reach",
+        "SCHEDULED,a1,LEFT,runs,has left the cluster",
+        "QUEUED,a1,LEAVING,runs,is shutting down",
+        "RETRY,a1,FAILED,runs,is out of reach"
+    })
+    void p50ItIsOpenFromAgentLostAfterUntilANodeJoins(
+            Work work, String node, MemberStatus status, String what, String why) {
+        give(work, node, status);
+        bench.passInSeconds(59);
+        assertThat(stall("job")).isEmpty();
+
+        bench.passInSeconds(25);
+        assertThat(stall("job").orElseThrow()).contains("has " + what + " that cannot start: node " + node, why);
+        assertThat(explain("job"))
+                .anyMatch(reason ->
+                        reason.code().equals("stalled") && reason.message().contains(why));
+        runs.restart();
+        bench.passInSeconds(80);
+        assertThat(headlines()).singleElement().asString().startsWith("Alert: job has");
+
+        join(work == Work.RETRY ? node : "a2");
+        bench.passInSeconds(6);
+
+        assertThat(bench.orders).isNotEmpty();
+        assertThat(stall("job")).isEmpty();
+        assertThat(headlines()).hasSize(2).endsWith("No longer stalled: job");
+    }
+
+    @Test
+    void itStaysOpenAfterTheScheduledRunHasFailed() {
+        set("a1", FAILED);
+        runs.save("job", ANY, "'schedule':'@every 5m'");
+        bench.passInSeconds(299);
+        assertThat(stall("job")).as("before a run is due").isEmpty();
+
+        bench.passInSeconds(100);
+        runs.restart();
+        bench.passInSeconds(100);
+
+        assertThat(runs.states("job")).containsExactly(ExecutionState.FAILED);
+        assertThat(stall("job")).isPresent();
+        assertThat(notices()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'tasks':{'rate':'1/h'}", "'tasks':{'parallel':1}", "'tasks':{}," + POOL})
+    void limitsOpenNothing(String limit) {
+        join("a1");
+        runs.save("job", ANY, limit);
+        changeTasks(TaskFixture.adding(false, "'key':'a'", "'key':'b'"));
+
+        bench.passInSeconds(200);
+
+        assertThat(bench.orders).hasSize(1);
+        assertThat(notices()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"disable", "suspend", "cordon"})
+    void anOperatorsHoldOpensNothing(String hold) {
+        give(Work.TASK, "a1", FAILED);
+
+        switch (hold) {
+            case "disable" -> bench.toggle("job");
+            case "suspend" ->
+                runs.queue.ask(request -> MaintenanceSamples.suspend(bench.now, request, "job", Optional.empty()));
+            default -> runs.queue.ask(request -> MaintenanceSamples.cordon(bench.now, request, "a1", Optional.empty()));
+        }
+
+        bench.passInSeconds(200);
+
+        assertThat(notices()).isEmpty();
+    }
+
+    @Test
+    void aTaskCountsFromItsDueTimeUntilItIsCancelled() {
+        runs.save("job", ANY, "'tasks':{}");
+        changeTasks(TaskFixture.adding(false, "'key':'a','in':'100s'"));
+        bench.passInSeconds(150);
+        assertThat(stall("job")).isEmpty();
+        bench.passInSeconds(20);
+        assertThat(stall("job").orElseThrow()).contains("no node matches the job");
+
+        changeTasks(new TaskRequest.Cancel("a"));
+        bench.passInSeconds(6);
+
+        assertThat(stall("job")).isEmpty();
+    }
+
+    @Test
+    void aBacklogThatMovesBetweenChecksOpensNothing() {
+        set("a1", FAILED);
+        runs.save("job", ANY, "'tasks':{'rate':'2/m'}");
+        changeTasks(TaskFixture.adding(false, "'key':'a'", "'key':'b'", "'key':'c'", "'key':'d'"));
+
+        for (int i = 0; i < 3; i++) {
+            bench.passInSeconds(41);
+            join("a1");
+            bench.finish(take(), ExecutionState.SUCCESS);
+            set("a1", FAILED);
+        }
+
+        assertThat(notices()).isEmpty();
+    }
+
+    @Test
+    void itTakesOverOnlyWhenRunLostHasClosed() {
+        join("a1");
+        runs.save("job", ANY, "'tasks':{'parallel':1}");
+        changeTasks(TaskFixture.adding(false, "'key':'a'", "'key':'b'"));
+        lose("a1");
+        bench.passInSeconds(60);
+        assertThat(alert("job")).isPresent();
+        assertThat(notices()).isEmpty();
+
+        settle("job", false);
+        bench.passInSeconds(6);
+
+        assertThat(stall("job")).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OFTEN, "'tasks':{}"})
+    void aLateStartThatIsReportedOpensNoSecondAlert(String work) {
+        set("a1", FAILED);
+        runs.save("job", ANY, work, "'expect':{'start_within':'30s'}");
+        changeTasks(TaskFixture.adding(false, "'key':'a'"));
+
+        bench.passInSeconds(100);
+
+        assertThat(bench.job("job").state().watch().alerts()).hasSize(1);
+        assertThat(notices()).isEmpty();
+    }
+
+    @Test
+    void oneMachineGivesEachRouteOneMessageWheneverItsJobsFallDue() {
+        bench.settings = bench.settings.telling(NoticeRules.NONE
+                .on(Set.of(Notification.Channel.MAIL))
+                .with(
+                        List.of(
+                                NoticeRoute.parse("status=alert -> ops@example.com"),
+                                NoticeRoute.parse("owner=Billing -> billing@example.com")),
+                        Duration.ZERO));
+        runs.restart();
+        set("a1", FAILED);
+        for (int i = 0; i < 40; i++) {
+            runs.save(
+                    "job" + i,
+                    ANY,
+                    "'schedule':'@every " + (10 + 5 * i) + "s','misfire_grace':'1h'",
+                    "'owner':'" + (i < 30 ? "Web" : "Billing") + "'");
+        }
+        bench.passInSeconds(120);
+        runs.restart();
+        bench.passInSeconds(160);
+        assertThat(stall("job39")).isPresent();
+        assertThat(notices()).extracting(Notice::recipient).containsExactly("ops@example.com", "billing@example.com");
+
+        runs.restart();
+        join("a1");
+        bench.passInSeconds(16);
+
+        assertThat(headlines()).hasSize(4).endsWith("No longer stalled: job30", "No longer stalled: job0");
+    }
+
+    @Test
+    void aSecondMachineGetsItsOwnMessage() {
+        give(Work.TASK, "a1", FAILED);
+        bench.passInSeconds(80);
+        furtherTags.put("role", "db");
+        set("a2", FAILED);
+        runs.save("other", "'tags':{'role':'db'}", OFTEN);
+
+        bench.passInSeconds(80);
+
+        assertThat(headlines()).hasSize(2).last().asString().contains("node a2");
+    }
+
+    @Test
+    void aWorkerThatDiesWhileIdleIsReportedWithinTwoMinutes() {
+        runs.worker.register("1", "{'name':'mail','schedule':'@every 10s'}");
+        runs.worker.poll(1);
+
+        bench.passInSeconds(110);
+
+        assertThat(stall("shop-mail").orElseThrow()).contains("no worker of shop has its method");
+    }
+
+    private void give(Work work, String node, MemberStatus status) {
+        if (work == Work.RETRY) {
+            bench.finish(
+                    start(node, ANY, "'retries':1,'retry_delay':'1s','misfire_grace':'1h'"), ExecutionState.FAILED);
+        }
+        set(node, status);
+        switch (work) {
+            case TASK -> {
+                runs.save("job", ANY, "'tasks':{}");
+                changeTasks(TaskFixture.adding(false, "'key':'a'"));
+            }
+            case BACKFILL -> {
+                runs.save("job", ANY, RunBench.DAILY);
+                runs.backfill("job", 2, false);
+            }
+            case SCHEDULED -> runs.save("job", ANY, OFTEN);
+            case QUEUED -> {
+                runs.save("job", ANY);
+                runs.queue.runInTurn("job");
+            }
+            case RETRY -> {}
+        }
+    }
+}
