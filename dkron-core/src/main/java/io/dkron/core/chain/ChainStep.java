@@ -127,9 +127,12 @@ public record ChainStep(
                 job, uid, needs, end, StepReason.of(StepReason.RAN_ELSEWHERE), Optional.of(other), joined, false);
     }
 
-    /** For display only. */
+    /** For display and verdicts, which keep many steps in memory. Of the joined ends, only those of variants stay. */
     public ChainStep withoutResults() {
-        return new ChainStep(job, uid, needs, ParentEnd.of(state()), reason, run, new TreeMap<>(), followersDue);
+        SortedMap<JobName, ParentEnd> variants = new TreeMap<>(joined);
+        variants.values().removeIf(end -> end.variant().isEmpty());
+        variants.replaceAll((parent, end) -> end.summary());
+        return new ChainStep(job, uid, needs, status.summary(), reason, run, variants, followersDue);
     }
 
     public ChainStep withJoined(Map<JobName, ParentEnd> ends) {

@@ -1,6 +1,7 @@
 package io.dkron.core.chain;
 
 import io.dkron.core.execution.Execution;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
 import io.dkron.core.json.Json;
 import io.dkron.core.text.Digests;
@@ -109,6 +110,18 @@ public record ParentEnd(
                 .filter(name -> name.startsWith(VARIANT_OF))
                 .findFirst()
                 .map(params::get);
+    }
+
+    /** Whether its chain run began at this root, with other parameters than the defaults. */
+    public boolean isVariantOf(JobName root) {
+        return params.containsKey(VARIANT_OF + root);
+    }
+
+    /** Without the values of results and parameters. */
+    ParentEnd summary() {
+        SortedMap<String, String> marks = new TreeMap<>(params);
+        marks.keySet().removeIf(name -> !name.startsWith(VARIANT_OF));
+        return new ParentEnd(state, exitCodes, Collections.emptySortedMap(), false, at, marks, group);
     }
 
     public ParentEnd withGroup(long number) {

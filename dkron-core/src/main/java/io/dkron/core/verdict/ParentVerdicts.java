@@ -160,7 +160,9 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
         if (newest.isEmpty() || gotNewestResult(parent, own)) {
             return false;
         }
-        if (joinedVariant(parent.job(), chain) && gotOtherResult(parent, own)) {
+        if (joinedVariant(parent.job(), chain)
+                .filter(end -> gotOtherResult(parent, own) || followsAllRuns(parent.job(), end))
+                .isPresent()) {
             return true;
         }
         InstantRun run = newest.get();
@@ -190,11 +192,17 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
     }
 
     /** A period or round keeps only a parent's latest run, even if that had other parameters than the defaults. */
-    private boolean joinedVariant(JobName parent, Optional<ChainRunSteps> chain) {
+    private Optional<ParentEnd> joinedVariant(JobName parent, Optional<ChainRunSteps> chain) {
         return chain.flatMap(steps -> steps.stepOf(job))
                 .map(step -> step.joined().get(parent))
-                .flatMap(ParentEnd::variant)
-                .isPresent();
+                .filter(end -> end.variant().isPresent());
+    }
+
+    /** If so, that end belongs to none of the runs that do the wanted work. */
+    private boolean followsAllRuns(JobName parent, ParentEnd end) {
+        return byParent.get(parent).stream()
+                .flatMap(verdict -> verdict.runs().stream())
+                .allMatch(run -> run.group() < end.group());
     }
 
     /** A job that is run by itself gets no results of its parents. */

@@ -2,13 +2,16 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
+import io.dkron.core.job.ParameterValues;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -140,11 +144,29 @@ public record ResumePreparer(VerdictReader verdicts) {
                                                 .from(
                                                         before.flatMap(ParentEnd::at)
                                                                 .orElse(parent.at()),
-                                                        before.map(ParentEnd::params)
+                                                        before.map(end -> paramsInPlaceOf(end, parent, run))
                                                                 .orElseGet(TreeMap::new)))));
             }
         }
         return step.withJoined(joined);
+    }
+
+    /** A run that replaces one with other parameters must not hand those on. */
+    private SortedMap<String, String> paramsInPlaceOf(ParentEnd replaced, Verdict parent, InstantRun run) {
+        if (replaced.variant().isEmpty() || parent.runs().stream().anyMatch(each -> each.group() == replaced.group())) {
+            return replaced.params();
+        }
+        PipelineGraph graph = verdicts.source().graph();
+        SortedMap<String, String> values = new TreeMap<>();
+        graph.roots(parent.job())
+                .forEach(root -> values.putAll(ParameterValues.withDefaults(root.definition(), new TreeMap<>())));
+        graph.jobs().apply(parent.job()).stream()
+                .flatMap(job -> verdicts.chainsOf(job, parent.at()).stream())
+                .map(ChainRunSteps::run)
+                .filter(chain -> chain.id().equals(run.chain()))
+                .forEach(chain -> values.putAll(chain.origin().params()));
+        values.keySet().retainAll(replaced.params().keySet());
+        return values;
     }
 
     /** @param joinedAt the parent's instant that the step started with; a join of the newest runs has no other link to it */

@@ -165,7 +165,8 @@ record BenchReader(
 
     @Override
     public ChainRunSteps withSteps(ChainRun run) {
-        return new ChainRunSteps(run, chains.steps(run).collect(Collectors.toMap(ChainStep::job, step -> step)));
+        return new ChainRunSteps(
+                run, chains.steps(run).collect(Collectors.toMap(ChainStep::job, ChainStep::withoutResults)));
     }
 
     @Override

@@ -233,6 +233,28 @@ class ChainParametersTest {
         assertThat(verdictOf("join")).isEqualTo(VerdictState.SUCCESS);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void p39AScheduledJoinOnOtherParametersMeetsItsDeadlineOnlyOnceRepaired(boolean byDay, boolean withResult) {
+        saveJoin((byDay ? BY_DAY : "'join':'all'")
+                + ",'expect':{'done_by':'06:00'},'params':{'region':{'default':'none','inherit':true}}");
+        if (!withResult) {
+            pipeline.withoutResult.add("extract");
+        }
+        pipeline.until(2, 2);
+        extract(RunInput.NONE.withAt(march(2, 2)), "us");
+        pipeline.until(2, 9);
+        assertThat(bench.job("join").state().watch().isOpen(Alert.Kind.DONE_BY)).isTrue();
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("join 03-02");
+
+        assertThat(bench.job("join").state().watch().isOpen(Alert.Kind.DONE_BY)).isFalse();
+        assertThat(pipeline.repair(2, 2)).isEmpty();
+        assertThat(bench.executions("join"))
+                .extracting(run -> run.input().params().get("region"))
+                .endsWith("us", "eu");
+    }
+
     private void saveJoin(String fields) {
         days.runs.save("rates", daily(3));
         days.runs.save("join", "'needs':[{'job':'extract'},{'job':'rates'}]", fields);

@@ -21,6 +21,7 @@ import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderTask;
+import io.dkron.core.engine.state.OpenChainLookup;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
@@ -42,7 +43,7 @@ import java.util.stream.Stream;
  * which a leader without chain runs can finish too. Any other end only marks its step, and {@link #advance} goes on from the
  * mark. Such ends occur in the middle of other work, such as a deletion, and one can cause the next down a chain of any depth.
  */
-public final class ChainRunner implements RunListener, LeaderTask {
+public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTask {
     /** A group may have no node at all, and what its executions have in common does not depend on one. */
     private static final RemainingWork.Start.Target ANY_NODE = new RemainingWork.Start.Target("any", "");
 
@@ -113,11 +114,12 @@ public final class ChainRunner implements RunListener, LeaderTask {
         return chains.find(id).isPresent();
     }
 
+    @Override
     public Optional<ChainRun> findOpen(String id) {
         return chains.find(id).map(OpenChainRun::run);
     }
 
-    /** The steps of a chain run that has not ended; empty for any other. */
+    @Override
     public List<ChainStep> openSteps(String id) {
         return chains.find(id)
                 .filter(chain -> chain.run().finishedAt().isEmpty())

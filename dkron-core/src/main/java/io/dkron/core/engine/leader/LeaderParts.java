@@ -204,7 +204,7 @@ final class LeaderParts {
                 commits, takeover.records(StoredKinds.BACKFILLS), takeover.records(StoredKinds.BACKFILL_PLANS));
         backfills = new BackfillRunner(registry, jobs, commits, admission);
         chains = new ChainRunner(takeover, jobs, commits, sizes, admission, lifecycle, periods, backfills, feature);
-        jobs.connect(chains::findOpen);
+        jobs.connect(chains);
         duplicates = new BackfillInstantRemover(registry, jobs, admission, chains::beingRepaired);
 
         tasks = new TaskCoordinator(

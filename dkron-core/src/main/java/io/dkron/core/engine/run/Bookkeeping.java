@@ -7,6 +7,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
@@ -70,8 +71,10 @@ record Bookkeeping(Jobs jobs, RunWatch watch) implements RunListener {
     @Override
     public void ended(RunOutcome outcome, Instant now) {
         if (outcome instanceof RunOutcome.Started run && run.isFinal()) {
-            boolean variant = new VariantRule(jobs)
-                    .isVariant(run.entry(), triggerOf(run.group()), run.group().input());
+            VariantRule variants = new VariantRule(jobs);
+            RunInput input = run.group().input();
+            boolean variant = variants.isVariant(run.entry(), triggerOf(run.group()), input)
+                    || variants.hasJoinedVariant(run.entry(), input);
             watch.settled(run.entry(), run.group(), variant, now);
             if (run.entry().countsInTotals(run.group())) {
                 count(run.entry(), run.group(), now);

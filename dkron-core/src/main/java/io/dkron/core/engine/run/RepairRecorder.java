@@ -40,7 +40,7 @@ public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
         if ((affectsHealth && !hasMisses) || !hasDefaultParams(entry, group.input())) {
             return;
         }
-        if (!affectsHealth) {
+        if (!affectsHealth && !new VariantRule(jobs).hasJoinedVariant(entry, group.input())) {
             new RunWatch(jobs, writes).repaired(entry, group, now);
         }
         // An older run that is still running may yet fail, and must not get the last word.
@@ -57,7 +57,7 @@ public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
 
     private boolean hasDefaultParams(JobEntry entry, RunInput input) {
         return jobs.graph().hasParams(entry.job(), input.params(), Map.of())
-                && jobs.findOpenChain(input.chain()).stream()
+                && jobs.chains().findOpen(input.chain()).stream()
                         .allMatch(chain -> jobs.graph().hasParams(chain, Map.of()));
     }
 

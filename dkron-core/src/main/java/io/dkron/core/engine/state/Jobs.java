@@ -1,6 +1,5 @@
 package io.dkron.core.engine.state;
 
-import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.PipelineGraph;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** All jobs in memory: by name, by parent, and by when they are due. */
@@ -44,7 +42,7 @@ public final class Jobs {
     private final Map<String, Suspension> suspensions;
     private final Quarantine quarantine;
     private final Writes writes;
-    private Function<String, Optional<ChainRun>> openChains = id -> Optional.empty();
+    private Optional<OpenChainLookup> chains = Optional.empty();
     private BiConsumer<JobEntry, JobDefinition> beforeChange = (entry, changed) -> {};
 
     /**
@@ -76,12 +74,12 @@ public final class Jobs {
     }
 
     /** Call it once, before the first decision. The chain runs need the jobs, so they exist only later. */
-    public void connect(Function<String, Optional<ChainRun>> openChainsById) {
-        openChains = openChainsById;
+    public void connect(OpenChainLookup lookup) {
+        chains = Optional.of(lookup);
     }
 
-    public Optional<ChainRun> findOpenChain(String id) {
-        return openChains.apply(id);
+    public OpenChainLookup chains() {
+        return chains.orElseThrow();
     }
 
     /** All jobs, in no order. */
