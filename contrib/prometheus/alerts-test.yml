@@ -118,3 +118,12 @@ tests:
         exp_alerts:
           - exp_labels: {"severity": "critical"}
             exp_annotations: {summary: "A run on a missing machine blocks other work; dkron alerts says how to free it."}
+  - interval: 1m
+    input_series: [{series: 'dkron_alerts_open{kind="work_stalled"}', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronWorkStalled, eval_time: 19m}
+      - alertname: DkronWorkStalled
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"severity": "critical"}
+            exp_annotations: {summary: "Work has no node or worker, or a run does not stop; dkron alerts says what helps."}

@@ -35,13 +35,17 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "This job missed a run and has not run since."}
       - alert: DkronJobAlert
-        expr: max by (job, job_name, kind) (dkron_job_alert_open) == 1
+        expr: max by (job, job_name, kind) (dkron_job_alert_open{kind!="work_stalled"}) == 1
         labels: {severity: warning}
         annotations: {summary: "This job breaks an expectation."}
       - alert: DkronRunLost
         expr: max by (job) (dkron_alerts_open{kind="run_lost"}) > 0
         labels: {severity: critical}
         annotations: {summary: "A run on a missing machine blocks other work; dkron alerts says how to free it."}
+      - alert: DkronWorkStalled
+        expr: max by (job) (dkron_alerts_open{kind="work_stalled"}) > 0
+        labels: {severity: critical}
+        annotations: {summary: "Work has no node or worker, or a run does not stop; dkron alerts says what helps."}
       - alert: DkronMemberFailed
         expr: max by (job) (dkron_members{status="failed"}) > 0
         for: 5m

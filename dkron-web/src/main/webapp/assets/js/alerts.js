@@ -33,7 +33,8 @@ import { say, sayCount } from './words.js';
 
 /** @type {State[]} */
 const STATES = ['unacknowledged', 'acknowledged', 'closed'];
-const KINDS = ['start_within', 'done_by', 'longest', 'unusual', 'suspend_after', 'quarantine', 'tasks_held', 'tasks_late', 'run_lost'];
+const KINDS = ['start_within', 'done_by', 'longest', 'unusual', 'suspend_after', 'quarantine', 'tasks_held', 'tasks_late', 'run_lost',
+    'work_stalled'];
 const COLUMNS = ['state', 'name', 'what', 'opened', 'response', 'actions'];
 const RELOAD_INTERVAL = 1000;
 

@@ -52,7 +52,7 @@ function detailOf({ kind, name, detail }) {
     if (id) {
         return el('a', { href: noun === 'group' ? jobPage(name, id) : runPage(name, id) }, say('audit.run'));
     }
-    const [, expectation, until] = (kind === 'alert' && /^(start_within|done_by|longest|unusual|suspend_after|quarantine|tasks_held|tasks_late|run_lost)(?: until (\S+))?$/.exec(detail)) || [];
+    const [, expectation, until] = (kind === 'alert' && /^(start_within|done_by|longest|unusual|suspend_after|quarantine|tasks_held|tasks_late|run_lost|work_stalled)(?: until (\S+))?$/.exec(detail)) || [];
     if (expectation) {
         return [say(`alerts.kind.${expectation}`), until ? `, ${say('alerts.until', stamp(instant(until), Date.now()))}` : null];
     }

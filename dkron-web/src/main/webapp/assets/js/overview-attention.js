@@ -29,6 +29,7 @@ const FAILED_DAYS = 3;
 const KINDS = {
     quarantined: { look: 'failed', icon: 'disabled', parts: alertParts },
     lost: { look: 'failed', icon: 'missed', parts: alertParts },
+    stalled: { look: 'failed', icon: 'missed', parts: alertParts },
     failed: { look: 'failed', icon: 'failed', parts: failedParts, all: runsPage({ state: 'failed', range: '7d' }) },
     not_reached: { look: 'missed', icon: 'never', parts: heldParts, all: '/ui/jobs?status=not_reached' },
     backfills: { look: 'failed', icon: 'failed', parts: backfillParts },

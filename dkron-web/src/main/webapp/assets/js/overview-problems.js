@@ -23,11 +23,13 @@ export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE, he
         .filter((alert) => wanted(alert.kind) && !hanging.some((job) => job.alert === alert))
         .map((alert) => ({ name: alert.job, alert }));
     const long = others((kind) => kind === 'longest');
-    const late = others((kind) => !['longest', 'unusual', 'suspend_after', 'quarantine', 'tasks_held', 'run_lost'].includes(kind));
+    const late = others((kind) => !['longest', 'unusual', 'suspend_after', 'quarantine', 'tasks_held', 'run_lost', 'work_stalled'].includes(kind));
+    const stalled = others((kind) => kind === 'work_stalled');
     const heldAs = (/** @type {string} */ state) => {
         const listed = held.jobs.flatMap(({ situation, ...job }) => {
             const hold = situation.reasons.find((/** @type {{state: string}} */ reason) => reason.state === state);
-            return hold ? { ...job, hold } : [];
+            const reported = ['queued', 'waiting'].includes(state) && stalled.some(({ name }) => name === job.name);
+            return hold && !reported ? { ...job, hold } : [];
         });
         const alerted = others((kind) => (state === 'suspended' && kind === 'suspend_after') || (state === 'waiting' && kind === 'tasks_held'));
         const problems = [...alerted.map((job) => ({ ...listed.find(({ name }) => name === job.name), ...job })),
@@ -41,6 +43,7 @@ export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE, he
     return [
         { kind: 'quarantined', total: quarantined.length, problems: quarantined },
         { kind: 'lost', total: lost.length, problems: lost },
+        { kind: 'stalled', total: stalled.length, problems: stalled },
         { kind: 'failed', total: broken.total, problems: broken.jobs },
         heldAs('not_reached'),
         { kind: 'backfills', total: backfills.length, problems: backfills },

@@ -155,7 +155,9 @@ class Run extends Page {
         this.unclaimed = el('p', { class: 'banner unclaimed' }, say('run.unclaimed'));
         this.late = el('p', { class: 'banner ended-late' }, say('run.late'));
         this.cancelButton = actionButton('stop', say('action.cancelRun'), (button) => cancelRun(this.job, this.execution.id, button));
-        this.settleButton = actionButton('stop', say('settle.go'), () => settleRuns({ job: this.job, execution: this.execution.id }));
+        this.settleButton = actionButton('stop', say('settle.go'), () => settleRuns({
+            job: this.job, execution: this.execution.id, overdue: this.execution.state === 'running',
+        }));
         this.runButton = actionButton('run', say('action.runAgain'), (button) => this.#runAgain(button));
         this.#resumeLink = resumeLink(this.execution.chain_run, this.job);
         this.#resumeLink.classList.replace('small', 'primary');
@@ -216,7 +218,7 @@ class Run extends Page {
         this.unclaimed.hidden = !waitsForWorker(execution);
         this.late.hidden = !endedLate(execution);
         this.cancelButton.hidden = !unfinished(execution.state);
-        this.settleButton.hidden = execution.state !== 'lost';
+        this.settleButton.hidden = execution.state !== 'lost' && !(execution.state === 'running' && execution.details?.overdue);
         this.#resumeLink.hidden = !this.resumable;
         this.runButton.hidden = Boolean(execution.task); // a manual run would lack the payload
         setRefusal(this.runButton, runRefusal(this.definition));
@@ -345,6 +347,7 @@ function containerFacts({ state, details = {} }) {
 function retryFacts({ details = {} }) {
     const at = instant(details.retry_at);
     return [
+        details.overdue ? fact(say('run.overdue'), say(`run.overdue.${details.overdue}`)) : null,
         details.begun === 'false' ? fact(say('run.begun'), say('run.begun.no')) : null,
         details.retry === 'never' ? fact(say('run.retry'), say('run.retry.never')) : null,
         at === null ? null : fact(say('run.retryAt'), timeNode(at)),

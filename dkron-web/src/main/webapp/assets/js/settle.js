@@ -1,4 +1,4 @@
-// Settles lost runs. The server leaves the job's other runs alone.
+// Settles lost runs, or one that does not stop. The server leaves the job's other runs alone.
 
 import { about } from './actions.js';
 import { jobApi } from './address.js';
@@ -9,16 +9,20 @@ import { formDialog } from './form-dialog.js';
 import { note } from './news.js';
 import { say } from './words.js';
 
-/** @typedef {{job: string, execution?: string, job_deleted?: boolean}} Target without an execution, all lost runs of the job */
+/**
+ * @typedef {{job: string, execution?: string, job_deleted?: boolean, overdue?: boolean}} Target without an execution, all lost
+ *     runs of the job
+ */
 
 /**
  * Asks for a confirmation, which offers to run them again, and settles them.
  * @param {Target} target
  */
-export function settleRuns({ job, execution, job_deleted: deleted }) {
-    const words = execution ? 'settle' : 'settle.all';
+export function settleRuns({ job, execution, job_deleted: deleted, overdue }) {
+    const single = overdue ? 'settle.overdue' : 'settle';
+    const words = execution ? single : 'settle.all';
     const retry = el('input', { type: 'checkbox' });
-    const choice = deleted ? [] : [el('label', { class: 'choice' }, retry, el('span', {}, say(`${words}.retry`)))];
+    const choice = deleted || overdue ? [] : [el('label', { class: 'choice' }, retry, el('span', {}, say(`${words}.retry`)))];
     const send = async () => {
         const query = new URLSearchParams({ retry: String(retry.checked), ...(execution ? { execution } : {}) });
         const { data } = await request(`${jobApi(job, 'settle')}?${query}`, { method: 'POST' });

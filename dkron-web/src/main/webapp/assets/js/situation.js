@@ -8,7 +8,7 @@ import { say } from './words.js';
 /**
  * @typedef {{state: string, code?: string, message: string, advice?: string, since?: string, jobs?: string[], pool?: string, calendar?: string,
  *     suspension?: string, queue_id?: string, chain_run?: string, resumable?: boolean, group?: string, execution?: string, backfill?: string,
- *     settle?: {job: string, execution: string}}} Reason
+ *     settle?: {job: string, execution: string, overdue?: boolean}}} Reason
  * @typedef {{state: string, message: string, reasons: Reason[], next_run: string|null, next_message?: string, next_retry?: string|null,
  *     last_run?: {at: string, finished_at?: string|null, status: string, group: string}|null, queued?: number, timezone?: string,
  *     tasks?: {message: string, first_due_at: string|null}}} Situation

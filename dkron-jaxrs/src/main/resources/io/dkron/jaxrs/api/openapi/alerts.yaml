@@ -56,7 +56,7 @@ paths:
           description: only those of this expectation
           schema:
             type: string
-            enum: [start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late, run_lost]
+            enum: [start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late, run_lost, work_stalled]
         - {name: job, in: query, description: only those of this job, schema: {type: string}}
         - $ref: '#/components/parameters/Search'
         - $ref: '#/components/parameters/Start'
@@ -94,7 +94,7 @@ components:
         job: {type: string}
         kind:
           type: string
-          enum: [start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late, run_lost]
+          enum: [start_within, done_by, longest, unusual, suspend_after, quarantine, tasks_held, tasks_late, run_lost, work_stalled]
         text: {type: string}
         opened_at: {type: string, format: date-time}
         closed_at: {type: string, format: date-time, nullable: true}

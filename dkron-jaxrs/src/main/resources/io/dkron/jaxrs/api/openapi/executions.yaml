@@ -357,7 +357,8 @@ components:
             While it runs, only
             where it is read by its id. Of a method: late (true) if it succeeded after its time limit, and logs_captured
             (false) if it printed nothing and its worker does not capture logs. Of a task: retry_after, the seconds for
-            which the receiver of its request asked for a pause. Absent if empty
+            which the receiver of its request asked for a pause. Of any run: overdue (timeout, cancellation) if that has not
+            stopped it, and timeout if its job has got another one since it started. Absent if empty
         output_size: {type: integer, format: int64}
         processor_errors:
           type: array

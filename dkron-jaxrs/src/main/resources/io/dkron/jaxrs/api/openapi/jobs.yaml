@@ -323,7 +323,7 @@ paths:
           in: query
           schema: {type: boolean}
           description: run them again; 409 not-repeatable if one cannot, and then none is settled
-        - {name: execution, in: query, schema: {type: string}, description: only the execution with this id}
+        - {name: execution, in: query, schema: {type: string}, description: "only the execution with this id, which may also be overdue"}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/DkronKeyRetention'
       responses:
@@ -559,8 +559,9 @@ components:
         resumable: {type: boolean}
         settle:
           type: object
-          description: a lost run that the caller may settle
+          description: a lost or overdue run that the caller may settle
           properties:
+            overdue: {type: boolean, description: it still runs}
             job: {type: string}
             execution: {type: string}
 

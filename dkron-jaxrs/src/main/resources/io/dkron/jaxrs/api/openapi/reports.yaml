@@ -43,6 +43,14 @@ paths:
                       properties:
                         job: {type: string}
                         text: {type: string}
+                  stalled:
+                    type: array
+                    description: the same for the kind work_stalled
+                    items:
+                      type: object
+                      properties:
+                        job: {type: string}
+                        text: {type: string}
                   orphaned:
                     type: array
                     description: the oldest 100 executions of deleted jobs that may still run
