@@ -150,6 +150,7 @@ final class LeaderComponents {
                 parts.agent()::processor,
                 new WholeOutputs(outputs, parts.settings().bytes(Setting.OUTPUT_MAX)),
                 OutboundTls.of(parts.settings()),
+                EngineThreads.growingBy(parts.later(), parts.threads()),
                 parts.later(),
                 clock,
                 loop::tell,

@@ -1,6 +1,7 @@
 package io.dkron.server.leader;
 
 import io.dkron.agent.pem.OutboundTls;
+import io.dkron.agent.process.DaemonThreads;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
 import io.dkron.core.execution.Execution;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -26,6 +28,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -39,12 +45,16 @@ import java.util.function.Function;
  * {@code forward} returned. A processor that fails or is not installed does not change the output; it is logged,
  * counted, and named in the result. At the deadline the running processor is interrupted, the others are skipped, and
  * the engine gets what is done so far.
+ *
+ * <p>A call can hang in spite of the interrupt, as on a network disk that is gone. A processor with several such calls
+ * fails at once until they return, so that it does not take the threads of the others.
  */
 public final class Processing {
     private static final Logger LOG = System.getLogger(Processing.class.getName());
     private static final String NOT_INSTALLED = "not-installed"; // label of the metric: names in jobs are arbitrary
     private static final int LONGEST_ERROR = 250;
     private static final int MOST_ERRORS = 8;
+    private static final int MAX_OVERDUE_CALLS = 8;
 
     /** Opens the whole output of an ended execution, error line first, up to {@code output-max}. */
     @FunctionalInterface
@@ -56,14 +66,20 @@ public final class Processing {
     private final Function<String, Optional<Processor>> processors;
     private final WholeOutput outputs;
     private final OutboundTls tls;
-    private final ScheduledExecutorService workers;
+    private final ExecutorService workers;
+    private final ScheduledExecutorService timer;
     private final InstantSource clock;
     private final Consumer<Function<Instant, Event>> engine;
     private final Consumer<String> failures;
+    /** The processor in which each is still running after its deadline. */
+    private final Map<Handling, String> overdue = new ConcurrentHashMap<>();
+    /** To interrupt a thread that hangs in a file channel blocks too, so this needs up to one thread for each worker. */
+    private final Executor interrupter = Executors.newCachedThreadPool(DaemonThreads.named("dkron-processor-stop"));
 
     /**
      * @param node the name of this node
      * @param processors the installed ones, by name
+     * @param workers for processors alone, since a stalled receiver can hold all of them
      * @param engine receives events; never refuses one
      * @param failures counts failures by processor, with one common name for all that are not installed
      */
@@ -72,7 +88,8 @@ public final class Processing {
             Function<String, Optional<Processor>> processors,
             WholeOutput outputs,
             OutboundTls tls,
-            ScheduledExecutorService workers,
+            ExecutorService workers,
+            ScheduledExecutorService timer,
             InstantSource clock,
             Consumer<Function<Instant, Event>> engine,
             Consumer<String> failures) {
@@ -81,6 +98,7 @@ public final class Processing {
         this.outputs = Objects.requireNonNull(outputs, "outputs");
         this.tls = Objects.requireNonNull(tls, "tls");
         this.workers = Objects.requireNonNull(workers, "workers");
+        this.timer = Objects.requireNonNull(timer, "timer");
         this.clock = Objects.requireNonNull(clock, "clock");
         this.engine = Objects.requireNonNull(engine, "engine");
         this.failures = Objects.requireNonNull(failures, "failures");
@@ -92,10 +110,12 @@ public final class Processing {
         try {
             Future<?> running = workers.submit(handling);
             Duration left = Duration.between(clock.instant(), effect.deadline());
-            workers.schedule(
+            timer.schedule(
                     () -> {
                         handling.timeIsUp();
-                        running.cancel(true);
+                        if (!running.isDone()) {
+                            interrupter.execute(() -> running.cancel(true));
+                        }
                     },
                     Math.max(0, left.toMillis()),
                     TimeUnit.MILLISECONDS);
@@ -122,6 +142,7 @@ public final class Processing {
         private final List<String> errors = new ArrayList<>();
         private Optional<OutputTail> replacement = Optional.empty();
         private boolean reported;
+        private boolean running;
 
         private Handling(Effect.Process effect) {
             this.execution = effect.execution();
@@ -131,6 +152,26 @@ public final class Processing {
 
         @Override
         public void run() {
+            try {
+                if (begin()) {
+                    runAll();
+                }
+            } finally {
+                end();
+            }
+        }
+
+        private synchronized boolean begin() {
+            running = !reported;
+            return running;
+        }
+
+        private synchronized void end() {
+            running = false;
+            overdue.remove(this);
+        }
+
+        private void runAll() {
             for (Map.Entry<String, SortedMap<String, String>> each : wanted.entrySet()) {
                 Done done = one(execution, each.getKey(), each.getValue());
                 boolean forward = GoBool.isTrue(each.getValue().getOrDefault("forward", "false"));
@@ -159,6 +200,9 @@ public final class Processing {
             if (!reported) {
                 Iterator<String> names = left.iterator();
                 if (names.hasNext()) {
+                    if (running) {
+                        overdue.put(this, left.element());
+                    }
                     error(names.next(), "did not end in time");
                 }
                 names.forEachRemaining(name -> error(name, "not started, the time was up"));
@@ -196,6 +240,9 @@ public final class Processing {
         Optional<Processor> processor = processors.apply(name);
         if (processor.isEmpty()) {
             return Done.failed("not installed on " + node);
+        }
+        if (Collections.frequency(overdue.values(), name) >= MAX_OVERDUE_CALLS) {
+            return Done.failed("not started, earlier calls still hang");
         }
         try {
             return new Done(processor.get().process(new Context(execution, config)), Optional.empty());

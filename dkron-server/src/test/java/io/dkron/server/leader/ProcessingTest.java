@@ -30,10 +30,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +47,8 @@ import org.junit.jupiter.api.Timeout;
 class ProcessingTest {
     private static final Duration PLENTY = Duration.ofSeconds(20);
 
-    private final ScheduledThreadPoolExecutor workers = new ScheduledThreadPoolExecutor(2);
+    private final ScheduledThreadPoolExecutor workers = new ScheduledThreadPoolExecutor(9);
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
     private final Map<String, Processor> installed = new LinkedHashMap<>();
     private final List<String> calls = new CopyOnWriteArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
@@ -57,6 +60,7 @@ class ProcessingTest {
             execution -> new ByteArrayInputStream("original".getBytes(StandardCharsets.UTF_8)),
             OutboundTls.JDK,
             workers,
+            timer,
             InstantSource.system(),
             event -> events.add((Event.Processed) event.apply(Instant.now())),
             failures::add);
@@ -70,6 +74,7 @@ class ProcessingTest {
     @AfterEach
     void stop() {
         workers.shutdownNow();
+        timer.shutdownNow();
     }
 
     private void install(String name, Work work) {
@@ -232,6 +237,37 @@ class ProcessingTest {
         release.countDown();
         await("its end").until(() -> workers.getActiveCount() == 0);
         assertThat(events).as("told once").isEmpty();
+    }
+
+    @Test
+    void theDeadlineHoldsWhileAllThreadsAreTaken() throws Exception {
+        Semaphore release = new Semaphore(0);
+        for (int i = 0; i < workers.getCorePoolSize(); i++) {
+            workers.execute(release::acquireUninterruptibly);
+        }
+        install("log", context -> Optional.of("logged"));
+        want("log", "");
+
+        assertThat(process(Duration.ZERO).errors()).containsExactly("log: did not end in time");
+        release.release(workers.getCorePoolSize());
+    }
+
+    @Test
+    void aProcessorThatHangsLeavesThreadsForTheOthersAndIsUsedAgainLater() throws Exception {
+        CompletableFuture<Optional<String>> disk = new CompletableFuture<>();
+        install("files", context -> disk.join());
+        install("log", context -> Optional.empty());
+        want("files", "");
+        await().pollInterval(Duration.ofMillis(1))
+                .until(() -> process(Duration.ofMillis(50)).errors().toString().contains("still hang"));
+        want("log", "");
+
+        assertThat(process(PLENTY).errors()).containsExactly("files: not started, earlier calls still hang");
+        assertThat(calls).contains("log saw original");
+
+        disk.complete(Optional.of("a path"));
+        await().until(() -> workers.getActiveCount() == 0);
+        assertThat(stored(process(PLENTY))).contains("a path");
     }
 
     @Test
