@@ -85,7 +85,7 @@ public final class PrivateFiles {
 
     /** As the other method, in the system's folder for temporary files. */
     public static Path temporary(String prefix, String suffix) throws IOException {
-        return Files.createTempFile(prefix, suffix, FILES.privateFile());
+        return temporary(TemporaryFolder.ensure(), prefix, suffix);
     }
 
     /** The folder itself comes last: if this ends in the middle, the next start goes on. */

@@ -1,5 +1,6 @@
 package io.dkron.agent.processor;
 
+import io.dkron.agent.disk.PrivateFiles;
 import io.dkron.agent.process.Programs;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -35,7 +36,7 @@ final class LocalSyslog implements SyslogSink {
 
     @Override
     public void send(SyslogLines messages) throws IOException {
-        Path file = Files.createTempFile("dkron-syslog", ".txt");
+        Path file = PrivateFiles.temporary("dkron-syslog", ".txt");
         try {
             write(messages, file);
             if (Files.size(file) > 0) {

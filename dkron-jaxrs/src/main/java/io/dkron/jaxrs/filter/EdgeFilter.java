@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.filter;
 
+import io.dkron.agent.disk.TemporaryFolder;
 import io.dkron.core.access.OriginPolicy;
 import io.dkron.core.config.PathPrefix;
 import io.dkron.core.config.Setting;
@@ -265,6 +266,14 @@ public class EdgeFilter implements Filter {
         }
         if (edge.reads().answer(call, response)) {
             return;
+        }
+        if (known && isRestore(request) && JsonRequest.isMultipart(request)) {
+            try {
+                TemporaryFolder.ensure(); // the container puts the parts there
+            } catch (IOException e) {
+                refuse(response, call, ProblemType.STORE_UNAVAILABLE, "The form cannot be received: " + e.getMessage());
+                return;
+            }
         }
         boolean body = !isRestore(request) && BodyPlaces.isNeeded(passed);
         if (body && !BodyPlaces.enter()) {

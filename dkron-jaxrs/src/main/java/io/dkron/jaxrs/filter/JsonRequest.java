@@ -21,10 +21,13 @@ final class JsonRequest extends HttpServletRequestWrapper {
 
     static HttpServletRequest of(HttpServletRequest request) {
         String type = request.getContentType();
-        boolean kept = type == null
-                || type.equals(JSON)
-                || type.toLowerCase(Locale.ROOT).startsWith("multipart/form-data");
+        boolean kept = type == null || type.equals(JSON) || isMultipart(request);
         return kept ? request : new JsonRequest(request);
+    }
+
+    static boolean isMultipart(HttpServletRequest request) {
+        String type = request.getContentType();
+        return type != null && type.toLowerCase(Locale.ROOT).startsWith("multipart/form-data");
     }
 
     @Override
