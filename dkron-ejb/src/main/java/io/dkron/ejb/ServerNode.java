@@ -1,5 +1,6 @@
 package io.dkron.ejb;
 
+import io.dkron.agent.log.ContainerLogHandler;
 import io.dkron.agent.process.ProcessBridge;
 import io.dkron.core.config.Settings;
 import io.dkron.core.problem.Problem;
@@ -52,9 +53,13 @@ public class ServerNode {
     private volatile Optional<Server> server = Optional.empty();
     private volatile Optional<ServerFactory> factory = Optional.empty();
     private volatile Optional<String> failure = Optional.empty();
+    private volatile Runnable restoreLog = () -> {};
     private final AfterStop afterStop = new AfterStop();
 
     void start(@Observes Startup event) {
+        if (!ProcessBridge.isLaunched()) {
+            restoreLog = ContainerLogHandler.install();
+        }
         Validated<Settings> settings = new SettingsReading(config).read();
         settings.match(
                 valid -> {
@@ -69,8 +74,12 @@ public class ServerNode {
 
     @PreDestroy
     void stop() {
-        server.ifPresent(Server::stop);
-        factory.ifPresent(ServerFactory::close);
+        try {
+            server.ifPresent(Server::stop);
+            factory.ifPresent(ServerFactory::close);
+        } finally {
+            restoreLog.run();
+        }
     }
 
     /** @throws NotLoadedException if the server has not started yet, or could not start */

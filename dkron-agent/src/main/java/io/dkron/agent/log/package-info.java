@@ -1,2 +1,2 @@
-/** What keeps the log readable: lines that could repeat without end, and text of others. */
+/** What keeps the log readable and harmless: repeated lines, text of others, and a reader that stalls. */
 package io.dkron.agent.log;

@@ -1,6 +1,7 @@
 package io.dkron.agent.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.dkron.agent.log.LogBuffer;
 import io.dkron.agent.metrics.MetricSet.Kind;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -46,6 +47,11 @@ final class ProcessMetrics {
                         "Time spent collecting garbage.",
                         collecting.toNanos())
                 .single(Kind.COUNTER, "dkron_runtime_gc_seconds_total", "Time spent collecting garbage.", collecting)
+                .single(
+                        Kind.COUNTER,
+                        "dkron_log_lines_dropped_total",
+                        "Log lines that were dropped or could not be written.",
+                        LogBuffer.droppedLines())
                 .single(
                         Kind.GAUGE,
                         "process_start_time_seconds",

@@ -1,5 +1,6 @@
 package io.dkron.agent.processor;
 
+import io.dkron.agent.log.StandardStream;
 import io.dkron.agent.log.VisibleText;
 import io.dkron.core.config.Setting;
 import io.dkron.core.execution.Execution;
@@ -11,8 +12,6 @@ import io.dkron.core.processor.Processor;
 import io.dkron.core.processor.ProcessorContext;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,11 +23,12 @@ import java.util.Optional;
 /**
  * Writes outputs to the standard output of the node's process, those of failed executions to its standard error. Not to
  * {@code System.out}: a server's container takes that for its own log. Each line has a mark at its start and shows
- * control characters, so that no job can forge an event of the node or steer a terminal.
+ * control characters, so that no job can forge an event of the node or steer a terminal. Fails if the reader has
+ * stalled, so that the output stays with its execution.
  */
 public final class LogProcessor implements Processor {
-    private static final OutputStream OUT = new FileOutputStream(FileDescriptor.out);
-    private static final OutputStream ERR = new FileOutputStream(FileDescriptor.err);
+    private static final OutputStream OUT = StandardStream.OUT.confirmed();
+    private static final OutputStream ERR = StandardStream.ERR.confirmed();
 
     private static final String STORED = "Output in dkron log";
     private static final String MARK = "| ";
@@ -66,14 +66,15 @@ public final class LogProcessor implements Processor {
         OutputStream to = execution.state() == ExecutionState.SUCCESS ? out : err;
         try (InputStream output = context.output()) {
             synchronized (to) { // one output at a time
+                // It passes lines on whole, as many as fit.
+                BufferedOutputStream log = new BufferedOutputStream(to, AT_ONCE);
                 if ("json"
                         .equalsIgnoreCase(
                                 System.getProperty(Setting.LOG_FORMAT.property()))) { // as the launcher sets it
-                    printJson(context, new OutputLines(output, LONGEST), to);
+                    printJson(context, new OutputLines(output, LONGEST), log);
+                    log.flush();
                     return Optional.of(STORED);
                 }
-                // It passes lines on whole, as many as fit.
-                BufferedOutputStream log = new BufferedOutputStream(to, AT_ONCE);
                 String id = VisibleText.of("job=" + execution.job() + " execution=" + execution.id());
                 print("----- BEGIN OUTPUT ", id + " -----", log);
                 OutputLines lines = new OutputLines(output, LONGEST);

@@ -1,13 +1,11 @@
 package io.dkron.cli.launch;
 
+import io.dkron.agent.log.StandardStream;
 import io.dkron.agent.log.VisibleText;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.logging.Level;
 
 /**
@@ -15,16 +13,15 @@ import java.util.logging.Level;
  * {@code time}, {@code level}, {@code msg} and {@code node}, and the facts of the message. Safe for many threads.
  */
 final class Console {
-    private final PrintStream out;
+    private final Consumer<String> out;
     private final boolean json;
     private final String node;
 
     Console(boolean json, String node) {
-        // The file descriptor, since Liberty replaces System.out.
-        this(new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8), json, node);
+        this(StandardStream.OUT::println, json, node);
     }
 
-    Console(PrintStream out, boolean json, String node) {
+    Console(Consumer<String> out, boolean json, String node) {
         this.out = out;
         this.json = json;
         this.node = node;
@@ -32,7 +29,7 @@ final class Console {
 
     /** Prints an event; line breaks in it are escaped. */
     void print(Instant time, Level level, String message) {
-        out.println(line(time, level, message));
+        out.accept(line(time, level, message));
     }
 
     void info(String message) {

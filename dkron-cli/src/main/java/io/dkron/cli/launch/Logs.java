@@ -1,5 +1,6 @@
 package io.dkron.cli.launch;
 
+import io.dkron.agent.log.StandardStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.logging.Formatter;
@@ -27,6 +28,7 @@ final class Logs extends Handler {
 
     /** @param level debug, info, warn or error; fatal and panic mean error */
     static void install(Console console, String level) {
+        StandardStream.install();
         Logger root = Logger.getLogger("");
         for (Handler each : root.getHandlers()) {
             root.removeHandler(each);

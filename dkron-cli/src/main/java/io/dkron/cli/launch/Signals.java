@@ -1,11 +1,15 @@
 package io.dkron.cli.launch;
 
+import io.dkron.agent.log.StandardStream;
 import io.dkron.agent.platform.Platform;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import sun.misc.Signal;
 
 /** SIGTERM and SIGINT stop the node; a second one ends the process at once with exit code 1. SIGHUP reloads. */
 final class Signals {
+    private static final Duration FLUSH_TIMEOUT = Duration.ofMillis(250);
+
     private Signals() {}
 
     /** @param stop called once, on the first signal; must not block */
@@ -17,6 +21,7 @@ final class Signals {
                 if (first.getAndSet(false)) {
                     stop.run();
                 } else {
+                    StandardStream.flushAll(FLUSH_TIMEOUT);
                     Runtime.getRuntime().halt(1);
                 }
             });

@@ -18,7 +18,7 @@ class ConsoleTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     private Console console(boolean json) {
-        return new Console(new PrintStream(out, true, StandardCharsets.UTF_8), json, "n\"1");
+        return new Console(new PrintStream(out, true, StandardCharsets.UTF_8)::println, json, "n\"1");
     }
 
     @Test
