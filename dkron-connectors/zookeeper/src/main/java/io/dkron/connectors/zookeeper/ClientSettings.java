@@ -3,6 +3,8 @@ package io.dkron.connectors.zookeeper;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.store.StoreRequest;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -20,11 +22,15 @@ final class ClientSettings implements AutoCloseable {
     /** The largest answer, in bytes. A list of a node's children can be long; values are limited by the server. */
     private static final int LARGEST_ANSWER = 256 << 20;
 
+    private static final Logger LOG = System.getLogger(ClientSettings.class.getName());
+
+    private final StoreRequest.Tls tls;
     private final ZKClientConfig config = new ZKClientConfig();
     private Optional<Path> identity = Optional.empty();
 
     /** @throws StoreException if a TLS file cannot be read */
     ClientSettings(StoreRequest.Tls tls, boolean secure) {
+        this.tls = tls;
         config.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(LARGEST_ANSWER));
         config.setProperty(ZKClientConfig.ENABLE_CLIENT_SASL_KEY, "false");
         if (secure) {
@@ -54,13 +60,15 @@ final class ClientSettings implements AutoCloseable {
         Path certificate = readable(tls.certFile());
         Path key = readable(tls.keyFile());
         try {
+            String pem = Files.readString(key) + "\n" + Files.readString(certificate);
+            Path folder = Path.of(System.getProperty("java.io.tmpdir"));
             Path joined = Files.createTempFile(
+                    Files.isDirectory(folder) ? folder : Files.createDirectories(folder),
                     "dkron-zookeeper-",
                     ".pem",
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            identity = Optional.of(joined);
             joined.toFile().deleteOnExit();
-            Files.writeString(joined, Files.readString(key) + "\n" + Files.readString(certificate));
+            identity = Optional.of(Files.writeString(joined, pem));
             return joined;
         } catch (IOException e) {
             throw new StoreException(
@@ -76,12 +84,24 @@ final class ClientSettings implements AutoCloseable {
         return path.toAbsolutePath();
     }
 
+    /** The library reads the file for each connection, and the temporary folder may have been cleaned since. */
+    synchronized void restoreIdentity() {
+        if (identity.isPresent() && !Files.exists(identity.get())) {
+            try {
+                secure(tls);
+            } catch (StoreException e) {
+                LOG.log(Level.WARNING, "client certificate not available", e);
+            }
+        }
+    }
+
     ZKClientConfig config() {
         return config;
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         identity.ifPresent(file -> file.toFile().delete());
+        identity = Optional.empty();
     }
 }

@@ -69,7 +69,7 @@ final class Ensemble implements AutoCloseable {
                 .waitForShutdownTimeoutMs((int) LONGEST_CLOSE.toMillis())
                 .retryPolicy(unused)
                 .zkClientConfig(settings.config())
-                .zookeeperFactory(Servers.factory(settings.config()));
+                .zookeeperFactory(Servers.factory(settings));
         if (request.username().isEmpty()) {
             acl = ZooDefs.Ids.OPEN_ACL_UNSAFE;
         } else {

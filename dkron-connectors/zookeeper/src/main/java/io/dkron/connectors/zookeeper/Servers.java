@@ -19,13 +19,16 @@ final class Servers implements HostProvider {
     private static final long LONGEST_REST_MILLIS = 100;
 
     private final HostProvider all;
+    private final ClientSettings settings;
 
-    private Servers(HostProvider all) {
+    private Servers(HostProvider all, ClientSettings settings) {
         this.all = all;
+        this.settings = settings;
     }
 
     /** Creates clients that try the servers in this way. */
-    static ZookeeperFactory factory(ZKClientConfig config) {
+    static ZookeeperFactory factory(ClientSettings settings) {
+        ZKClientConfig config = settings.config();
         return new ZookeeperFactory() {
             @Override
             public ZooKeeper newZooKeeper(
@@ -33,7 +36,7 @@ final class Servers implements HostProvider {
                 HostProvider servers =
                         new StaticHostProvider(new ConnectStringParser(connectString).getServerAddresses());
                 return new ZooKeeper(
-                        connectString, sessionTimeout, watcher, canBeReadOnly, new Servers(servers), config);
+                        connectString, sessionTimeout, watcher, canBeReadOnly, new Servers(servers, settings), config);
             }
 
             @Override
@@ -56,6 +59,7 @@ final class Servers implements HostProvider {
 
     @Override
     public InetSocketAddress next(long restMillis) {
+        settings.restoreIdentity();
         return all.next(Math.min(restMillis, LONGEST_REST_MILLIS));
     }
 

@@ -3,6 +3,7 @@ package io.dkron.connectors.zookeeper;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
@@ -33,6 +34,16 @@ class ZooKeeperSecurityTest {
                         .hasSize(1)
                         .allSatisfy(file ->
                                 assertThat(Files.getPosixFilePermissions(file)).hasSize(2));
+
+                for (Path file : joined()) {
+                    Files.delete(file);
+                }
+                server.kill();
+                server.start();
+                await("a new connection after the temporary folder was cleaned")
+                        .atMost(Duration.ofMinutes(1))
+                        .ignoreException(StoreException.class)
+                        .until(() -> store.get("dkron/jobs/a").isPresent());
             }
             assertThat(joined()).as("certificate and key, joined").isEmpty();
             Tls other = new Tls(true, file("other-ca.pem"), file("node.pem"), file("node.key"));
