@@ -121,6 +121,9 @@ final class Leadership {
     /** Takes the event to the part that it concerns. What it changes is collected until {@link #flush}. */
     void handle(Event event) {
         advance(beforeEvent, event.now());
+        if (!(event instanceof Event.Tick)) {
+            parts.stalls.engineChanged();
+        }
         if (event instanceof Event.Reported reported) {
             reported.reports().forEach(r -> {
                 parts.runs.reports().reported(reported.node(), r, event.now());
@@ -180,12 +183,14 @@ final class Leadership {
     void membersChanged(Set<String> nodes, Instant now) {
         parts.runs.membersChanged(nodes, now);
         parts.admission.membersChanged();
+        parts.stalls.engineChanged();
         parts.commits.endStep();
     }
 
     /** Handles a request; its answer is among the effects of a later {@link #flush} or {@link #committed}. */
     void ask(Event.Command asked, Instant now) {
         advance(beforeEvent, now);
+        parts.stalls.engineChanged();
         Optional<String> held = members.hold().refusal(asked.features(), parts.commits.features());
         if (held.isPresent()) {
             parts.commits.afterCommit(new Effect.Answer(asked.request().id(), new Outcome.NeedsUpgrade(held.get())));
@@ -234,6 +239,9 @@ final class Leadership {
             if (!isPaused(task) && task.advance(now)) {
                 parts.commits.endStep();
                 next = 0;
+                if (!task.equals(parts.stalls)) {
+                    parts.stalls.engineChanged();
+                }
             }
         }
     }

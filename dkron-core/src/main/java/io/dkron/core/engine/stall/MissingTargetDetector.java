@@ -81,6 +81,11 @@ final class MissingTargetDetector implements RunListener {
                 .flatMap(Set::stream);
     }
 
+    /** When each job's wait is, or was, too long. */
+    Stream<Instant> limits() {
+        return waitingSince.values().stream().map(since -> since.plus(lostAfter));
+    }
+
     Optional<Stall> check(JobEntry entry, Instant now) {
         Set<Work> waiting = rule.unserved(entry);
         waiting.removeIf(work -> !isWaiting(work, entry, now));

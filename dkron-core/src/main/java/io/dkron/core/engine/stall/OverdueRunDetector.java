@@ -18,6 +18,7 @@ import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,7 @@ final class OverdueRunDetector {
     private final Map<RunKey, Instant> stoppingSince = new HashMap<>();
     private final Map<RunKey, Duration> limitsBeforeEdit = new HashMap<>(); // zero for none
     private final Set<RunKey> checked = new HashSet<>();
+    private final List<Instant> limits = new ArrayList<>(); // those of this scan that have not passed
 
     OverdueRunDetector(Members members, Writes writes, Runs runs, ApplicationRegistry applications) {
         this.members = members;
@@ -80,8 +82,12 @@ final class OverdueRunDetector {
                 : Optional.of(new Stall(LostRunText.ofOverdue(overdue), Set.of("runs of " + entry.name()), true));
     }
 
-    /** Call after all jobs were checked. Checks the runs of deleted jobs, and forgets the runs that have ended. */
-    void finishScan(Instant now) {
+    /**
+     * Call after all jobs were checked. Checks the runs of deleted jobs, and forgets the runs that have ended.
+     *
+     * @return when the next limit passes
+     */
+    Optional<Instant> finishScan(Instant now) {
         for (OrphanedRun run : runs.orphans().all()) {
             revise(run.execution(), run.job(), now).ifPresent(revised -> {
                 runs.orphans().revise(run, revised, now);
@@ -91,6 +97,16 @@ final class OverdueRunDetector {
         stoppingSince.keySet().retainAll(checked);
         limitsBeforeEdit.keySet().retainAll(checked);
         checked.clear();
+        Optional<Instant> next = limits.stream().min(Instant::compareTo);
+        limits.clear();
+        return next;
+    }
+
+    private boolean hasPassed(Instant limit, Instant now) {
+        if (now.isBefore(limit)) {
+            limits.add(limit);
+        }
+        return !now.isBefore(limit);
     }
 
     /** The execution as it has to be stored; empty if it stays as it is. */
@@ -103,13 +119,13 @@ final class OverdueRunDetector {
             return Optional.empty();
         }
         if (limitsBeforeEdit.containsKey(run.key()) && run.details().timeout().isEmpty()) {
+            limits.add(now); // the next scan judges it
             return withDetail(run, RunDetails.TIMEOUT, GoDuration.format(limitsBeforeEdit.get(run.key())));
         }
         boolean timedOut = run.details()
                 .timeout()
                 .or(() -> AttemptLimit.of(job))
-                .filter(limit ->
-                        !limit.isZero() && !now.isBefore(run.startedAt().plus(limit)))
+                .filter(limit -> !limit.isZero() && hasPassed(run.startedAt().plus(limit), now))
                 .isPresent();
         Optional<Duration> grace =
                 (timedOut || run.cancelAsked()) && !run.isOverdue() ? grace(run, job) : Optional.empty();
@@ -118,9 +134,9 @@ final class OverdueRunDetector {
             return Optional.empty();
         }
         Instant since = stoppingSince.computeIfAbsent(run.key(), key -> now);
-        return now.isBefore(since.plus(grace.get()).plus(TOLERANCE))
-                ? Optional.empty()
-                : withDetail(run, RunDetails.OVERDUE, timedOut ? "timeout" : "cancellation");
+        return hasPassed(since.plus(grace.get()).plus(TOLERANCE), now)
+                ? withDetail(run, RunDetails.OVERDUE, timedOut ? "timeout" : "cancellation")
+                : Optional.empty();
     }
 
     private static Optional<Execution> withDetail(Execution run, String name, String value) {

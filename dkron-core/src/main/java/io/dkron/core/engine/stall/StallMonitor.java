@@ -32,10 +32,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
- * Keeps the alert {@code work_stalled} (protocol P50). Every few seconds it scans the jobs that have unfinished work, so no
- * cause of a stall has to announce itself. A leader without such work is not woken.
+ * Keeps the alert {@code work_stalled} (protocol P50). It scans the jobs that have unfinished work within a few seconds of
+ * anything that the engine does, so no cause of a stall has to announce itself. An idle leader is woken only when a limit passes.
  */
 public final class StallMonitor implements LeaderTask {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -53,7 +54,9 @@ public final class StallMonitor implements LeaderTask {
     private final Set<JobName> watched = new HashSet<>(); // they have executions or the alert
     private final Map<JobName, Stall> reported = new HashMap<>();
     private final Instant firstScan;
-    private Instant nextScan;
+    private Instant nextScan; // not before this
+    private Optional<Instant> nextLimit = Optional.empty();
+    private boolean changed = true;
 
     public StallMonitor(
             LeaderContext context,
@@ -96,6 +99,11 @@ public final class StallMonitor implements LeaderTask {
         }
     }
 
+    /** Call when any other part of the engine may have changed something. */
+    public void engineChanged() {
+        changed = true;
+    }
+
     /** Call when a job's record is written, as it is when a run starts or ends. */
     public void jobChanged(JobName job) {
         jobs.find(job).ifPresent(this::watch);
@@ -118,7 +126,10 @@ public final class StallMonitor implements LeaderTask {
 
     @Override
     public Optional<Instant> nextDue() {
-        return hasWork() ? Optional.of(nextScan) : Optional.empty();
+        if (!hasWork()) {
+            return Optional.empty();
+        }
+        return changed ? Optional.of(nextScan) : nextLimit.map(limit -> limit.isAfter(nextScan) ? limit : nextScan);
     }
 
     private boolean hasWork() {
@@ -127,7 +138,7 @@ public final class StallMonitor implements LeaderTask {
 
     @Override
     public boolean advance(Instant now) {
-        if (now.isBefore(nextScan) || !hasWork()) {
+        if (now.isBefore(nextScan) || nextDue().map(now::isBefore).orElse(true)) {
             return false;
         }
         nextScan = now.plus(INTERVAL);
@@ -143,7 +154,10 @@ public final class StallMonitor implements LeaderTask {
                                 }
                             }));
         }
-        overdue.finishScan(now);
+        changed = false;
+        nextLimit = Stream.concat(
+                        overdue.finishScan(now).stream(), missing.limits().filter(now::isBefore))
+                .min(Instant::compareTo);
         // Open alerts come first, since they spare messages. Then the jobs whose message covers the most machines.
         stalled.keySet().stream()
                 .sorted(Comparator.comparing(
