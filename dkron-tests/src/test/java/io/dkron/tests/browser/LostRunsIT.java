@@ -12,6 +12,7 @@ import io.dkron.tests.support.LoginServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** The alert of a lost run and its remedies, in the API, the command line and the dashboard. */
+/** The alerts of lost and overdue runs and their remedies, in the API, the command line and the dashboard. */
 @ResourceLock(Chromium.ONE_AT_A_TIME)
 @ResourceLock(LoginServer.ONE_AT_A_TIME)
 class LostRunsIT {
@@ -125,7 +126,7 @@ class LostRunsIT {
         assertThat(visitor.at(button)).hasCount(0);
         assertThat(get("/v1/pools/spot").path("running")).isEmpty();
         visitor.open("/ui/audit");
-        assertThat(visitor.at("main")).containsText("Settled a lost run of spot-mail");
+        assertThat(visitor.at("main")).containsText("Settled a run of spot-mail");
     }
 
     @Test
@@ -168,6 +169,41 @@ class LostRunsIT {
     }
 
     @Test
+    void runsThatDoNotStopAreSettledByTheirIdsWithAWarning() {
+        String fields = POOL + ",'timeout':'1s'";
+        Map<String, String> runs = Map.of("a", startOn("a", fields), "b", startOn("b", fields));
+        Runnable stayAlive = () -> runs.forEach((worker, run) ->
+                ok("POST", WORKERS + worker + "/poll", "{'slots':1,'wait_ms':0,'running':['" + run + "']}"));
+        List<String> ids = get(JOB + "/executions").findValuesAsText("id");
+        open("/ui/");
+        await().atMost(TIMEOUT.multipliedBy(3))
+                .pollInterval(Duration.ofSeconds(2))
+                .until(() -> {
+                    stayAlive.run();
+                    return get(JOB + "/executions").findValuesAsText("overdue").equals(List.of("timeout", "timeout"));
+                });
+
+        assertThat(visitor.at("[aria-labelledby=h-stalled] li:has-text('spot-mail')"))
+                .containsText("has not stopped after its timeout");
+        assertThat(dkron(0, "status")).contains("Stalled:", "dkron job settle spot-mail ");
+        assertThat(as(token("spot-stranger", "run:other-*"), "GET", "/v1/overview", "")
+                        .text())
+                .doesNotContain("spot-mail");
+        assertThat(ok("POST", JOB + "/settle", "").json()).isEmpty();
+        stayAlive.run();
+        assertThat(dkron(0, "job", "settle", "spot-mail", ids.get(0))).contains("warning: it still runs");
+        assertThat(states()).containsExactlyInAnyOrder("failed", "running");
+
+        stayAlive.run();
+        visitor.open("/ui/jobs/spot-mail");
+        visitor.at(".reasons .settle").click();
+        assertThat(visitor.at("dialog[open]")).containsText("still runs, and settling does not stop it");
+        visitor.photograph("overdue-settle");
+        submit();
+        assertThat(get("/v1/pools/spot").path("running")).isEmpty();
+    }
+
+    @Test
     void aLiveOrUnknownNodeIsNotRemoved() {
         assertThat(dkron(1, "node", "remove", get("/v1/members").at("/0/Name").asText()))
                 .contains("has not failed", "dkron leave");
@@ -178,10 +214,10 @@ class LostRunsIT {
         ok("PUT", WORKERS + worker, "{'tasks':true,'jobs':[{'name':'mail'," + fields + "}]}");
     }
 
-    private void startOn(String worker, String fields) {
+    private String startOn(String worker, String fields) {
         register(worker, fields);
         ok("POST", JOB + "/run", "", "Prefer", "respond-async");
-        claim(worker);
+        return claim(worker);
     }
 
     private String claim(String worker) {
