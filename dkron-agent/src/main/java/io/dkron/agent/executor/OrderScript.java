@@ -68,10 +68,11 @@ final class OrderScript {
     String of(ShellCommand command, List<String> wrapped, boolean task) throws IOException {
         StringBuilder script = new StringBuilder(512)
                 .append("IFS= read -r _dk_me </proc/self/stat\n")
-                .append("echo \"$_dk_me\" >>\"$_dk_d/claim\" || exit 125\n")
-                .append("cd ")
-                .append(quote(command.cwd().toString()))
-                .append(" || exit 125\n");
+                .append("echo \"$_dk_me\" >>\"$_dk_d/claim\" || exit 125\n");
+        if (command.user().isPresent()) {
+            script.append("chmod 622 /proc/self/fd/1\n"); // or that user could not open the pipe as /dev/stderr
+        }
+        script.append("cd ").append(quote(command.cwd().toString())).append(" || exit 125\n");
         if (command.user().isPresent()) {
             // Its user cannot enter the run's directory, but can open the files through descriptors of the first
             // process.

@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
 /**
  * The files by which a node and a run's supervisor communicate, in the run's directory: {@code order}, what to execute;
  * {@code input}; {@code payload}, of a task; {@code claim}, which only the one that starts the run can create; {@code status}, how it ended,
- * preallocated; {@code pipe}, if the output has to go through one, and {@code copier}, the pid of its reader;
+ * preallocated; {@code pipe}, for output with secrets; {@code copier}, the pid of the process that writes the output,
+ * and {@code lost} if that has failed;
  * {@code stop}, once the node has signalled the run;
  * {@code result} and {@code retry}, which the process creates unless it runs as another user. They outlive both.
  */
@@ -81,17 +82,14 @@ final class RunFiles {
      * Writes everything that the supervisor reads. The files are written in place, so no supervisor may be able to
      * start the run meanwhile: either none knows of it yet, or the caller holds the claim.
      *
-     * @param opensOutput whether the output has to go through a pipe for the command's sake
      * @param taskPayload empty if the run is no task
      */
     void prepare(
             ShellCommand command,
-            boolean opensOutput,
             OrderScript script,
             SecretScript secret,
             Optional<byte[]> taskPayload)
             throws IOException {
-        boolean piped = opensOutput || secret.isPresent();
         if (secret.isPresent()) {
             script.checkFilter();
             secrets = secret.lines();
@@ -110,7 +108,7 @@ final class RunFiles {
             writeForUser("retry", new byte[0], command.user());
         }
         PrivateFiles.write(directory.resolve("status"), NO_STATUS);
-        if (piped) {
+        if (secret.isPresent()) {
             Path pipe = directory.resolve("pipe");
             Files.deleteIfExists(pipe); // of a node that ended before the run began
             SystemPrograms.mkfifo(pipe, "622"); // the job may run as any user; others cannot get into the directory
@@ -243,6 +241,10 @@ final class RunFiles {
                 && ProcessTable.find(Long.parseLong(pid))
                         .filter(copier -> copier.state() == 'R' || copier.state() == 'D')
                         .isPresent();
+    }
+
+    boolean hasLostOutput() {
+        return directory.resolve("lost").toFile().exists();
     }
 
     private String textOrEmpty(String name) throws IOException {

@@ -156,11 +156,6 @@ record ShellCommand(
                 program);
     }
 
-    /** Files that it names and that may be scripts. */
-    List<Path> scripts() {
-        return ScriptInspection.named(text, cwd, program);
-    }
-
     /** As cron and su set them. A login shell that refuses to run commands, as many services have, would break jobs. */
     private static List<Map.Entry<String, String>> ofUser(Account account) {
         return List.of(

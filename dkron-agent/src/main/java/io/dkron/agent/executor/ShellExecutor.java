@@ -12,6 +12,7 @@ import io.dkron.core.job.SecretUse;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -24,13 +25,13 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs commands as processes that outlive the node. Each runs in a session of its own under a supervising shell, writes
- * into its output file, and is found again after a restart of the node (protocol P13). No thread waits for a process.
+ * through a pipe into its output file, and is found again after a restart of the node (protocol P13). No thread waits for a process.
  */
 public final class ShellExecutor implements Executor, AutoCloseable {
     private static final Logger LOG = System.getLogger(ShellExecutor.class.getName());
 
     private final Accounts accounts = new Accounts();
-    private final ScriptReader scripts = new ScriptReader(Duration.ofSeconds(5));
+    private final LineEndingChecker lineEndings = new LineEndingChecker();
     private final Set<ShellRun> running = ConcurrentHashMap.newKeySet();
     private Optional<SupervisorPool> supervisors = Optional.empty();
     private volatile Optional<AutogroupAdjuster> autogroups = Optional.empty();
@@ -68,12 +69,10 @@ public final class ShellExecutor implements Executor, AutoCloseable {
         try {
             SupervisorPool shells = supervisors(context);
             ShellCommand command = command(context);
-            ScriptInspection inspection = scripts.read(command.text(), command.scripts());
-            ShellRun run = run(context, files, command, inspection.windows());
+            ShellRun run = run(context, files, command);
             SecretScript secrets = SecretScript.of(context.order());
             files.prepare(
                     command,
-                    inspection.opensOutput(),
                     shells.orderScript(),
                     secrets,
                     context.order().variables().payloadFile());
@@ -90,13 +89,16 @@ public final class ShellExecutor implements Executor, AutoCloseable {
         }
     }
 
-    private static ShellRun run(RunContext context, RunFiles files, ShellCommand command, Optional<String> hint) {
+    private ShellRun run(RunContext context, RunFiles files, ShellCommand command) {
+        String text = command.text(); // the run must not keep the command's payload in memory
+        Path cwd = command.cwd();
+        Optional<Path> program = command.program();
         return new ShellRun(
-                context, files, command.text(), context.order().timeLimit(command.timeout()), command.memory(), hint);
+                context, files, text, context.order().timeLimit(command.timeout()), command.memory(), () -> lineEndings.check(text, cwd, program));
     }
 
     private static Run failed(RunContext context, RunFiles files, Reason reason, String why) {
-        ShellRun run = new ShellRun(context, files, "", Optional.empty(), OptionalLong.empty(), Optional.empty());
+        ShellRun run = new ShellRun(context, files, "", Optional.empty(), OptionalLong.empty(), ShellRun.NO_HINT);
         run.fail(reason, why);
         return run;
     }
@@ -161,7 +163,7 @@ public final class ShellExecutor implements Executor, AutoCloseable {
 
     private ShellRun adopted(RunContext context, RunFiles files) {
         try {
-            return run(context, files, command(context), Optional.empty());
+            return run(context, files, command(context));
         } catch (CannotRunException e) { // the machine changed since: the run itself goes on
             return new ShellRun(
                     context,
@@ -169,7 +171,7 @@ public final class ShellExecutor implements Executor, AutoCloseable {
                     context.order().config().getOrDefault("command", ""),
                     context.order().timeout(),
                     OptionalLong.empty(),
-                    Optional.empty());
+                    ShellRun.NO_HINT);
         }
     }
 

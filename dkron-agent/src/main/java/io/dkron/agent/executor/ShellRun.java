@@ -21,12 +21,15 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A process run by a supervisor, from its order to its end. A run ends with its first process; one that was stopped ends
  * with its last. Safe for many threads.
  */
 final class ShellRun implements Run {
+    static final Supplier<CompletableFuture<Optional<String>>> NO_HINT = () -> CompletableFuture.completedFuture(Optional.empty());
+
     private static final Logger LOG = System.getLogger(ShellRun.class.getName());
     private static final Duration FIRST_STOP_POLL = Duration.ofMillis(20);
     private static final Duration STOP_POLL = Duration.ofMillis(100);
@@ -40,7 +43,7 @@ final class ShellRun implements Run {
     private final String text;
     private final Optional<Duration> timeout;
     private final OptionalLong memory;
-    private final Optional<String> hint;
+    private final Supplier<CompletableFuture<Optional<String>>> hint;
     private final CompletableFuture<RunResult> result = new CompletableFuture<>();
     /** When the last process of a stopped run was gone; empty if none had to be awaited. */
     private final CompletableFuture<Optional<Instant>> terminated = new CompletableFuture<>();
@@ -62,7 +65,7 @@ final class ShellRun implements Run {
             String text,
             Optional<Duration> timeout,
             OptionalLong memory,
-            Optional<String> hint) {
+            Supplier<CompletableFuture<Optional<String>>> hint) {
         this.context = context;
         this.files = files;
         this.text = text;
@@ -212,12 +215,13 @@ final class ShellRun implements Run {
     void fail(Reason reason, String error) {
         exited(
                 context.clock().instant(),
+                NO_HINT,
                 end -> result.complete(
                         new RunResult(ExecutionState.FAILED, startedAt(end), end, error, Termination.of(reason))));
     }
 
     /** @param finish gets the time of the run's end: at once, or after a stop when no process is left */
-    private void exited(Instant at, Consumer<Instant> finish) {
+    private void exited(Instant at, Supplier<CompletableFuture<Optional<String>>> advice, Consumer<Instant> finish) {
         synchronized (this) {
             if (exited) {
                 return;
@@ -227,7 +231,7 @@ final class ShellRun implements Run {
                 terminated.complete(Optional.empty());
             }
         }
-        var unused = terminated
+        var unused = advice.get().thenAccept(line -> line.ifPresent(this::remark)).thenCompose(remarked -> terminated)
                 .thenAccept(last -> finish.accept(last.filter(at::isBefore).orElse(at)))
                 .exceptionally(failure -> {
                     result.completeExceptionally(failure);
@@ -256,7 +260,8 @@ final class ShellRun implements Run {
     }
 
     private void end(Optional<RunFiles.Status> status, Instant at, String unknown) {
-        exited(at, end -> finish(status, end, unknown));
+        boolean cannotRun = status.filter(s -> CANNOT_RUN.contains(s.code())).isPresent();
+        exited(at, cannotRun ? hint : NO_HINT, end -> finish(status, end, unknown));
     }
 
     private void finish(Optional<RunFiles.Status> status, Instant at, String unknown) {
@@ -268,8 +273,9 @@ final class ShellRun implements Run {
         }
         if (!note.isEmpty()) {
             remark(note);
-        } else if (status.filter(s -> CANNOT_RUN.contains(s.code())).isPresent()) {
-            hint.ifPresent(this::remark);
+        }
+        if (files.hasLostOutput()) {
+            context.output().lost("a part of it could not be written");
         }
         String error = status.map(ShellRun::describe).orElse(unknown);
         ExecutionState state = error.isEmpty() ? ExecutionState.SUCCESS : ExecutionState.FAILED;

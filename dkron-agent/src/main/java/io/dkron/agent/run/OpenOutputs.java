@@ -17,12 +17,13 @@ final class OpenOutputs {
     private static final Path PROC = Path.of("/proc");
     private static final String SELF = Long.toString(ProcessHandle.current().pid());
     private static final String OUTPUT = "/output";
+    private static final String COPIER_INPUT = "fd/8"; // see supervisor.sh
     private static final int MOST_PASSES = 5;
 
     private OpenOutputs() {}
 
     /**
-     * Directories of outputs that are open, each with the id of one process.
+     * Directories of outputs that are open, each with the id of one process that prints into it.
      *
      * @param parents the directories that hold them
      */
@@ -35,6 +36,7 @@ final class OpenOutputs {
             roots.put(parent.toRealPath() + "/", parent);
         }
         Map<Path, String> found = new HashMap<>();
+        Map<String, String> pipeUsers = new HashMap<>();
         Set<String> seen = new HashSet<>(Set.of(SELF));
         // A process that started during a pass may have got the file from one that ended before the pass reached it.
         boolean fresh = true;
@@ -43,14 +45,19 @@ final class OpenOutputs {
             for (String process : names(PROC)) {
                 if (Character.isDigit(process.charAt(0)) && seen.add(process)) {
                     fresh = true;
-                    look(process, roots, found);
+                    look(process, roots, found, pipeUsers);
                 }
             }
+        }
+        // The process that has the file open is a copier. The operator needs the one that writes into its pipe.
+        for (Map.Entry<Path, String> holder : found.entrySet()) {
+            String pipe = target(PROC.resolve(holder.getValue()).resolve(COPIER_INPUT));
+            holder.setValue(pipeUsers.getOrDefault(pipe, holder.getValue()));
         }
         return found;
     }
 
-    private static void look(String process, Map<String, Path> roots, Map<Path, String> found) throws IOException {
+    private static void look(String process, Map<String, Path> roots, Map<Path, String> found, Map<String, String> pipeUsers) throws IOException {
         Path open = PROC.resolve(process).resolve("fd");
         for (String number : names(open)) {
             String target = target(open.resolve(number));
@@ -61,6 +68,8 @@ final class OpenOutputs {
                         found.putIfAbsent(root.getValue().resolve(name), process);
                     }
                 }
+            } else if (target.contains("pipe") && (number.equals("1") || number.equals("2"))) {
+                pipeUsers.putIfAbsent(target, process);
             }
         }
     }

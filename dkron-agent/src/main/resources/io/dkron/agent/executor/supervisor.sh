@@ -1,4 +1,4 @@
-# Runs one order after the other, each in a session of its own. Built-ins only: an order costs one fork here, then setsid.
+# Runs one order after the other, each in a session of its own. An order costs three forks, cat and setsid.
 # $1 orders (FIFO), $2 events (FIFO), $3 number, $4 how many files a job may open, if said. Ends when the node does: then reading orders gives the end of the file.
 # Opened for both ways first: no open may wait for a node that has ended meanwhile.
 [ -p "$1" ] && [ -p "$2" ] && exec 6<>"$1" && exec 3<"$1" 4<>"$2" 6<&- </dev/null >/dev/null 2>&1 || exit 1
@@ -12,16 +12,58 @@ set -C
 # The files of a run are for the node's user alone; what a job creates is as the node was told.
 _dk_u=$(umask)
 umask 077
-echo "H $3 ${_dk_me%% *}" >&4
-# Waits until cat ($1) has written what was in its pipe: then it sleeps, or has ended. Others may have the pipe still.
-_dk_drain() {
-  _dk_n=0
-  while IFS=' ' read -r _dk_x _dk_x _dk_t _dk_x <"/proc/$1/stat"; do
-    case $_dk_t in [RD]) ;; *) break ;; esac
-    _dk_n=$((_dk_n + 1))
-    [ $_dk_n -lt 1000 ] || sleep 0.1
+# Most shells make a here-document of a pipe, which saves a call of mkfifo.
+_dk_anonymous_pipe() {
+  exec 8<<END
+
+END
+  [ -p /proc/self/fd/8 ] && read -r _dk_x <&8 && exec 7>>/proc/self/fd/8
+}
+_dk_named_pipe() {
+  mkfifo "$1" && exec 7<>"$1" && exec 8<"$1" && exec 7>>"$1"
+}
+# Either opens a new pipe: 7 writes, 8 reads.
+_dk_pipe=_dk_named_pipe
+(_dk_anonymous_pipe) && _dk_pipe=_dk_anonymous_pipe
+# Copies from 8 until its last writer has ended, and says on 7 that it has begun. A pipe without a reader would kill the
+# job, so cat is started again after a write error, and outlasts a TERM that is sent to all processes.
+_dk_copy() {
+  trap '' HUP TERM
+  export LC_ALL=C
+  while :; do
+    cat <&8 7>&- &
+    printf '%-9s\n' $! 1<>"$_dk_d/copier" && echo >&7 # in place, which needs no disk space
+    exec 7>&-
+    wait $! && exit
+    _dk_s=$?
+    true >>"$_dk_d/lost"
+    case $_dk_s in 126 | 127) exit ;; esac
+    sleep 0.1
   done
 }
+_dk_state() {
+  IFS=' ' read -r _dk_x _dk_x _dk_t _dk_x <"/proc/$1/stat" || _dk_t=Z
+}
+# Waits until the copier has written what was in its pipe: then it sleeps, or $1 has ended. A background process can keep
+# it busy, so it is also enough that it has written more than a pipe holds, or fails again and again.
+_dk_drain() {
+  _dk_n=0 _dk_from=
+  while IFS=' ' read -r _dk_p <"$_dk_d/copier" || _dk_p=$1; _dk_state "$_dk_p"; do
+    case $_dk_t in
+      [RD]) ;;
+      [ZX]) _dk_state "$1"; [ "$_dk_t" != Z ] && [ $_dk_n -lt 100 ] || break ;;
+      *) break ;;
+    esac
+    _dk_n=$((_dk_n + 1))
+    [ $_dk_n -gt 3 ] || continue
+    if IFS=: read -r _dk_x _dk_to <"/proc/$_dk_p/fdinfo/1"; then
+      [ $(($_dk_to - ${_dk_from:=$_dk_to})) -lt 2097152 ] || break
+    fi
+    # With "command eval", dash survives a fork that fails.
+    if [ $_dk_n -lt 20 ]; then LC_ALL=C command eval 'sleep 0.001'; else command eval 'sleep 0.02'; fi
+  done
+}
+echo "H $3 ${_dk_me%% *}" >&4
 while IFS= read -r _dk_d <&3; do
   # Secrets come by this pipe alone, in lines that begin with +: they stand in no file and no argument.
   _dk_e=
@@ -32,28 +74,30 @@ while IFS= read -r _dk_d <&3; do
   done
   # Whoever makes the claim may start the run; the other leaves everything as it is.
   echo "$_dk_boot" >"$_dk_d/claim" && {
-    if [ -p "$_dk_d/pipe" ]; then
-      if [ -n "$_dk_e" ]; then
-        # It has secrets, which are masked line by line. The pipe is opened once sed has read what to mask.
-        eval "$_dk_e"
-        _dk_filter | LC_ALL=C stdbuf -oL sed -f /dev/stdin "$_dk_d/pipe" >>"$_dk_d/output" 2>/dev/null 3<&- 4<&- 5<&- &
-      else
-        # It opens /dev/stderr or the like, which empties a file, but no pipe.
-        cat <"$_dk_d/pipe" >>"$_dk_d/output" 2>/dev/null 3<&- 4<&- 5<&- &
-      fi
-      _dk_c=$!
-      echo "$_dk_c" 2>/dev/null >"$_dk_d/copier"
-      exec 7>>"$_dk_d/pipe"
-      ( umask "$_dk_u"; [ -z "$_dk_e" ] || _dk_export; . "$_dk_d/order" ) >&7 2>&1 3<&- 5<&- 7>&-
-      _dk_s=$?
-      [ -z "$_dk_e" ] || unset -f _dk_export _dk_filter
-      exec 7>&-
-      _dk_drain $_dk_c
+    if [ -n "$_dk_e" ]; then
+      # It has secrets, which are masked line by line. The pipe is opened once sed has read what to mask.
+      eval "$_dk_e"
+      _dk_filter | LC_ALL=C stdbuf -oL sed -f /dev/stdin "$_dk_d/pipe" >>"$_dk_d/output" 2>/dev/null 3<&- 4<&- 5<&- &
+      echo $! 2>/dev/null >|"$_dk_d/copier"
+      exec 9>>"$_dk_d/pipe"
     else
-      ( umask "$_dk_u"; . "$_dk_d/order" ) >>"$_dk_d/output" 2>&1 3<&- 5<&-
-      _dk_s=$?
+      # Never the file itself: a script that opens /dev/stderr would empty it.
+      $_dk_pipe "$_dk_d/begun-$$" && exec 6<&8 9>&7 && $_dk_pipe "$_dk_d/pipe-$$" || exit 1
+      { exec 7>&9 >>"$_dk_d/output" 2>/dev/null 3<&- 4<&- 5<&- 6<&- 9>&-; _dk_copy; } &
+      exec 9>&7 7>&- 8<&-
+      read -r _dk_x <&6 || exit 1
+      exec 6<&-
     fi
+    ( umask "$_dk_u"; [ -z "$_dk_e" ] || _dk_export; . "$_dk_d/order" ) >&9 2>&1 3<&- 5<&- 9>&-
+    _dk_s=$?
+    if [ -n "$_dk_e" ]; then
+      unset -f _dk_export _dk_filter
+      exec 9>&- # sed holds back an unfinished line until its input ends
+    fi
+    _dk_drain $! 2>/dev/null
+    exec 9>&-
     echo "exit $_dk_s $(( (_dk_s * 31 + 7) % 9973 ))" >&5
   } 5<>"$_dk_d/status" 2>&5
   echo "D $3" >&4
+  jobs >/dev/null # or the shell would remember every copier that has ended
 done

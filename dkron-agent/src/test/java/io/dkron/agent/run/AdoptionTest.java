@@ -63,7 +63,7 @@ class AdoptionTest {
 
     private String waiting(String text) {
         return "echo before; touch " + directory + "/" + text + "; while [ ! -e " + directory
-                + "/go ]; do sleep 0.05; done; echo after; exit 3";
+                + "/go ]; do sleep 0.05; done; echo after >/dev/stderr; exit 3";
     }
 
     @Test
@@ -78,18 +78,6 @@ class AdoptionTest {
             RunReport report = node.result(order(1));
             assertThat(report.error()).isEqualTo("exit status 3");
             assertThat(TestNode.text(report)).isEqualTo("before\nafter\n");
-        }
-    }
-
-    @Test
-    void p13SoDoesOneWhoseOutputGoesThroughAPipe() throws Exception {
-        Process host = host(waiting("started").replace("echo before", "echo before >/dev/stderr"));
-        awaitFile("started");
-        host.destroyForcibly().waitFor();
-        try (TestNode node = new TestNode(directory)) {
-            Files.createFile(directory.resolve("go"));
-            assertThat(node.result(order(1)).error()).isEqualTo("exit status 3");
-            assertThat(TestNode.text(node.result(order(1)))).isEqualTo("before\nafter\n");
         }
     }
 

@@ -98,6 +98,8 @@ class LeftBehindTest {
             order = serve(node, TICKS, Optional.empty());
             node.runner.settle();
             awaitMore(node, order);
+            assertThat(OpenOutputs.find(List.of(run.getParent())))
+                    .containsEntry(run, Long.toString(services.get(0).pid()));
             assertThat(run.resolve("order")).doesNotExist();
         }
         try (TestNode node = node()) {

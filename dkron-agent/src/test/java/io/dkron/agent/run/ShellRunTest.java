@@ -167,6 +167,22 @@ class ShellRunTest {
     }
 
     @Test
+    void aNestedScriptThatOpensItsOutputErasesNothing() throws IOException {
+        Path common = Files.writeString(directory.resolve("common"), "echo b >/dev/stderr; echo c | tee /dev/stdout\n");
+        Path script = script("#!/bin/sh\necho a\n. " + common + "\nprintf d\n");
+        assertThat(text(node.run(direct(script.toString())))).isEqualTo("a\nb\nc\nc\nd");
+    }
+
+    @Test
+    void aCommandOutlivesTheCopierOfItsOutput() {
+        RunReport report = node.run(shell("read pid <\"${DKRON_RESULT%/*}/copier\"; kill -9 $pid;"
+                + " while [ -e /proc/$pid ]; do sleep 0.01; done; echo after"));
+        assertThat(report.error()).isEmpty();
+        assertThat(text(report)).isEqualTo("after\n");
+        assertThat(report.lost()).contains("could not be written");
+    }
+
+    @Test
     void theLastWordsAreThereThoughAProcessThatWasLeftHasThePipeStill() throws IOException {
         RunReport report =
                 node.run(shell("echo a >/dev/stderr; sleep 308 & head -c 3000000 /dev/zero | tr '\\0' x; echo end"));
@@ -239,7 +255,7 @@ class ShellRunTest {
                 Path file = process.resolve("cmdline");
                 if (process.getFileName().toString().matches("\\d+")) {
                     String line = read(file).replace('\0', ' ').strip();
-                    if (line.matches("sleep " + seconds) && writesHere(process)) {
+                    if (line.matches("sleep " + seconds) && isOfThisNode(process)) {
                         found.add(process + " " + line);
                     }
                 }
@@ -248,12 +264,8 @@ class ShellRunTest {
         return found;
     }
 
-    private boolean writesHere(Path process) {
-        try {
-            return Files.readSymbolicLink(process.resolve("fd/1")).startsWith(directory);
-        } catch (IOException e) {
-            return false; // it has ended
-        }
+    private boolean isOfThisNode(Path process) {
+        return read(process.resolve("environ")).contains("DKRON_RESULT=" + directory);
     }
 
     private static String read(Path file) {

@@ -85,8 +85,7 @@ class SmallDiskTest {
         mount("300m");
         try (TestNode node = new TestNode(disk)) {
             RunOrder bystander = startBystander(node);
-            // On a busy machine the disk can fill between two checks, and that ends yes.
-            RunOrder flood = shell("exec 2> /dev/null; while :; do yes; done");
+            RunOrder flood = shell("yes");
             node.accept(flood);
             await("twice the disk")
                     .atMost(PATIENCE)
@@ -113,12 +112,12 @@ class SmallDiskTest {
             RunOrder bystander = startBystander(node);
             long jvm = ProcessHandle.current().pid();
             RunReport report = node.run(shell(
-                    "kill -STOP " + jvm + "; timeout 30 yes 2> /dev/null; status=$?;"
+                    "kill -STOP " + jvm + "; yes | head -c 105200000; status=$?;"
                             + " touch end; flock -w 30 lock true; kill -CONT " + jvm + "; exit $status",
                     "cwd",
                     base.toString()));
-            assertThat(report.error()).isEqualTo("exit status 1");
-            assertThat(report.lost()).contains("only the last");
+            assertThat(report.error()).isEmpty();
+            assertThat(report.lost()).contains("only the last", "could not be written");
             assertThat(text(report)).isEqualTo("y\n".repeat(128_000));
             assertBystanderReported(node.result(bystander));
             assertTakesNewRuns(node);
