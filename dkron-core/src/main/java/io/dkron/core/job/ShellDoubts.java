@@ -12,6 +12,9 @@ import java.util.regex.Pattern;
 final class ShellDoubts {
     private static final String COMMAND = "executor_config.command";
     private static final String FAILS = ": runs of this job fail";
+    private static final String SHEBANG = "command: its #! line has no effect";
+    private static final String SHEBANG_REMEDY = ". Run the script as a file, or call its interpreter, as in bash -c '…'";
+    private static final Pattern PLAIN_SH = Pattern.compile("#!\\s*(/usr)?/bin/(env\\s+)?sh\\s*");
     private static final Pattern ASSIGNMENT = Pattern.compile("[A-Za-z_]\\w*=.*", Pattern.DOTALL);
     private static final Set<String> BUILT_INS = Set.of(
             ".", "alias", "case", "cd", "eval", "exec", "exit", "export", "for", "if", "set", "source", "trap",
@@ -30,6 +33,7 @@ final class ShellDoubts {
         } else if (job.tags().getOrDefault(Member.OS_TAG, "").matches("windows(:.*)?")) {
             forWindows(command, config, doubts);
         } else if (GoBool.isTrue(config.getOrDefault("shell", "false"))) {
+            ignoredInterpreter(command, doubts);
             int line = ShellScript.strayReturn(command);
             if (line > 0) {
                 doubts.add(
@@ -37,6 +41,8 @@ final class ShellDoubts {
                         "line " + line + " of the command ends with a carriage return (Windows), but others do not: a"
                                 + " shell treats it as part of the last word");
             }
+        } else if (command.stripLeading().startsWith("#!")) {
+            doubts.add(COMMAND, SHEBANG + ", and is taken for the name of a program" + FAILS + SHEBANG_REMEDY);
         } else {
             CommandLine.parse(command, why -> doubts.add(COMMAND, "command: " + why + FAILS))
                     .ifPresent(split -> unshelled(split, doubts));
@@ -44,7 +50,16 @@ final class ShellDoubts {
         ShellEnv.doubts(config.getOrDefault("env", ""), text -> doubts.add("executor_config.env", text));
     }
 
+    /** A line that asks for sh without options gets what it asks for. */
+    private static void ignoredInterpreter(String command, Problems doubts) {
+        String first = command.stripLeading().lines().findFirst().orElse("");
+        if (first.startsWith("#!") && !PLAIN_SH.matcher(first).matches()) {
+            doubts.add(COMMAND, SHEBANG + ", since /bin/sh -c runs the command" + SHEBANG_REMEDY);
+        }
+    }
+
     private static void forWindows(String command, Map<String, String> config, Problems doubts) {
+        doubts.unless(!command.stripLeading().startsWith("#!"), COMMAND, SHEBANG + " on Windows");
         if (!GoBool.isTrue(config.getOrDefault("shell", "false"))) {
             CommandLine.parseForWindows(command, why -> doubts.add(COMMAND, "command: " + why + FAILS))
                     .ifPresent(split -> unshelled(split, doubts));

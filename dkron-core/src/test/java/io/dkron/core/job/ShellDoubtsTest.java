@@ -26,6 +26,19 @@ class ShellDoubtsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"#!/bin/bash\nls", "\n#!/usr/bin/env python3\nprint(1)", "#!/bin/sh -e\nls"})
+    void anInterpreterLineWithoutEffectIsDoubted(String command) {
+        assertThat(doubts(command, "true")).singleElement().asString().contains("#! line has no effect");
+        assertThat(doubts(command, "false")).singleElement().asString().contains("#! line has no effect", "fail");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#!/bin/sh\nls", "#! /usr/bin/env sh\r\nls\r\n", "cat >a <<E\n#!/bin/bash\nE"})
+    void aHarmlessInterpreterLineIsNot(String command) {
+        assertThat(doubts(command, "true")).isEmpty();
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '!',
             quoteCharacter = '`',
