@@ -1,6 +1,5 @@
 package io.dkron.server;
 
-import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 
@@ -14,7 +13,7 @@ final class AnswerThreads {
     private AnswerThreads() {}
 
     /** @param timer lets answers that wait behind slow clients get further threads */
-    static Executor of(ThreadFactory container, ScheduledExecutorService timer) {
+    static EngineThreads of(ThreadFactory container, ScheduledExecutorService timer) {
         return EngineThreads.growingBy(timer, container);
     }
 }

@@ -1,11 +1,12 @@
 package io.dkron.server;
 
+import io.dkron.agent.log.RateLimitedLog;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -34,15 +35,17 @@ final class EngineThreads extends EndlessExecutor {
     static final int MOST = 256;
 
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int RESERVE = 4;
     private static final int IDLE_SECONDS = 10;
     private static final int ADMIT_INTERVAL_MILLIS = 500;
 
     private record Waiting(Runnable work, long since) {}
 
     private final ThreadPoolExecutor threads;
+    private final RateLimitedLog log = new RateLimitedLog(System::nanoTime);
     private final LongSupplier nanoTime;
     private final Consumer<Runnable> later;
-    private final Queue<Waiting> waiting = new ArrayDeque<>(); // guarded by this, as the next fields
+    private final Deque<Waiting> waiting = new ArrayDeque<>(); // guarded by this, as the next fields
     private int running;
     private boolean recheckScheduled;
 
@@ -76,6 +79,13 @@ final class EngineThreads extends EndlessExecutor {
         });
     }
 
+    /** Keeps a few threads until the result is closed, since none can be started at a limit on processes. */
+    AutoCloseable reserve() {
+        threads.setCorePoolSize(RESERVE);
+        threads.prestartAllCoreThreads();
+        return () -> threads.setCorePoolSize(0);
+    }
+
     private static Thread thread(ThreadFactory container, Runnable work) {
         Thread thread;
         try {
@@ -102,8 +112,9 @@ final class EngineThreads extends EndlessExecutor {
     /** Begins the waiting work that may have a thread by now. */
     private void admit() {
         long now = nanoTime.getAsLong();
-        for (Optional<Runnable> next = admitted(now); next.isPresent(); next = admitted(now)) {
-            begin(next.get());
+        Optional<Waiting> next = admitted(now);
+        while (next.isPresent() && begin(next.get())) {
+            next = admitted(now);
         }
         if (claimRecheck()) {
             later.accept(this::recheck);
@@ -126,23 +137,29 @@ final class EngineThreads extends EndlessExecutor {
     }
 
     /** The oldest work, if it may have one more thread. */
-    private synchronized Optional<Runnable> admitted(long now) {
+    private synchronized Optional<Waiting> admitted(long now) {
         Waiting oldest = waiting.peek();
         if (oldest == null || running >= (now - oldest.since() < PATIENCE_NANOS ? USUAL : MOST)) {
             return Optional.empty();
         }
         running++;
-        return Optional.of(waiting.remove().work());
+        return Optional.of(waiting.remove());
     }
 
-    private void begin(Runnable first) {
+    /** Returns false if no thread can be started. The work then waits, since a dropped periodic task never runs again. */
+    private boolean begin(Waiting first) {
         try {
-            threads.execute(() -> work(first));
-        } catch (RuntimeException | Error e) { // no memory for a thread
+            threads.execute(() -> work(first.work()));
+            return true;
+        } catch (RuntimeException | Error e) {
             synchronized (this) {
                 running--;
+                waiting.addFirst(first);
             }
-            throw e;
+            if (log.allows("no thread")) {
+                LOG.log(Level.WARNING, "thread not started, work waits; check the limits on processes and memory", e);
+            }
+            return false;
         }
     }
 

@@ -35,7 +35,6 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -77,10 +76,13 @@ public final class ServerFactory implements AutoCloseable {
         EngineThreads workers = new EngineThreads(container.threads(), System::nanoTime);
         EngineTimer later = new EngineTimer(container.threads(), workers);
         opened.add("timer", later::shutdownNow);
-        Executor answers = AnswerThreads.of(container.threads(), later);
+        EngineThreads answers = AnswerThreads.of(container.threads(), later);
+        EngineThreads runs = EngineThreads.growingBy(later, container.threads());
+        List.of(workers, answers, runs).forEach(threads -> opened.add("threads", threads.reserve()));
         RpcClients clients = new RpcClients(workers, security);
         opened.add("RPC connections", clients);
         Timers limits = new Timers(container.threads(), answers);
+        limits.prestartCoreThread();
         opened.add("time limits", limits::shutdownNow);
         Telemetry telemetry = Telemetry.of(settings, SelfMember.name(settings), Version.text());
         opened.add("telemetry", telemetry);
@@ -96,8 +98,7 @@ public final class ServerFactory implements AutoCloseable {
                         cluster.peers(),
                         clients,
                         later,
-                        new ManagedRunExecutor(
-                                container.runs(), EngineThreads.growingBy(later, container.threads()), later),
+                        new ManagedRunExecutor(container.runs(), runs, later),
                         telemetry),
                 (wanted, node, layout) ->
                         Engines.leader(wanted, node, layout, new ScheduleTimetables(ZoneId.systemDefault())),

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -120,6 +121,34 @@ class EngineThreadsTest {
         growing.execute(() -> last.complete(null));
         blocked.countDown();
         assertThat(last).succeedsWithin(20, SECONDS);
+    }
+
+    @Test
+    void atALimitOnProcessesTheReserveDoesAllWork() throws Exception {
+        AtomicBoolean limited = new AtomicBoolean();
+        EngineThreads few = new EngineThreads(
+                work -> {
+                    if (limited.get()) {
+                        throw new OutOfMemoryError("unable to create native thread");
+                    }
+                    return new Thread(work);
+                },
+                nanos::get);
+        AutoCloseable reserve = few.reserve();
+        limited.set(true);
+        AtomicInteger done = new AtomicInteger();
+        for (int i = 0; i < 10; i++) {
+            few.execute(() -> {
+                hold(blocked);
+                done.incrementAndGet();
+            });
+        }
+        blocked.countDown();
+        await("all work").until(() -> {
+            few.execute(() -> {}); // the next periodic work
+            return done.get() == 10;
+        });
+        reserve.close();
     }
 
     @Test

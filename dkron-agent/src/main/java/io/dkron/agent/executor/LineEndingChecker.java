@@ -33,7 +33,7 @@ final class LineEndingChecker {
         try {
             return CompletableFuture.supplyAsync(() -> advice(command, cwd, program), thread)
                     .completeOnTimeout(Optional.empty(), TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (RejectedExecutionException | OutOfMemoryError e) { // no thread: the run ends without advice
+        } catch (RejectedExecutionException e) { // the run ends without advice
             return CompletableFuture.completedFuture(Optional.empty());
         }
     }

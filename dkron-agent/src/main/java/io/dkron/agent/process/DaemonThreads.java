@@ -1,6 +1,7 @@
 package io.dkron.agent.process;
 
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -41,8 +42,21 @@ public final class DaemonThreads {
      * @param waiting how many more may wait; beyond that they are rejected
      */
     public static ThreadPoolExecutor pool(ThreadFactory threads, int most, int waiting) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                most, most, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(waiting), threads);
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(
+                        most, most, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(waiting), threads) {
+                    @Override
+                    public void execute(Runnable task) {
+                        try {
+                            super.execute(task);
+                        } catch (OutOfMemoryError e) { // no further thread, as at a limit on processes
+                            remove(task); // it may have been queued before
+                            if (getPoolSize() == 0 || !getQueue().offer(task)) {
+                                throw new RejectedExecutionException(e.getMessage(), e);
+                            }
+                        }
+                    }
+                };
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

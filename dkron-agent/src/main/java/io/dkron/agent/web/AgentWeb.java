@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 
 /** The HTTP port of a node that is only an agent. It reads only the first line and the headers of a request. */
@@ -90,10 +91,21 @@ public final class AgentWeb implements AutoCloseable {
                 ? new InetSocketAddress(port)
                 : new InetSocketAddress(InetAddress.getByName(host), port);
         HttpServer server = HttpServer.create(address, WAITING);
-        server.setExecutor(threads);
+        server.setExecutor(this::dispatch);
         server.createContext("/", this::handle);
         server.start();
         servers.add(server);
+    }
+
+    private void dispatch(Runnable request) {
+        try {
+            threads.execute(request);
+        } catch (RejectedExecutionException e) {
+            if (threads.getPoolSize() > 0) {
+                throw e;
+            }
+            request.run(); // no thread can be started, and health has to say so
+        }
     }
 
     /** The port that it really listens on. */
