@@ -38,6 +38,7 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -73,6 +74,7 @@ final class ExecutorSession implements PluginSupervisor.Session {
                 .eventLoopGroup(loop)
                 .overrideAuthority("plugin")
                 .usePlaintext()
+                .idleTimeout(Long.MAX_VALUE, TimeUnit.DAYS) // a cleaner may have removed the socket to connect to
                 .maxInboundMessageSize(LARGEST_ANSWER)
                 .build();
         offers = GRPCBrokerGrpc.newStub(channel).withWaitForReady().startStream(optional(offer -> {}));

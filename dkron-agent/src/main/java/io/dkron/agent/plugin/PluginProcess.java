@@ -11,13 +11,16 @@ import io.dkron.core.config.HostPort;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -39,6 +42,7 @@ final class PluginProcess implements AutoCloseable {
 
     private final String name;
     private final Path sockets;
+    private final UserPrincipal owner;
     private final Process process;
     private final CompletableFuture<String> firstLine = new CompletableFuture<>();
 
@@ -50,7 +54,8 @@ final class PluginProcess implements AutoCloseable {
         if (!Files.isExecutable(file)) {
             throw new IOException("it is no executable file; see chmod +x");
         }
-        sockets = Files.createTempDirectory("dkron-plugin"); // for this user alone
+        sockets = Files.createTempDirectory(temporaryFolder(), "dkron-plugin"); // for this user alone
+        owner = Files.getOwner(sockets);
         ProcessBuilder program =
                 Programs.command("/bin/sh", "-c", BOUND, file.toAbsolutePath().toString(), sockets.toString());
         program.environment().keySet().removeIf(Set.of("PLUGIN_CLIENT_CERT", "PLUGIN_MULTIPLEX_GRPC")::contains);
@@ -132,9 +137,25 @@ final class PluginProcess implements AutoCloseable {
                 .orElseThrow(() -> new IOException("it must listen on 127.0.0.1, not on " + said.group(2)));
     }
 
-    /** A folder that only this user can enter, and that goes with the process. */
-    Path sockets() {
-        return sockets;
+    private static Path temporaryFolder() throws IOException {
+        Path folder = Path.of(System.getProperty("java.io.tmpdir"));
+        return Files.isDirectory(folder) ? folder : Files.createDirectories(folder);
+    }
+
+    /** A folder that only this user can enter, and that goes with the process. Made again if a cleaner removed it. */
+    synchronized Path sockets() {
+        try {
+            if (Files.notExists(sockets, LinkOption.NOFOLLOW_LINKS)) {
+                Files.move(Files.createTempDirectory(temporaryFolder(), "dkron-plugin"), sockets);
+            }
+            if (!owner.equals(Files.getOwner(sockets, LinkOption.NOFOLLOW_LINKS))) {
+                close(); // its next start gets a new folder
+                throw new IOException(sockets + " belongs to another user");
+            }
+            return sockets;
+        } catch (IOException e) {
+            throw new UncheckedIOException("no folder for sockets: " + e.getMessage(), e);
+        }
     }
 
     boolean isAlive() {

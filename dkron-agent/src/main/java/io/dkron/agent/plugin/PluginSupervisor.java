@@ -8,8 +8,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -38,8 +37,8 @@ final class PluginSupervisor<C extends PluginSupervisor.Session> implements Auto
 
     private final Path file;
     private final Opener<C> opener;
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("dkron-plugin"));
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("dkron-plugin"));
     private Life<C> life; // guarded by this, as all that follows
     private CompletableFuture<C> next = new CompletableFuture<>();
     private long pauseSeconds;
@@ -50,13 +49,14 @@ final class PluginSupervisor<C extends PluginSupervisor.Session> implements Auto
         this.file = file;
         this.opener = opener;
         start();
+        thread.prestartCoreThread(); // a limit on processes may prevent that when it is needed
     }
 
     private void start() throws IOException {
         PluginProcess process = new PluginProcess(file);
         try {
             started(new Life<>(process, opener.open(process), System.nanoTime()));
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
             process.close();
             throw e;
         }
@@ -98,7 +98,7 @@ final class PluginSupervisor<C extends PluginSupervisor.Session> implements Auto
     private void restart() {
         try {
             start();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError e) { // the last: no thread, at a limit on processes
             waiting().completeExceptionally(new IOException("the plug-in does not start: " + e.getMessage(), e));
             again(String.valueOf(e.getMessage()), false);
         }

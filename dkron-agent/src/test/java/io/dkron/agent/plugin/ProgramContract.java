@@ -31,6 +31,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,6 +102,22 @@ abstract class ProgramContract {
             await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(cancelled));
         }
         await().atMost(Duration.ofMinutes(1)).until(() -> !second.isAlive());
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
+    void runsGoOnAfterTheTemporaryFolderWasCleaned() throws IOException {
+        try (Plugins plugins = with("executor-v4")) {
+            Executor program = plugins.executors().get("v4");
+            TrialRun first = trial("say", "hi");
+            end(program.start(first));
+            String variables = new String(
+                    Files.readAllBytes(Path.of("/proc/" + process(first).pid() + "/environ")), UTF_8);
+            Path sockets = Path.of(variables.replaceFirst("(?s).*PLUGIN_UNIX_SOCKET_DIR=([^\0]+).*", "$1"));
+            Files.move(sockets, folder.resolve("cleaned"));
+
+            assertThat(end(program.start(trial("say", "again"))).error()).isEmpty();
+        }
     }
 
     @Test
