@@ -218,7 +218,8 @@ public final class Server {
                 this::stuck,
                 caughtUp::trouble,
                 copy.commits()::incomplete,
-                parts.agent()::troubles);
+                parts.agent()::troubles,
+                parts.agent()::commandTrouble);
         jobs = new JobService(copy.model(), route);
         records = new RecordService(copy.records(), route);
         backfills = new BackfillService(copy.records(), guard, layout.keys(), route);

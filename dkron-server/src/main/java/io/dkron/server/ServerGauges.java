@@ -25,6 +25,7 @@ final class ServerGauges {
             LeaderComponents leading) {
         metrics.gauge("dkron_jobs", "Stored jobs.", jobs::size);
         metrics.gauge("dkron_executions_running", "Running executions.", model::running);
+        metrics.gauge("dkron_commands_blocked", "1 while this node cannot start commands.", readiness::commandsBlocked);
         metrics.gauge("dkron_firings_held", "Due firings that are not stored yet.", readiness::held);
         metrics.gauge("dkron_store_up", "1 while the store answers.", readiness::storeUp);
         metrics.gauge("dkron_is_leader", "1 while this node leads.", () -> cluster.leads() ? 1 : 0);

@@ -39,6 +39,7 @@ final class ServerReadiness implements Readiness {
     private final Supplier<Optional<String>> behind;
     private final Supplier<Optional<String>> incomplete;
     private final Supplier<List<String>> pluginsDown;
+    private final Supplier<Optional<String>> commandTrouble;
     private volatile boolean draining;
 
     /**
@@ -46,6 +47,7 @@ final class ServerReadiness implements Readiness {
      * @param behind why this server's copy may lack changes that clients were told are stored; empty if it has them all
      * @param incomplete why no server may lead on this store yet; empty unless a restore or migration is unfinished
      * @param pluginsDown plug-ins that have ended, a sentence each
+     * @param commandTrouble why this node cannot start commands; it can still lead and answer requests
      */
     ServerReadiness(
             StoreGuard guard,
@@ -57,7 +59,8 @@ final class ServerReadiness implements Readiness {
             Supplier<List<String>> stuck,
             Supplier<Optional<String>> behind,
             Supplier<Optional<String>> incomplete,
-            Supplier<List<String>> pluginsDown) {
+            Supplier<List<String>> pluginsDown,
+            Supplier<Optional<String>> commandTrouble) {
         this.guard = guard;
         this.writer = writer;
         this.cluster = cluster;
@@ -68,6 +71,7 @@ final class ServerReadiness implements Readiness {
         this.behind = behind;
         this.incomplete = incomplete;
         this.pluginsDown = pluginsDown;
+        this.commandTrouble = commandTrouble;
     }
 
     void draining() {
@@ -131,7 +135,13 @@ final class ServerReadiness implements Readiness {
 
     @Override
     public List<String> notices() {
-        return cluster.notices();
+        List<String> notices = new ArrayList<>(cluster.notices());
+        commandTrouble.get().ifPresent(notices::add);
+        return notices;
+    }
+
+    long commandsBlocked() {
+        return commandTrouble.get().isPresent() ? 1 : 0;
     }
 
     /** Why there is no leader; empty if this server leads or knows the leader. */

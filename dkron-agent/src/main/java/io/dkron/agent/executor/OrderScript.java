@@ -38,11 +38,12 @@ final class OrderScript {
         return new OrderScript(setsid, expands());
     }
 
-    private static boolean expands() {
+    private static boolean expands() throws IOException {
         try {
             SystemPrograms.run(Programs.command("env", "-S", "true"));
             return true;
         } catch (IOException e) {
+            SystemPrograms.run(Programs.command("env", "true")); // else the option was not the cause
             LOG.log(
                     Level.WARNING,
                     "variables of jobs whose names a shell cannot export are visible to other users while such a job"

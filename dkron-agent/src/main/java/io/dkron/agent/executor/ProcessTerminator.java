@@ -45,7 +45,7 @@ final class ProcessTerminator {
     }
 
     /** Sends the first signal: TERM, or KILL if there is no grace. */
-    void signal(Duration grace) throws IOException {
+    void signal(Duration grace) {
         if (!remaining.isEmpty()) {
             Signals.send(grace.isZero() ? "KILL" : "TERM", leader.pid(), remaining);
         }

@@ -84,11 +84,7 @@ final class RunFiles {
      *
      * @param taskPayload empty if the run is no task
      */
-    void prepare(
-            ShellCommand command,
-            OrderScript script,
-            SecretScript secret,
-            Optional<byte[]> taskPayload)
+    void prepare(ShellCommand command, OrderScript script, SecretScript secret, Optional<byte[]> taskPayload)
             throws IOException {
         if (secret.isPresent()) {
             script.checkFilter();
@@ -150,6 +146,17 @@ final class RunFiles {
     /** Gives up a claim of our own: the run may be started. */
     void unclaim() throws IOException {
         Files.deleteIfExists(directory.resolve("claim"));
+    }
+
+    /** After its supervisor has failed to fork: lets another start the run, unless the claim names a process. */
+    void releaseUnusedClaim() {
+        try {
+            if (textOrEmpty("claim").equals(bootId() + "\n")) {
+                unclaim();
+            }
+        } catch (IOException e) { // the run ends with an unknown outcome
+            LOG.log(Level.WARNING, "claim of a run not released directory=" + directory, e);
+        }
     }
 
     boolean isClaimed() {

@@ -2,10 +2,10 @@ package io.dkron.agent.executor;
 
 import io.dkron.agent.platform.CannotRunException;
 import io.dkron.agent.platform.PosixInterpreter;
+import io.dkron.agent.run.CommandExecutor;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.ConfigKey;
-import io.dkron.core.executor.Executor;
 import io.dkron.core.executor.Run;
 import io.dkron.core.executor.RunContext;
 import io.dkron.core.job.SecretUse;
@@ -15,25 +15,32 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs commands as processes that outlive the node. Each runs in a session of its own under a supervising shell, writes
  * through a pipe into its output file, and is found again after a restart of the node (protocol P13). No thread waits for a process.
  */
-public final class ShellExecutor implements Executor, AutoCloseable {
+public final class ShellExecutor implements CommandExecutor, AutoCloseable {
     private static final Logger LOG = System.getLogger(ShellExecutor.class.getName());
 
     private final Accounts accounts = new Accounts();
     private final LineEndingChecker lineEndings = new LineEndingChecker();
     private final Set<ShellRun> running = ConcurrentHashMap.newKeySet();
-    private Optional<SupervisorPool> supervisors = Optional.empty();
+    private final StartMonitor monitor = new StartMonitor();
+    /** A run failed to start, perhaps because a helper such as getent could not. */
+    private final AtomicBoolean probeWanted = new AtomicBoolean();
+
+    private volatile Optional<SupervisorPool> supervisors = Optional.empty();
     private volatile Optional<AutogroupAdjuster> autogroups = Optional.empty();
     private Optional<Future<?>> inspection = Optional.empty();
     private boolean closed;
@@ -56,6 +63,11 @@ public final class ShellExecutor implements Executor, AutoCloseable {
     @Override
     public List<ConfigKey> keys() {
         return ShellCommand.KEYS;
+    }
+
+    @Override
+    public Optional<String> trouble() {
+        return monitor.trouble();
     }
 
     @Override
@@ -84,6 +96,9 @@ public final class ShellExecutor implements Executor, AutoCloseable {
             run.arm(Duration.ZERO);
             return run;
         } catch (CannotRunException | IOException e) {
+            if (e instanceof IOException || context.order().config().containsKey("su")) {
+                probeWanted.set(true);
+            }
             String why = e instanceof IOException ? "shell: cannot start a process: " + e.getMessage() : e.getMessage();
             return failed(context, files, Reason.NOT_STARTED, why);
         }
@@ -94,7 +109,12 @@ public final class ShellExecutor implements Executor, AutoCloseable {
         Path cwd = command.cwd();
         Optional<Path> program = command.program();
         return new ShellRun(
-                context, files, text, context.order().timeLimit(command.timeout()), command.memory(), () -> lineEndings.check(text, cwd, program));
+                context,
+                files,
+                text,
+                context.order().timeLimit(command.timeout()),
+                command.memory(),
+                () -> lineEndings.check(text, cwd, program));
     }
 
     private static Run failed(RunContext context, RunFiles files, Reason reason, String why) {
@@ -113,9 +133,9 @@ public final class ShellExecutor implements Executor, AutoCloseable {
     public Optional<Run> adopt(RunContext context) {
         RunFiles files = new RunFiles(context.directory());
         try {
-            SupervisorPool shells = supervisors(context);
+            startInspection(context); // a run that has begun is found again even if no process can be started
             if (files.readStatus().isEmpty() && files.readClaim().isEmpty()) {
-                return Optional.of(unclaimed(context, files, shells));
+                return Optional.of(unclaimed(context, files, supervisors(context)));
             }
             ShellRun run = adopted(context, files);
             run.foundAgain();
@@ -175,30 +195,74 @@ public final class ShellExecutor implements Executor, AutoCloseable {
         }
     }
 
-    private synchronized SupervisorPool supervisors(RunContext context) throws IOException {
+    /** What all runs of a node have in common. */
+    private record Host(Path runs, ScheduledExecutorService workers, InstantSource clock, int nice) {
+        static Host of(RunContext context) {
+            return new Host(
+                    context.directory().toAbsolutePath().getParent(),
+                    context.workers(),
+                    context.clock(),
+                    context.nice());
+        }
+    }
+
+    private synchronized void startInspection(RunContext context) {
+        if (inspection.isEmpty() && !closed) {
+            Host host = Host.of(context);
+            autogroups = Optional.of(new AutogroupAdjuster(host.workers(), host.nice()));
+            inspection =
+                    Optional.of(host.workers().scheduleWithFixedDelay(() -> inspect(host), 1, 1, TimeUnit.SECONDS));
+        }
+    }
+
+    private SupervisorPool supervisors(RunContext context) throws IOException {
+        startInspection(context);
+        return supervisors(Host.of(context));
+    }
+
+    private synchronized SupervisorPool supervisors(Host host) throws IOException {
         if (closed) {
             throw new IOException("the node stops");
         }
         if (supervisors.isEmpty()) {
-            SupervisorPool made = new SupervisorPool(
-                    context.directory().toAbsolutePath().getParent(), context.workers(), context.nice());
-            autogroups = Optional.of(new AutogroupAdjuster(context.workers(), context.nice()));
-            supervisors = Optional.of(made);
-            inspection =
-                    Optional.of(context.workers().scheduleWithFixedDelay(() -> inspect(made), 1, 1, TimeUnit.SECONDS));
+            try {
+                supervisors = Optional.of(new SupervisorPool(host.runs(), host.workers(), host.nice(), monitor));
+            } catch (IOException e) {
+                monitor.failed(String.valueOf(e.getMessage()));
+                throw e;
+            }
         }
         return supervisors.get();
     }
 
-    /** Once a second, for all runs together: supervisors that died, memory used. */
-    private void inspect(SupervisorPool shells) {
+    private void probe(Host host) {
         try {
-            for (ShellRun run : shells.lost()) {
-                if (run.files().readClaim().isEmpty()) {
-                    shells.submit(run); // the supervisor died before it began
-                } else {
-                    run.watch();
-                }
+            supervisors(host).probe();
+        } catch (IOException e) { // the monitor has reported it
+            LOG.log(Level.DEBUG, "commands still cannot start", e);
+        }
+    }
+
+    private void inspectSupervisors(SupervisorPool shells, Instant now) throws IOException {
+        for (ShellRun run : shells.lost()) {
+            if (run.files().readClaim().isEmpty()) {
+                shells.submit(run); // the supervisor died before it began
+            } else {
+                run.watch();
+            }
+        }
+        shells.overdue(now).forEach(run -> run.giveUp(trouble().orElse("the node could not start commands")));
+    }
+
+    /** Once a second, for all runs together: supervisors that died, whether commands start again, memory used. */
+    private void inspect(Host host) {
+        try {
+            Optional<SupervisorPool> shells = supervisors;
+            if (shells.isPresent()) {
+                inspectSupervisors(shells.get(), host.clock().instant());
+            }
+            if (probeWanted.getAndSet(false) || trouble().isPresent()) {
+                probe(host);
             }
             List<ShellRun> limited =
                     running.stream().filter(r -> r.memory().isPresent()).toList();

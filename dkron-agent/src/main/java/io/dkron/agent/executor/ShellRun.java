@@ -28,7 +28,8 @@ import java.util.function.Supplier;
  * with its last. Safe for many threads.
  */
 final class ShellRun implements Run {
-    static final Supplier<CompletableFuture<Optional<String>>> NO_HINT = () -> CompletableFuture.completedFuture(Optional.empty());
+    static final Supplier<CompletableFuture<Optional<String>>> NO_HINT =
+            () -> CompletableFuture.completedFuture(Optional.empty());
 
     private static final Logger LOG = System.getLogger(ShellRun.class.getName());
     private static final Duration FIRST_STOP_POLL = Duration.ofMillis(20);
@@ -211,6 +212,19 @@ final class ShellRun implements Run {
         }
     }
 
+    /** Ends a run that no supervisor of this node will get. */
+    void giveUp(String why) {
+        try {
+            if (!exited && files.claim()) {
+                fail(Reason.NOT_STARTED, "never started: " + why);
+            } else {
+                watch(); // a supervisor from before a restart may have it
+            }
+        } catch (IOException e) {
+            fail(Reason.OUTCOME_UNKNOWN, "outcome unknown: " + e.getMessage() + "; " + why);
+        }
+    }
+
     /** Ends it without an exit status. */
     void fail(Reason reason, String error) {
         exited(
@@ -231,7 +245,9 @@ final class ShellRun implements Run {
                 terminated.complete(Optional.empty());
             }
         }
-        var unused = advice.get().thenAccept(line -> line.ifPresent(this::remark)).thenCompose(remarked -> terminated)
+        var unused = advice.get()
+                .thenAccept(line -> line.ifPresent(this::remark))
+                .thenCompose(remarked -> terminated)
                 .thenAccept(last -> finish.accept(last.filter(at::isBefore).orElse(at)))
                 .exceptionally(failure -> {
                     result.completeExceptionally(failure);

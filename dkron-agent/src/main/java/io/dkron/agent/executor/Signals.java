@@ -2,13 +2,18 @@ package io.dkron.agent.executor;
 
 import io.dkron.agent.process.Programs;
 import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Signals by name and number. */
 final class Signals {
+    private static final Logger LOG = System.getLogger(Signals.class.getName());
+
     /** As Go's library words them, since clients of Dkron know these. */
     private static final Map<Integer, String> NAMES = Map.ofEntries(
             Map.entry(1, "hangup"),
@@ -33,8 +38,26 @@ final class Signals {
         return NAMES.getOrDefault(signal, "signal " + signal);
     }
 
-    /** Sends a signal to a process group at once, and to what else belongs to the run. */
-    static void send(String signal, long group, List<ProcessTable.Entry> tree) throws IOException {
+    /** Sends TERM or KILL to the processes of a run, even if no process can be started. */
+    static void send(String signal, long group, List<ProcessTable.Entry> tree) {
+        try {
+            sendAtOnce(signal, group, tree);
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "kill not started, processes are signalled one by one", e);
+            // Parents first, or a script would go on to its next command when its child ends.
+            tree.stream()
+                    .sorted(Comparator.comparingLong(ProcessTable.Entry::start)
+                            .thenComparingLong(ProcessTable.Entry::pid))
+                    .filter(process -> ProcessTable.find(process.pid())
+                            .filter(process::isSame)
+                            .isPresent())
+                    .flatMap(process -> ProcessHandle.of(process.pid()).stream())
+                    .forEach(signal.equals("KILL") ? ProcessHandle::destroyForcibly : ProcessHandle::destroy);
+        }
+    }
+
+    /** Java cannot signal a process group, which also reaches a child that is being forked. */
+    private static void sendAtOnce(String signal, long group, List<ProcessTable.Entry> tree) throws IOException {
         List<String> targets = new ArrayList<>();
         if (tree.stream().anyMatch(e -> e.group() == group)) {
             targets.add("-" + group);

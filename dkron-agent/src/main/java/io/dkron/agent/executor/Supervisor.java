@@ -15,6 +15,7 @@ final class Supervisor {
     private final RandomAccessFile orders;
     private Optional<ProcessTable.Entry> process = Optional.empty();
     private Optional<ShellRun> current = Optional.empty();
+    private boolean failed;
 
     /**
      * Opens the pipe for reading too, so that opening does not block, and writing does not fail for lack of a reader.
@@ -47,10 +48,19 @@ final class Supervisor {
         return run;
     }
 
-    /** It said hello once and is gone now, or did not say it in 30 s. */
+    /** It reported that it ends because it cannot start a process. */
+    void failed() {
+        failed = true;
+    }
+
+    boolean hasFailed() {
+        return failed;
+    }
+
+    /** It said hello once and is gone now, or failed to say it in 30 s. */
     boolean isDead() {
         if (process.isEmpty()) {
-            return System.nanoTime() - made > HELLO_WITHIN.toNanos();
+            return failed || System.nanoTime() - made > HELLO_WITHIN.toNanos();
         }
         return ProcessTable.find(process.get().pid())
                 .filter(now -> now.isSame(process.get()))

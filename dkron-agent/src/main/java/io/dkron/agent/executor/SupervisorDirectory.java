@@ -20,8 +20,8 @@ final class SupervisorDirectory {
         this.path = runs.toAbsolutePath().resolve("supervisors");
         PrivateFiles.folder(path);
         removeOldPipes();
-        this.rebooted = noteBoot();
         SystemPrograms.mkfifo(events(), "600");
+        this.rebooted = noteBoot();
     }
 
     private void removeOldPipes() throws IOException {

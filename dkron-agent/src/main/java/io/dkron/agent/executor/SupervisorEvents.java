@@ -31,8 +31,13 @@ final class SupervisorEvents implements AutoCloseable {
         thread.setDaemon(true);
     }
 
-    void start() {
-        thread.start();
+    void start() throws IOException {
+        try {
+            thread.start();
+        } catch (OutOfMemoryError e) { // threads count towards a limit on processes
+            pipe.close();
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private void listen() {

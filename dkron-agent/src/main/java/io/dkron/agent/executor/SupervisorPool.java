@@ -6,6 +6,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,9 +24,9 @@ import java.util.concurrent.TimeUnit;
  * that a burst of short commands is worked off by a few shells and long ones get a shell each. A shell outlives the
  * node: it writes down how its run ended, and ends with it. Safe for many threads.
  *
- * <p>Starting a process from Java costs some 3 ms and a thread that waits for it; an order to a shell that is there
- * costs its fork and {@code setsid}, some 1.8 ms of processor time with {@code /bin/true}, where fork and exec alone
- * take 0.6.
+ * <p>Starting a process from Java costs some 3 ms and a thread that waits for it; a shell that is there forks for less.
+ *
+ * <p>While processes cannot be started, only {@link #probe} adds shells, and accepted runs wait.
  */
 final class SupervisorPool implements AutoCloseable {
     private static final Logger LOG = System.getLogger(SupervisorPool.class.getName());
@@ -32,11 +34,13 @@ final class SupervisorPool implements AutoCloseable {
     private static final int KEPT_IDLE = 4 * FEW;
     private static final int AT_ONCE = 16;
     private static final long STALLED_MILLIS = 20;
+    private static final Duration MAX_STANDSTILL = Duration.ofMinutes(1);
 
     private final SupervisorDirectory directory;
     private final SupervisorLauncher launcher;
     private final SupervisorEvents events;
     private final ScheduledExecutorService workers;
+    private final StartMonitor monitor;
     private final Map<Integer, Supervisor> all = new HashMap<>();
     private final Deque<Supervisor> idle = new ArrayDeque<>();
     private final Deque<ShellRun> waiting = new ArrayDeque<>();
@@ -44,6 +48,7 @@ final class SupervisorPool implements AutoCloseable {
     private int starting;
     private int growth = FEW;
     private long movements;
+    private Optional<Instant> stillSince = Optional.empty();
     private boolean watching;
     private boolean closed;
 
@@ -51,7 +56,8 @@ final class SupervisorPool implements AutoCloseable {
      * @param runs the directory that holds the runs' own
      * @param nice of the shells, and so of all that they start
      */
-    SupervisorPool(Path runs, ScheduledExecutorService workers, int nice) throws IOException {
+    SupervisorPool(Path runs, ScheduledExecutorService workers, int nice, StartMonitor monitor) throws IOException {
+        this.monitor = monitor;
         this.workers = workers;
         this.directory = new SupervisorDirectory(runs);
         this.launcher = new SupervisorLauncher(directory, nice);
@@ -75,7 +81,7 @@ final class SupervisorPool implements AutoCloseable {
         waiting.add(run);
         assign();
         if (!waiting.isEmpty()) {
-            if (all.size() + starting < FEW) {
+            if (all.size() + starting < FEW && monitor.trouble().isEmpty()) {
                 grow(1);
             }
             watch();
@@ -124,12 +130,36 @@ final class SupervisorPool implements AutoCloseable {
             }
             launcher.start(supervisor);
         } catch (IOException e) {
-            LOG.log(Level.ERROR, "supervisor not started, runs of the shell executor wait", e);
             synchronized (this) {
-                starting--;
-                made.ifPresent(this::remove);
+                if (!closed) {
+                    monitor.failed(String.valueOf(e.getMessage()));
+                }
+                // The shell may have started although Java had no thread to wait for it.
+                if (made.isEmpty() || (all.containsKey(number) && !made.get().isReady())) {
+                    starting--;
+                    made.ifPresent(this::remove);
+                }
             }
         }
+    }
+
+    /** Finds out whether commands can start, by starting a shell. Idle ones make room for it. */
+    synchronized void probe() {
+        if (starting == 0 && !closed) {
+            List.copyOf(idle).forEach(this::remove);
+            grow(1);
+        }
+    }
+
+    /** Takes out the waiting runs if none can start and no run has ended for a minute. Call it regularly. */
+    synchronized List<ShellRun> overdue(Instant now) {
+        stillSince = waiting.isEmpty() ? Optional.empty() : Optional.of(stillSince.orElse(now));
+        if (monitor.trouble().isEmpty() || now.isBefore(stillSince.orElse(now).plus(MAX_STANDSTILL))) {
+            return List.of();
+        }
+        List<ShellRun> overdue = List.copyOf(waiting);
+        waiting.clear();
+        return overdue;
     }
 
     /** Starts more shells while runs wait and no run has begun or ended for a while. */
@@ -151,7 +181,7 @@ final class SupervisorPool implements AutoCloseable {
             growth = FEW;
             return;
         }
-        if (seen == movements || all.isEmpty()) {
+        if ((seen == movements || all.isEmpty()) && monitor.trouble().isEmpty()) {
             int more = Math.min(Math.min(waiting.size(), growth), AT_ONCE - starting);
             if (more > 0) {
                 grow(more);
@@ -169,12 +199,19 @@ final class SupervisorPool implements AutoCloseable {
         if (supervisor == null) {
             return Optional.empty();
         }
+        if (words[0].equals("F")) {
+            supervisor.failed();
+            monitor.failed("a shell could not create a process");
+            return Optional.empty();
+        }
         Optional<ShellRun> ended = Optional.empty();
         if (words[0].equals("H")) {
             starting--;
             supervisor.hello(Long.parseLong(words[2]));
+            monitor.succeeded();
         } else {
             movements++;
+            stillSince = Optional.empty();
             ended = supervisor.done();
         }
         idle.addFirst(supervisor);
@@ -201,7 +238,7 @@ final class SupervisorPool implements AutoCloseable {
     }
 
     /**
-     * Finds shells that were killed.
+     * Finds shells that were killed, or could not start a process.
      *
      * @return their runs, whose ends no supervisor will report
      */
@@ -209,7 +246,11 @@ final class SupervisorPool implements AutoCloseable {
         List<ShellRun> lost = new ArrayList<>();
         for (Supervisor supervisor : List.copyOf(all.values())) {
             if (supervisor.isDead()) {
-                LOG.log(Level.WARNING, "supervisor died, its run goes on number=" + supervisor.number());
+                if (supervisor.hasFailed()) {
+                    supervisor.current().ifPresent(run -> run.files().releaseUnusedClaim());
+                } else {
+                    LOG.log(Level.WARNING, "supervisor died, its run goes on number=" + supervisor.number());
+                }
                 starting -= supervisor.isReady() ? 0 : 1;
                 supervisor.done().ifPresent(lost::add);
                 remove(supervisor);

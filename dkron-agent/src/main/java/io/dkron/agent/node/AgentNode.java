@@ -159,6 +159,11 @@ public final class AgentNode {
         return running().runner();
     }
 
+    /** Why commands are refused at present; empty if they are not, or the node has not started. */
+    public Optional<String> commandTrouble() {
+        return parts.flatMap(started -> started.runner().commandTrouble());
+    }
+
     /** The highest fence that this node was ever shown. @throws IllegalStateException unless it is running */
     public Optional<Fence> fence() {
         return running().journal().fence();

@@ -37,7 +37,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
 /**
@@ -93,8 +92,8 @@ public final class PlainAgent implements AgentView, AutoCloseable {
         ScheduledThreadPoolExecutor threads =
                 new ScheduledThreadPoolExecutor(THREADS, DaemonThreads.numbered("dkron-agent"));
         threads.setRemoveOnCancelPolicy(true);
-        threads.setKeepAliveTime(30, TimeUnit.SECONDS);
-        threads.allowCoreThreadTimeOut(true);
+        // At a limit on processes no thread can be started, and a pool that tries it fails whoever submits a task.
+        threads.prestartAllCoreThreads();
         return threads;
     }
 
@@ -245,6 +244,11 @@ public final class PlainAgent implements AgentView, AutoCloseable {
         }
         reasons.addAll(pluginIssues());
         return reasons;
+    }
+
+    @Override
+    public Optional<String> commandTrouble() {
+        return node.commandTrouble();
     }
 
     @Override

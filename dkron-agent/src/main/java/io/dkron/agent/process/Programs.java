@@ -31,7 +31,11 @@ public final class Programs {
      */
     public static Process start(ProcessBuilder program) throws IOException {
         synchronized (Programs.class) {
-            return program.start();
+            try {
+                return program.start();
+            } catch (OutOfMemoryError e) { // the thread that waits for it counts towards a limit on processes too
+                throw new IOException(e.getMessage(), e);
+            }
         }
     }
 

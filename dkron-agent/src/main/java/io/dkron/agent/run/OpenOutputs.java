@@ -57,7 +57,9 @@ final class OpenOutputs {
         return found;
     }
 
-    private static void look(String process, Map<String, Path> roots, Map<Path, String> found, Map<String, String> pipeUsers) throws IOException {
+    private static void look(
+            String process, Map<String, Path> roots, Map<Path, String> found, Map<String, String> pipeUsers)
+            throws IOException {
         Path open = PROC.resolve(process).resolve("fd");
         for (String number : names(open)) {
             String target = target(open.resolve(number));

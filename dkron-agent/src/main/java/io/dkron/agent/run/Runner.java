@@ -47,6 +47,7 @@ public final class Runner implements Agent {
     private final ActiveRuns active;
     private final RunOutputs outputs;
     private final Optional<TransferableExecutor> transferable;
+    private final Optional<CommandExecutor> shell;
     private final Object accepting = new Object();
     private boolean stopping;
 
@@ -77,6 +78,10 @@ public final class Runner implements Agent {
                 .filter(TransferableExecutor.class::isInstance)
                 .map(TransferableExecutor.class::cast)
                 .findFirst();
+        this.shell = Optional.ofNullable(executors.get("shell"))
+                .map(TracedExecutor::unwrap)
+                .filter(CommandExecutor.class::isInstance)
+                .map(CommandExecutor.class::cast);
     }
 
     /** Finds the runs again that were open when the node ended; call once, before the first order. */
@@ -108,8 +113,9 @@ public final class Runner implements Agent {
             Set<RunKey> keys = new HashSet<>();
             int room = settings.mostRuns() - active.size();
             for (RunOrder order : orders) {
-                Optional<RunAnswer> known =
-                        known(order, keys).or(() -> fresh.size() < room ? Optional.empty() : Optional.of(full(order)));
+                Optional<RunAnswer> known = known(order, keys)
+                        .or(() -> cannotStart(order))
+                        .or(() -> fresh.size() < room ? Optional.empty() : Optional.of(full(order)));
                 answers.add(known.orElse(RunAnswer.accepted(order.key())));
                 if (known.isEmpty()) {
                     keys.add(order.key());
@@ -129,6 +135,17 @@ public final class Runner implements Agent {
             runWorkers.execute(() -> begin.forEach(run -> active.begin(fence, run)));
         }
         return answers;
+    }
+
+    /** Why commands are refused at present; empty if they are not. */
+    public Optional<String> commandTrouble() {
+        return shell.flatMap(CommandExecutor::trouble);
+    }
+
+    private Optional<RunAnswer> cannotStart(RunOrder order) {
+        return order.executor().equals("shell")
+                ? commandTrouble().map(why -> RunAnswer.refused(order.key(), why))
+                : Optional.empty();
     }
 
     /** More open runs than a machine can start would take memory without end, here and on the leader. */

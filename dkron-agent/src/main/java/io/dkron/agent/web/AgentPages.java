@@ -35,9 +35,9 @@ final class AgentPages {
         return switch (path) {
             case "/", "/v1", "/v1/" -> Optional.of(json(200, this::index));
             case "/health" -> Optional.of(health());
-            case "/health/live" -> Optional.of(checked("live", List.of()));
-            case "/health/started" -> Optional.of(checked("started", List.of()));
-            case "/health/ready" -> Optional.of(checked("ready", agent.notReady()));
+            case "/health/live" -> Optional.of(checked("live", List.of(), Optional.empty()));
+            case "/health/started" -> Optional.of(checked("started", List.of(), Optional.empty()));
+            case "/health/ready" -> Optional.of(checked("ready", agent.notReady(), agent.commandTrouble()));
             case "/metrics" ->
                 metrics
                         ? Optional.of(new Page(
@@ -80,7 +80,7 @@ final class AgentPages {
         return members.stream().filter(p -> p.member().status() == status).count();
     }
 
-    private static Page checked(String name, List<String> reasons) {
+    private static Page checked(String name, List<String> reasons, Optional<String> notice) {
         String status = reasons.isEmpty() ? "UP" : "DOWN";
         return json(reasons.isEmpty() ? 200 : 503, out -> {
             out.startObject().text("status", status).name("checks").startArray();
@@ -89,6 +89,7 @@ final class AgentPages {
             for (int i = 0; i < reasons.size(); i++) {
                 out.text("reason" + (i == 0 ? "" : Integer.toString(i + 1)), reasons.get(i));
             }
+            notice.ifPresent(text -> out.text("notice", text));
             out.endObject().endObject().endArray().endObject();
         });
     }

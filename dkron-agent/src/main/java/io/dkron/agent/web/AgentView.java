@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** What the HTTP pages show of an agent. Answers come from memory. Safe for many threads. */
 public interface AgentView {
@@ -21,6 +22,9 @@ public interface AgentView {
 
     /** A sentence for each plug-in that is down. */
     List<String> pluginIssues();
+
+    /** Why commands are refused at present; empty if they are not. */
+    Optional<String> commandTrouble();
 
     /** How many runs are open. */
     int running();
@@ -40,6 +44,11 @@ public interface AgentView {
                         "dkron_results_unreported",
                         "Results that no leader acknowledged.",
                         unreported())
+                .single(
+                        MetricSet.Kind.GAUGE,
+                        "dkron_commands_blocked",
+                        "1 while this node cannot start commands.",
+                        commandTrouble().isPresent() ? 1 : 0)
                 .runtime()
                 .build(self().member().tags().getOrDefault("version", ""))
                 .metric(MetricSet.Kind.GAUGE, "dkron_members", "Members by status.");

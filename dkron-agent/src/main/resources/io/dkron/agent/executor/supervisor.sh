@@ -2,6 +2,9 @@
 # $1 orders (FIFO), $2 events (FIFO), $3 number, $4 how many files a job may open, if said. Ends when the node does: then reading orders gives the end of the file.
 # Opened for both ways first: no open may wait for a node that has ended meanwhile.
 [ -p "$1" ] && [ -p "$2" ] && exec 6<>"$1" && exec 3<"$1" 4<>"$2" 6<&- </dev/null >/dev/null 2>&1 || exit 1
+# A shell ends when it cannot fork. The node then refuses commands, until another supervisor gets as far as its hello.
+# By exec, since after a failed fork bash would wait for the last copier at the end of any other command.
+trap "case \$? in [!0]*) exec /bin/sh -c 'echo F $3' >&4 ;; esac" EXIT
 IFS= read -r _dk_boot </proc/sys/kernel/random/boot_id
 IFS= read -r _dk_me </proc/self/stat
 [ -z "$4" ] || ulimit -S -n "$4"
@@ -63,6 +66,8 @@ _dk_drain() {
     if [ $_dk_n -lt 20 ]; then LC_ALL=C command eval 'sleep 0.001'; else command eval 'sleep 0.02'; fi
   done
 }
+# Room for a run: its copier, cat, its first process, and a child of that.
+( ( ( (:) && :) && :) && :) || exit 1
 echo "H $3 ${_dk_me%% *}" >&4
 while IFS= read -r _dk_d <&3; do
   # Secrets come by this pipe alone, in lines that begin with +: they stand in no file and no argument.

@@ -44,7 +44,7 @@ class AgentWebTest {
                         List.of(SettingSource.environment(Map.of(Setting.HTTP_ADDR.variable(), "127.0.0.1:0"))))
                 .orThrow();
         List<Socket> halves = new ArrayList<>();
-        try (AgentWeb web = AgentWeb.start(settings, "a1", new Idle(List.of()))) {
+        try (AgentWeb web = AgentWeb.start(settings, "a1", new Idle(List.of(), Optional.empty()))) {
             for (int i = 0; i < 100; i++) {
                 Socket half = new Socket(InetAddress.getLoopbackAddress(), web.port());
                 half.getOutputStream().write("GET /health HTTP/1.1\r\nHost: ".getBytes(StandardCharsets.US_ASCII));
@@ -71,13 +71,24 @@ class AgentWebTest {
 
     @Test
     void healthNamesPluginsThatAreDown() {
-        AgentPages.Page page = new AgentPages(new Idle(List.of("plug-in a has ended")), false, false)
+        AgentPages.Page page = new AgentPages(new Idle(List.of("plug-in a has ended"), Optional.empty()), false, false)
                 .at("/health")
                 .orElseThrow();
 
         assertThat(page.status()).isEqualTo(503);
         assertThat(new String(page.body(), StandardCharsets.UTF_8))
                 .isEqualTo("{\"status\":\"unhealthy\",\"issues\":[\"plug-in a has ended\"]}");
+    }
+
+    @Test
+    void anAgentThatCannotStartCommandsSaysSoAndStaysReady() {
+        Idle agent = new Idle(List.of(), Optional.of("no processes"));
+        AgentPages.Page page =
+                new AgentPages(agent, false, false).at("/health/ready").orElseThrow();
+
+        assertThat(page.status()).isEqualTo(200);
+        assertThat(new String(page.body(), StandardCharsets.UTF_8)).contains("\"notice\":\"no processes\"");
+        assertThat(agent.metrics().toString().lines()).contains("dkron_commands_blocked 1");
     }
 
     /** @throws java.net.SocketTimeoutException if the server keeps it open */
@@ -89,7 +100,7 @@ class AgentWebTest {
         }
     }
 
-    private record Idle(List<String> pluginIssues) implements AgentView {
+    private record Idle(List<String> pluginIssues, Optional<String> commandTrouble) implements AgentView {
         @Override
         public Peer self() {
             return SELF;

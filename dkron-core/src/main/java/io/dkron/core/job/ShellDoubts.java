@@ -13,7 +13,8 @@ final class ShellDoubts {
     private static final String COMMAND = "executor_config.command";
     private static final String FAILS = ": runs of this job fail";
     private static final String SHEBANG = "command: its #! line has no effect";
-    private static final String SHEBANG_REMEDY = ". Run the script as a file, or call its interpreter, as in bash -c '…'";
+    private static final String SHEBANG_REMEDY =
+            ". Run the script as a file, or call its interpreter, as in bash -c '…'";
     private static final Pattern PLAIN_SH = Pattern.compile("#!\\s*(/usr)?/bin/(env\\s+)?sh\\s*");
     private static final Pattern ASSIGNMENT = Pattern.compile("[A-Za-z_]\\w*=.*", Pattern.DOTALL);
     private static final Set<String> BUILT_INS = Set.of(

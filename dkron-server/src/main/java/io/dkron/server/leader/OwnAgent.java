@@ -93,6 +93,11 @@ public interface OwnAgent {
         return List.of();
     }
 
+    /** Why commands are refused at present; empty if they are not. */
+    default Optional<String> commandTrouble() {
+        return Optional.empty();
+    }
+
     /** Where this node sends traces and metrics. */
     default Telemetry telemetry() {
         return Telemetry.NONE;

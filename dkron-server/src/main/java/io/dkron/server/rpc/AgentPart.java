@@ -105,6 +105,11 @@ public final class AgentPart implements OwnAgent {
     }
 
     @Override
+    public Optional<String> commandTrouble() {
+        return node.flatMap(AgentNode::commandTrouble);
+    }
+
+    @Override
     public List<String> troubles() {
         return node.map(started -> started.plugins().troubles()).orElse(List.of());
     }
