@@ -2,6 +2,7 @@ package io.dkron.agent.plugin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dkron.agent.disk.TemporaryFolder;
 import io.dkron.agent.log.VisibleText;
 import io.dkron.agent.platform.Platform;
 import io.dkron.agent.platform.PosixLauncher;
@@ -54,7 +55,7 @@ final class PluginProcess implements AutoCloseable {
         if (!Files.isExecutable(file)) {
             throw new IOException("it is no executable file; see chmod +x");
         }
-        sockets = Files.createTempDirectory(temporaryFolder(), "dkron-plugin"); // for this user alone
+        sockets = Files.createTempDirectory(TemporaryFolder.ensure(), "dkron-plugin"); // for this user alone
         owner = Files.getOwner(sockets);
         ProcessBuilder program =
                 Programs.command("/bin/sh", "-c", BOUND, file.toAbsolutePath().toString(), sockets.toString());
@@ -137,16 +138,11 @@ final class PluginProcess implements AutoCloseable {
                 .orElseThrow(() -> new IOException("it must listen on 127.0.0.1, not on " + said.group(2)));
     }
 
-    private static Path temporaryFolder() throws IOException {
-        Path folder = Path.of(System.getProperty("java.io.tmpdir"));
-        return Files.isDirectory(folder) ? folder : Files.createDirectories(folder);
-    }
-
     /** A folder that only this user can enter, and that goes with the process. Made again if a cleaner removed it. */
     synchronized Path sockets() {
         try {
             if (Files.notExists(sockets, LinkOption.NOFOLLOW_LINKS)) {
-                Files.move(Files.createTempDirectory(temporaryFolder(), "dkron-plugin"), sockets);
+                Files.move(Files.createTempDirectory(TemporaryFolder.ensure(), "dkron-plugin"), sockets);
             }
             if (!owner.equals(Files.getOwner(sockets, LinkOption.NOFOLLOW_LINKS))) {
                 close(); // its next start gets a new folder
