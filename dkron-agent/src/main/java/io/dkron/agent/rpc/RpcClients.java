@@ -17,6 +17,8 @@ import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -39,6 +41,8 @@ public final class RpcClients implements AutoCloseable {
     public static final Duration DEADLINE = Duration.ofSeconds(30);
     /** The longest wait for a connection. */
     public static final Duration CONNECT_WITHIN = Duration.ofSeconds(3);
+
+    private static final Logger LOG = System.getLogger(RpcClients.class.getName());
 
     private final Executor executor;
     private final RpcSecurity security;
@@ -94,14 +98,27 @@ public final class RpcClients implements AutoCloseable {
         return state != ConnectivityState.TRANSIENT_FAILURE && state != ConnectivityState.SHUTDOWN;
     }
 
-    private ManagedChannel open(InetSocketAddress address, boolean clear) {
+    private MultiThreadIoEventLoopGroup loop() {
         if (loop.isEmpty()) {
             loop = Optional.of(new MultiThreadIoEventLoopGroup(
                     1, new DefaultThreadFactory("dkron-rpc-client", true), NioIoHandler.newFactory()));
         }
+        return loop.get();
+    }
+
+    /** At a limit on processes, the first call could not start this thread, just when other nodes have to take the runs. */
+    private void startLoop() {
+        try {
+            loop().execute(() -> {});
+        } catch (OutOfMemoryError e) {
+            LOG.log(Level.WARNING, "thread for connections to nodes not started; the next call tries again", e);
+        }
+    }
+
+    private ManagedChannel open(InetSocketAddress address, boolean clear) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address)
                 .channelType(NioSocketChannel.class)
-                .eventLoopGroup(loop.get())
+                .eventLoopGroup(loop())
                 .executor(executor)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(CONNECT_WITHIN.toMillis()))
                 .maxInboundMessageSize(RpcServer.MAX_MESSAGE)
@@ -146,6 +163,9 @@ public final class RpcClients implements AutoCloseable {
                 .collect(Collectors.toSet());
         List<InetSocketAddress> gone;
         synchronized (this) {
+            if (present.size() > 1 && loop.isEmpty() && !closed) {
+                startLoop();
+            }
             gone = connections.keySet().stream()
                     .filter(address -> !present.contains(address))
                     .toList();
