@@ -72,6 +72,7 @@ public final class ServerFactory implements AutoCloseable {
         Path directory = settings.path(Setting.DATA_DIR).orElseThrow();
         NodeData data = NodeData.open(directory, !ProcessBridge.isLaunched());
         opened.add("data directory", data);
+        data.claim(settings);
         RpcSecurity security = RpcSecurity.from(settings);
         EngineThreads workers = new EngineThreads(container.threads(), System::nanoTime);
         EngineTimer later = new EngineTimer(container.threads(), workers);

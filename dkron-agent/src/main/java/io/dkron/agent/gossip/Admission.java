@@ -46,7 +46,7 @@ final class Admission {
         }
         Optional<MemberRecord> same = table.byId(guest.id());
         if (same.isPresent() && same.get().present() && !same.get().sameProcess(guest)) {
-            Optional<Refusal> refusal = sameNode(same.get(), guest);
+            Optional<Refusal> refusal = sameNode(same.get(), guest, alone);
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -62,24 +62,26 @@ final class Admission {
                         Optional.of(holder)));
     }
 
-    private static Optional<Refusal> sameNode(MemberRecord known, MemberRecord guest) {
+    /** A node that has moved is refused only until its former process is found to be gone, and asks until then. */
+    private static Optional<Refusal> sameNode(MemberRecord known, MemberRecord guest, boolean alone) {
         if (known.peer().starts() > guest.peer().starts()) {
-            return Optional.of(new Refusal(
-                    Reason.REPLACED,
-                    "a later start of this node (" + known.peer().starts() + ") is alive at "
-                            + known.peer().member().address() + ":"
-                            + known.peer().member().port(),
-                    Optional.of(known)));
+            return Optional.of(new Refusal(Reason.REPLACED, cloneOf(known), Optional.of(known)));
         }
-        if (known.peer().starts() == guest.peer().starts()) {
-            return Optional.of(new Refusal(
-                    Reason.NAME,
-                    "a copy of this node's data is in use at "
-                            + known.peer().member().address() + ":"
-                            + known.peer().member().port(),
-                    Optional.of(known)));
+        boolean joinsFromElsewhere = alone && !address(known).equals(address(guest));
+        if (known.peer().starts() == guest.peer().starts() || joinsFromElsewhere) {
+            return Optional.of(new Refusal(Reason.NAME, cloneOf(known), Optional.of(known)));
         }
         return Optional.empty();
+    }
+
+    static String cloneOf(MemberRecord original) {
+        return "the node " + original.name() + " at " + address(original) + " is running with a copy of the same data"
+                + " directory. To add a clone, empty its data directory and start it with its own --node-name and with"
+                + " --join; to move a node, stop its old process first";
+    }
+
+    private static String address(MemberRecord record) {
+        return record.peer().member().address() + ":" + record.peer().member().port();
     }
 
     static String otherCluster(Optional<String> theirs, Optional<String> ours) {

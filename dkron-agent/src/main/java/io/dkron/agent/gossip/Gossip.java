@@ -26,7 +26,7 @@ import org.jgroups.stack.IpAddress;
  * <p>Order of calls: {@link #start}, then as wanted; {@link #leaving} before a leave; {@link #close} at the end.
  */
 public final class Gossip implements Peers, AutoCloseable {
-    private static final String CHANNEL = "dkron-gossip";
+    static final String CHANNEL = "dkron-gossip";
     private static final long CALL_SECONDS = 10;
     private static final long FAREWELL_MILLIS = 500;
 

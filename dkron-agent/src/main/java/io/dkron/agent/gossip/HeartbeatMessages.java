@@ -3,6 +3,7 @@ package io.dkron.agent.gossip;
 import io.dkron.agent.gossip.Wire.Kind;
 import io.dkron.agent.gossip.Wire.Packet;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jgroups.stack.IpAddress;
@@ -42,7 +43,12 @@ final class HeartbeatMessages implements Heartbeats.Links {
     /** Answers a heartbeat at once, on the caller's thread. */
     void answer(IpAddress from, Packet ping) {
         Packet own = directory.get().heartbeat();
-        sender.sendNow(from, packet(own, Kind.PONG, List.of(), own.number(), ping.text()));
+        List<MemberRecord> known = ping.records().stream() // only a CloneDetector sends one
+                .limit(1)
+                .flatMap(asked -> Optional.ofNullable(directory.get().byId().get(asked.id())).stream())
+                .map(MemberRecord::brief)
+                .toList();
+        sender.sendNow(from, packet(own, Kind.PONG, known, own.number(), ping.text()));
     }
 
     private static Packet packet(Packet own, Kind kind, List<MemberRecord> records, long number, String text) {

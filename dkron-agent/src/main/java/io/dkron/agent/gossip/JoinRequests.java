@@ -51,7 +51,7 @@ final class JoinRequests {
 
     private void refuse(IpAddress from, Packet packet, Admission.Refusal refusal) {
         String self = context.table().self().id();
-        refusal.holder().filter(holder -> !holder.id().equals(self)).ifPresent(heartbeats::doubt);
+        refusal.holder().filter(holder -> !holder.id().equals(self)).ifPresent(heartbeats::suspect);
         context.messages().send(from, Kind.REFUSED, refusal.reason().ordinal(), refusal.text());
         if (refusal.reason() != Admission.Reason.SELF && log.allows(from + " " + refusal.reason())) {
             LOG.log(

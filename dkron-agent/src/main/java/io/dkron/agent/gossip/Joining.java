@@ -153,7 +153,7 @@ final class Joining implements AutoCloseable {
     }
 
     private Set<IpAddress> knock(Map<String, String> unknown) {
-        lastCandidates = candidates(unknown);
+        lastCandidates = candidates(config, discovery, unknown);
         Set<IpAddress> addresses = lookUp(lastCandidates, unknown);
         addresses.removeAll(own);
         addresses.stream().filter(address -> !door.isPresent(address)).forEach(door::knock);
@@ -174,7 +174,13 @@ final class Joining implements AutoCloseable {
         return addresses;
     }
 
-    private List<HostPort> candidates(Map<String, String> unknown) {
+    /** The addresses to join now. Those that cannot be looked up are left out; joining reports them. */
+    static Set<IpAddress> addresses(GossipConfig config) {
+        Map<String, String> unknown = new LinkedHashMap<>();
+        return lookUp(candidates(config, new Discovery(System.getenv(), config.tls()), unknown), unknown);
+    }
+
+    private static List<HostPort> candidates(GossipConfig config, Discovery discovery, Map<String, String> unknown) {
         List<HostPort> all = new ArrayList<>(config.join());
         for (JoinQuery query : config.queries()) {
             try {

@@ -58,7 +58,8 @@ final class MessageSender {
         }
     }
 
-    private void transmit(IpAddress to, byte[] bytes) {
+    /** Sends on the caller's thread, and connects first if needed. */
+    void transmit(IpAddress to, byte[] bytes) {
         try {
             channel.send(new BytesMessage(to, bytes).setSrc(transport.address()));
         } catch (Exception e) {

@@ -57,7 +57,7 @@ final class PacketReader {
         switch (packet.kind()) {
             case PING -> {
                 answers.answer(from, packet);
-                if (sender.isEmpty()) {
+                if (sender.isEmpty() && packet.records().isEmpty()) { // a CloneDetector does not want to join
                     thread.run(() -> handler.stranger(from));
                 }
             }

@@ -53,7 +53,8 @@ final class Wire {
      *
      * @param sender record of the sender; for heartbeats without tags and attributes
      * @param cluster the sender's cluster, or that of the members it knows
-     * @param records for WELCOME, NEWS, COMPARE; for ASK the member asked for; for PONG the one that answered
+     * @param records for WELCOME, NEWS, COMPARE; for ASK the member asked for; for PONG the one that answered. A
+     *     PING with a record asks where that node is alive, and its PONG has the known record, if any
      * @param number digest for PING, PONG; 1 for a HELLO of a node that is alone; for REFUSED the reason's number
      * @param text for REFUSED the reason, for PING, PONG and ASK the id of the member meant
      */

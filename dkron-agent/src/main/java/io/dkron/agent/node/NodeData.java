@@ -2,9 +2,16 @@ package io.dkron.agent.node;
 
 import io.dkron.agent.disk.DurableText;
 import io.dkron.agent.disk.PrivateFiles;
+import io.dkron.agent.gossip.CloneDetector;
+import io.dkron.agent.gossip.GossipConfig;
+import io.dkron.agent.gossip.SelfMember;
+import io.dkron.agent.log.VisibleText;
+import io.dkron.core.cluster.Member;
+import io.dkron.core.config.Settings;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -13,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
@@ -39,7 +47,7 @@ public final class NodeData implements AutoCloseable {
      * Who this node is.
      *
      * @param id random, created with the directory
-     * @param starts how often it was opened, this time included; of two processes with one id the higher is the living
+     * @param starts how often it was opened, this time included; of two processes with one id the higher is the later
      *     one
      */
     public record Identity(String id, long starts) {
@@ -90,9 +98,37 @@ public final class NodeData implements AutoCloseable {
 
     /** The id of a data directory that is open. */
     static String idOf(Path directory) throws IOException {
-        Properties properties = new Properties();
-        properties.load(new StringReader(Files.readString(directory.resolve(IDENTITY))));
-        return Objects.requireNonNull(properties.getProperty("id"), "id");
+        return Objects.requireNonNull(read(directory).getProperty("id"), "id");
+    }
+
+    /**
+     * Records where this node runs. If the directory was last used elsewhere, it may be a clone, so this looks for the
+     * original first. Call it before the journal or the store is opened: a clone would adopt the original's runs, and
+     * vote in its name.
+     *
+     * @throws IOException if the original answers; the message says what to do
+     */
+    public void claim(Settings settings) throws IOException {
+        GossipConfig config = GossipConfig.from(settings);
+        Member self = SelfMember.of(settings, identity.id(), "", 0, "");
+        Map<String, String> here = Map.of(
+                "address", self.address(),
+                "port", Integer.toString(self.port()),
+                "bind", config.bind().getHostAddress()); // a clone may have kept advertise-addr
+        Properties properties = read(directory);
+        if (here.keySet().stream().allMatch(key -> here.get(key).equals(properties.getProperty(key)))) {
+            return;
+        }
+        if (identity.starts() > 1) {
+            Optional<InetSocketAddress> former = Optional.ofNullable(properties.getProperty("address"))
+                    .map(host -> new InetSocketAddress(host, Integer.parseInt(properties.getProperty("port", "0"))));
+            Optional<String> refusal = CloneDetector.refusal(config, self, former);
+            if (refusal.isPresent()) {
+                throw new InUseException("data-dir " + directory + ": " + VisibleText.of(refusal.get()));
+            }
+        }
+        properties.putAll(here);
+        write(directory, properties);
     }
 
     public Path directory() {
@@ -142,19 +178,28 @@ public final class NodeData implements AutoCloseable {
     }
 
     private static Identity identify(Path directory) throws IOException {
+        Properties properties = read(directory);
+        String id = properties.getProperty("id", UUID.randomUUID().toString());
+        long starts = Long.parseLong(properties.getProperty("starts", "0")) + 1;
+        properties.setProperty("id", id);
+        properties.setProperty("starts", Long.toString(starts));
+        write(directory, properties);
+        return new Identity(id, starts);
+    }
+
+    private static Properties read(Path directory) throws IOException {
         Path file = directory.resolve(IDENTITY);
         Properties properties = new Properties();
         if (Files.exists(file)) {
             properties.load(new StringReader(Files.readString(file)));
         }
-        String id = properties.getProperty("id", UUID.randomUUID().toString());
-        long starts = Long.parseLong(properties.getProperty("starts", "0")) + 1;
-        properties.setProperty("id", id);
-        properties.setProperty("starts", Long.toString(starts));
+        return properties;
+    }
+
+    private static void write(Path directory, Properties properties) throws IOException {
         StringWriter text = new StringWriter();
         properties.store(text, null);
-        DurableText.replace(file, text.toString());
-        return new Identity(id, starts);
+        DurableText.replace(directory.resolve(IDENTITY), text.toString());
     }
 
     /** Another process holds the directory. */

@@ -237,17 +237,38 @@ class GossipTest {
 
     @Tag("F35")
     @Test
-    void P23aLaterStartOfTheSameNodeReplacesTheFormerAtOnce() {
+    void P23aLaterStartOfTheSameNodeReplacesAFormerThatIsGone() {
         Gossip a = nodes.node("a").start();
-        nodes.node("b").join(a).start();
+        Gossip former = nodes.node("b").join(a).start();
         soon().untilAsserted(() -> assertThat(a.all()).hasSize(2));
+        former.kill();
         Gossip again = nodes.node("b").starts(2).join(a).start();
 
         soon().untilAsserted(() -> assertThat(a.named("b").orElseThrow())
                 .returns(2L, Peer::starts)
                 .returns(again.self().member().port(), p -> p.member().port()));
-        soon().untilAsserted(() -> assertThat(nodes.fatal).anyMatch(text -> text.startsWith("b/id-b/1: ")));
+        assertThat(nodes.fatal).isEmpty();
         assertThat(Nodes.seen(a, "b")).isEqualTo(MemberStatus.ALIVE);
+    }
+
+    @Test
+    void P23clonesAreRefusedWhileTheirOriginalAnswers() {
+        GossipTiming patient = GossipTiming.of("lan", 10);
+        Gossip a = nodes.node("a").timing(patient).start();
+        Gossip b = nodes.node("b").timing(patient).join(a).start();
+        soon().untilAsserted(() -> assertThat(a.all()).hasSize(2));
+
+        List<Gossip> clones = List.of(
+                nodes.node("b").starts(2).join(a).start(),
+                nodes.node("renamed").id("id-b").starts(3).join(a).start(),
+                nodes.node("direct").id("id-b").starts(4).join(b).start());
+
+        soon().untilAsserted(() -> assertThat(nodes.fatal).hasSize(3));
+        assertThat(nodes.fatal)
+                .noneMatch(text -> text.startsWith("b/id-b/1: "))
+                .allMatch(text -> text.contains("empty its data directory"));
+        assertThat(a.named("b")).contains(b.self());
+        assertThat(clones).allMatch(clone -> clone.all().size() == 1);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.dkron.core.config.Setting;
 import io.dkron.core.config.SettingSource;
 import io.dkron.core.config.Settings;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -44,7 +45,10 @@ final class AgentProcess {
         Signals.onStop(() -> end.complete(0));
         Path path = settings.path(Setting.DATA_DIR).orElseThrow();
         try (NodeData data = NodeData.open(path, true)) {
+            data.claim(settings);
             return serve(data);
+        } catch (UnknownHostException | RuntimeException e) {
+            console.error("node not started: " + e.getMessage());
         } catch (IOException e) {
             console.refuse("--" + e.getMessage());
         } catch (InterruptedException e) {
