@@ -11,6 +11,7 @@ import io.dkron.agent.rpc.proto.GroupFetchRequest;
 import io.dkron.agent.rpc.proto.GroupFoundRequest;
 import io.dkron.agent.rpc.proto.GroupFoundResponse;
 import io.dkron.agent.rpc.proto.GroupGrpc;
+import io.dkron.core.store.StoreException;
 import io.dkron.raft.RaftOperations.Answer;
 import io.dkron.raft.Snapshots.Snapshot;
 import io.grpc.Status;
@@ -95,7 +96,7 @@ final class GroupService extends GroupGrpc.GroupImplBase {
             out.setOnReadyHandler(sender::go);
             out.setOnCancelHandler(sender::gone);
             sender.go();
-        } catch (IOException e) {
+        } catch (IOException | StoreException e) {
             LOG.log(Level.INFO, "snapshot not sent to={0} reason={1}", request.getRaftId(), e.getMessage());
             out.onNext(GroupFetchPart.newBuilder()
                     .setRefusal(String.valueOf(e.getMessage()))

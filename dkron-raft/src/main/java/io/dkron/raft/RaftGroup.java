@@ -154,6 +154,11 @@ public final class RaftGroup implements AutoCloseable {
         return serverState.notices();
     }
 
+    /** Whether damage was found in this server's store or log; {@link #notices} describes it. */
+    public boolean storeDamaged() {
+        return serverState.damage().isPresent();
+    }
+
     /** Whether this server leads and has applied all earlier commits. */
     public boolean leads() {
         return serverState.member().filter(RaftMember::ready).isPresent();

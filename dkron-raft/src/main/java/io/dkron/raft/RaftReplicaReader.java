@@ -59,7 +59,7 @@ public final class RaftReplicaReader implements ReplicaReader {
     }
 
     private static String reason(Exception e) {
-        if (e instanceof CorruptLogException corrupt) { // its message advises to empty the data directory
+        if (e instanceof CorruptLogException corrupt) { // its message has advice for a server
             return corrupt.file() + ": damaged at byte " + corrupt.offset();
         }
         // The message of a FileSystemException can be just a path.

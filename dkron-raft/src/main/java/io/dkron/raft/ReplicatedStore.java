@@ -96,7 +96,7 @@ public final class ReplicatedStore implements Store {
         }
         Optional<StoreStateMachine> machine = group.machine();
         if (machine.isEmpty()) {
-            return Health.down("the store is not open yet");
+            return Health.down(notOpen());
         }
         Health own = machine.get().store().health();
         boolean led = group.member().flatMap(RaftMember::leader).isPresent();
@@ -141,11 +141,16 @@ public final class ReplicatedStore implements Store {
         }
     }
 
+    private String notOpen() {
+        return "the store is not open yet"
+                + group.refusal().map(why -> ": " + why).orElse("");
+    }
+
     private StoreStateMachine copy() {
         Optional<String> unreadable = group.unreadable();
         if (unreadable.isPresent()) {
             throw new StoreException(unreadable.get());
         }
-        return group.machine().orElseThrow(() -> new StoreException("the store is not open yet"));
+        return group.machine().orElseThrow(() -> new StoreException(notOpen()));
     }
 }

@@ -1,5 +1,6 @@
 package io.dkron.raft;
 
+import io.dkron.core.store.StoreDamagedException;
 import io.dkron.core.store.StoreException;
 import io.dkron.raft.jgroups.SafeRaft;
 import io.dkron.raft.log.CorruptLogException;
@@ -88,6 +89,10 @@ final class RestartPolicy {
         away = false;
         back = OptionalLong.of(now);
         return Duration.ofNanos(now - since);
+    }
+
+    static boolean isDamage(Throwable failure) {
+        return has(failure, StoreDamagedException.class) || has(failure, CorruptLogException.class);
     }
 
     private static boolean has(Throwable failure, Class<? extends Throwable> kind) {

@@ -135,6 +135,9 @@ final class ServerLifecycle {
                     serverState.takesPart();
                 }
             } catch (Exception | Error e) {
+                if (serverState.member().isEmpty() && RestartPolicy.isDamage(e)) {
+                    serverState.damagedAtStart(String.valueOf(e.getMessage()));
+                }
                 waits(e instanceof Error ? e.toString() : String.valueOf(e.getMessage()));
                 LOG.log(Level.DEBUG, "server is not in its group", e);
                 pause = RETRY_MILLIS;
@@ -336,6 +339,10 @@ final class ServerLifecycle {
     }
 
     private String outage(String reason) {
+        Optional<String> damage = serverState.damage();
+        if (damage.isPresent()) { // the server still tries, but neither room nor waiting repairs it
+            return reason.contains(damage.get()) ? reason : reason + "; " + damage.get();
+        }
         return reason + room() + "; this server continues by itself when that disk accepts writes again";
     }
 

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state of this server in its group: its files and its copy of the store, its connection to the group, and what
@@ -37,6 +38,7 @@ final class ServerState implements ReplicatedStore.Group {
     private volatile Optional<RaftMember> member = Optional.empty();
     private volatile Optional<String> waitingFor = Optional.of("the server is starting");
     private volatile Optional<String> broken = Optional.empty();
+    private volatile Optional<String> damageAtStart = Optional.empty();
     /** Whether the copy can be read although this server takes no part. */
     private volatile boolean readable = true;
 
@@ -112,7 +114,19 @@ final class ServerState implements ReplicatedStore.Group {
 
     /** What an operator should know about this server's data although it works. */
     List<String> notices() {
-        return List.copyOf(notices.values());
+        return Stream.concat(damage().stream(), notices.values().stream()).toList();
+    }
+
+    Optional<String> damage() {
+        return damageAtStart.or(() -> machine.flatMap(copy -> copy.store().damage()));
+    }
+
+    /** The store or the log is too damaged to be opened. That holds until this server {@link #takesPart}. */
+    void damagedAtStart(String reason) {
+        if (damage().isEmpty()) {
+            LOG.log(Level.ERROR, "store damaged reason=\"{0}\"", reason);
+        }
+        damageAtStart = Optional.of(reason);
     }
 
     void notice(Notice kind, String text) {
@@ -148,6 +162,7 @@ final class ServerState implements ReplicatedStore.Group {
 
     /** This server takes part; it waits for nothing. */
     void takesPart() {
+        damageAtStart = Optional.empty();
         waitingFor = Optional.empty();
     }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -142,6 +143,46 @@ class FaultsTest {
         awaitBack(full, "c");
         leader.kill();
         assertThat(leader().put("d", "1")).as("with its vote").isInstanceOf(CommitResult.Committed.class);
+    }
+
+    @Test
+    void aServerThatStopsOfDamageDoesNotPromiseToContinue() {
+        String damage = "dkron.store: damaged";
+        AtomicBoolean found = new AtomicBoolean();
+        TestServer server = new TestServer("a", folder, gossip);
+        server.disk = store -> (LocalStore) Proxy.newProxyInstance(
+                LocalStore.class.getClassLoader(),
+                new Class<?>[] {LocalStore.class},
+                (proxy, method, arguments) -> switch (found.get() ? method.getName() : "") {
+                    case "damage" -> Optional.of(damage);
+                    case "apply" -> List.of(new LocalStore.Settled(new CommitResult.Failed(damage), 0));
+                    default -> method.invoke(store, arguments);
+                });
+        servers.add(server.start());
+        assertThat(leader().put("a", "1")).isInstanceOf(CommitResult.Committed.class);
+
+        found.set(true);
+        assertThat(server.group().notices()).containsExactly(damage);
+        assertThat(server.group().storeDamaged()).isTrue();
+        assertThat(server.put("b", "1").toString()).contains(damage);
+
+        await().atMost(20, TimeUnit.SECONDS).until(() -> stopped(server));
+        assertThat(server.told).anyMatch(news -> news.contains(damage)).noneMatch(news -> news.contains("by itself"));
+    }
+
+    @Test
+    void aStoreTooDamagedToOpenIsReportedUntilItIsMovedAway() throws Exception {
+        Path file = Files.createDirectories(folder.resolve("a/store")).resolve("dkron.store");
+        Files.writeString(file, "noise");
+        TestServer server = new TestServer("a", folder, gossip);
+        servers.add(server.start());
+
+        await().atMost(20, TimeUnit.SECONDS).until(server.group()::storeDamaged);
+        assertThat(server.group().notices()).singleElement().asString().contains(file + ": damaged");
+
+        Files.delete(file);
+        await().atMost(30, TimeUnit.SECONDS)
+                .until(() -> server.leads() && !server.group().storeDamaged());
     }
 
     private static void awaitBack(TestServer server, String key) {

@@ -189,7 +189,7 @@ public final class Server {
                 parts.limits(),
                 System::nanoTime,
                 election::silence,
-                () -> copy.commits().incomplete().or(guard::trouble),
+                () -> copy.commits().incomplete().or(guard::trouble).or(this::troubleOfDamagedStore),
                 clocks.agent(),
                 this::patience);
         LeaderRoute route = new SettlingRoute(features.before(new RemoteRoute(routing)), stalls, parts.answers());
@@ -268,6 +268,10 @@ public final class Server {
         metrics.add(out -> placement.writeMetrics(out, clocks.engine().instant()));
         ServerGauges.register(metrics, jobs, records, copy.model(), readiness, cluster, leading);
         ServerGauges.registerMaintenance(metrics, records);
+        metrics.gauge(
+                "dkron_store_damaged",
+                "1 if damage was found in this server's store.",
+                () -> parts.cluster().storeDamaged() ? 1 : 0);
         JobFactsReader facts = new JobFactsReader(jobs, records, placement, backfills, clocks.engine());
         queue = new QueueService(
                 copy.queue(), copy.model(), records, store.chainRuns().stored(), () -> facts.read(Caller.SYSTEM));
@@ -523,6 +527,11 @@ public final class Server {
     /** The position of the newest commit in this server's copy; 0 for none. */
     private long position() {
         return copy.model().leader().map(LeaderRecord::position).orElse(0L);
+    }
+
+    /** A client would otherwise be told only that there is no leader, and wait for one. */
+    private Optional<String> troubleOfDamagedStore() {
+        return parts.cluster().storeDamaged() ? parts.cluster().election().trouble() : Optional.empty();
     }
 
     private Duration patience() {

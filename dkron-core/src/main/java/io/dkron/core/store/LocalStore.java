@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A store on this machine, for replication. Each batch comes with its index in the Raft log, which is stored in the
@@ -67,12 +68,17 @@ public interface LocalStore extends Store {
     void sync();
 
     /**
-     * Forces applied batches to the disk if they have waited long enough, and gives unused space back. Call it about
-     * twice a second, on a thread that no request waits for.
+     * Forces applied batches to the disk if they have waited long enough, gives unused space back, and looks for
+     * {@link #damage}. Call it about twice a second, on a thread that no request waits for.
      *
      * @throws StoreException as {@link #sync} does
      */
     default void checkpoint() {}
+
+    /** The damage that was found in the files, with the remedy. The store may still work. Does not block. */
+    default Optional<String> damage() {
+        return Optional.empty();
+    }
 
     /**
      * Checks that the disk works and has room for some more batches.

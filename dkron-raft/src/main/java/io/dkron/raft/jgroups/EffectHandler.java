@@ -44,7 +44,7 @@ final class EffectHandler implements Effect.Performer {
             raft.report(new Event.Applied(raft.now(), index, done.digest()));
         } catch (Exception e) {
             OutcomeUnknownException unknown =
-                    new OutcomeUnknownException("entry " + index + " could not be applied here");
+                    new OutcomeUnknownException("entry " + index + " could not be applied here: " + e.getMessage());
             effect.ticket().ifPresent(ticket -> pendingCalls.fail(ticket, unknown));
             raft.fail("entry " + index + " could not be applied: " + e, Optional.of(e));
         }

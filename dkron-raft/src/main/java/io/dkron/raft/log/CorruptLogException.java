@@ -12,7 +12,8 @@ public final class CorruptLogException extends IOException {
 
     CorruptLogException(Path file, long offset, String problem) {
         super(file + ": damaged at byte " + offset + ": " + problem
-                + "; restore the disk, or empty the data directory and join the cluster again");
+                + ". If most servers are healthy: stop this one, move store/ and raft/ out of its data directory, and"
+                + " start it with --join. With one server: stop it, move raft/ away, and start it without --join");
         this.file = file.toString();
         this.offset = offset;
     }

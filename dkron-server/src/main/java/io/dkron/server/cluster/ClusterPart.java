@@ -52,6 +52,11 @@ public interface ClusterPart {
         return List.of();
     }
 
+    /** Whether damage was found in this node's own copy of the store; {@link #notices} describes it. */
+    default boolean storeDamaged() {
+        return false;
+    }
+
     /**
      * Announces that this node leaves. The others send it no new work, and expect it back unless it leaves for good.
      */

@@ -93,6 +93,11 @@ public final class EmbeddedCluster extends GossipedCluster {
     }
 
     @Override
+    public boolean storeDamaged() {
+        return group.storeDamaged();
+    }
+
+    @Override
     public List<BindableService> services() {
         return group.services();
     }

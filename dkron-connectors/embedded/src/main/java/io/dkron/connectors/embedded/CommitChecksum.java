@@ -16,8 +16,8 @@ import java.util.zip.CRC32C;
  * <p>MVStore ignores the field, and so do versions that do not write it.
  */
 final class CommitChecksum {
-    private static final String FIELD = "crc";
-    private static final int AT_ONCE = 16 * FoundChunk.BLOCK;
+    static final String FIELD = "crc";
+    static final int AT_ONCE = 16 * FoundChunk.BLOCK;
 
     private CommitChecksum() {}
 

@@ -52,6 +52,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
     private final long maxDeferredBytes;
     private final CurrentFile file;
     private final GroupCommit commits;
+    private final DamageChecker checker;
     private final Object writing = new Object();
     private String told = "";
     private long toldAt;
@@ -65,6 +66,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
         this.file = new CurrentFile(directory);
         this.fsync = fsync;
         this.commits = new GroupCommit(this::write, longestWait);
+        this.checker = new DamageChecker(directory, System.nanoTime());
     }
 
     /**
@@ -213,6 +215,16 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
                 shrink();
             }
         }
+        checkFiles(System.nanoTime());
+    }
+
+    void checkFiles(long now) {
+        checker.stepIfDue(file.usable(), now);
+    }
+
+    @Override
+    public Optional<String> damage() {
+        return directory.damage().map(StoreException::getMessage);
     }
 
     private void shrink() {
@@ -224,8 +236,7 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
             current.shrinkSome();
         } catch (RuntimeException e) { // the batches are safe; the next use opens the file again, which reads all of it
             shrinkAfter = System.nanoTime() + SHRINK_PAUSE_NANOS;
-            LOG.log(System.Logger.Level.WARNING, "store compaction failed file=" + directory.file(), e);
-            current.abandon();
+            compactionFailed(current, e);
         }
     }
 
@@ -401,7 +412,9 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
 
     /** Closes the file, since it is unknown what is on disk. The next use opens it again. */
     private String unforced(StoreEngine current, RuntimeException e) {
-        String what = directory.file() + ": could not be forced to the disk (" + reason(e) + ")";
+        String what = directory
+                .explainDamage(e)
+                .orElseGet(() -> directory.file() + ": could not be forced to the disk (" + reason(e) + ")");
         tell(what, e);
         current.abandon();
         return what;
@@ -426,14 +439,15 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
      * or nothing.
      */
     private CommitResult recovered(StoreEngine current, GroupWrite write, Throwable failure) {
-        String what = directory.file() + ": could not be written (" + reason(failure) + ")";
+        Optional<String> damage = directory.explainDamage(failure);
+        String what = damage.orElseGet(() -> directory.file() + ": could not be written (" + reason(failure) + ")");
         tell(what, failure);
         current.abandon();
         try {
             StoreEngine reopened = file.usable();
             return reopened.applied().index() < write.applied().index() || !write.isChanged()
                     ? new CommitResult.Failed(
-                            what + "; nothing was changed. Make room or repair the disk, then try again")
+                            damage.orElse(what + "; nothing was changed. Make room or repair the disk, then try again"))
                     : new CommitResult.Unknown(what);
         } catch (StoreException e) {
             return new CommitResult.Unknown(what + "; " + e.getMessage());
@@ -444,9 +458,14 @@ public final class EmbeddedStore implements LocalStore, StoreClient, Convertible
         try {
             current.compactSome(forced);
         } catch (RuntimeException e) { // the batches are safe; the next use opens the file again
-            LOG.log(System.Logger.Level.WARNING, "store compaction failed file=" + directory.file(), e);
-            current.abandon();
+            compactionFailed(current, e);
         }
+    }
+
+    private void compactionFailed(StoreEngine current, RuntimeException e) {
+        String why = directory.explainDamage(e).orElseGet(() -> reason(e));
+        LOG.log(System.Logger.Level.WARNING, "store compaction failed file=" + directory.file() + " reason=" + why, e);
+        current.abandon();
     }
 
     private static void settleAll(List<Pending> group, CommitResult result) {

@@ -97,6 +97,10 @@ final class RocksConnection implements AutoCloseable {
         }
     }
 
+    Path folder() {
+        return folder;
+    }
+
     boolean isWritable() {
         return writable;
     }

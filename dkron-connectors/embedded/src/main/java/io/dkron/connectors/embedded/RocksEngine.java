@@ -260,6 +260,11 @@ final class RocksEngine implements StoreEngine {
     }
 
     @Override
+    public Check check() {
+        return new RocksCheck(connection);
+    }
+
+    @Override
     public boolean isClosed() {
         return connection.isClosed();
     }

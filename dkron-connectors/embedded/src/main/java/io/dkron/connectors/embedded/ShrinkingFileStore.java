@@ -11,7 +11,7 @@ import org.h2.mvstore.SingleFileStore;
 
 /**
  * MVStore's file, with a choice of the chunks that are rewritten. MVStore itself never empties the end of the file, which is the
- * only part that it can give back. The format does not change. Only for the writing thread, except {@link #liveBytes}.
+ * only part that it can give back. The format does not change. Only the writing thread may {@link #evacuate}.
  */
 final class ShrinkingFileStore extends SingleFileStore {
     /** Chunks with less live data than this are rewritten first, in percent. */
@@ -21,6 +21,16 @@ final class ShrinkingFileStore extends SingleFileStore {
 
     ShrinkingFileStore(int cacheMegabytes) {
         super(Map.of("cacheSize", cacheMegabytes));
+    }
+
+    List<SFChunk> chunksUpTo(long version) {
+        return getChunks().values().stream()
+                .filter(chunk -> chunk.version <= version)
+                .toList();
+    }
+
+    boolean isLive(SFChunk chunk) {
+        return getChunks().containsKey(chunk.id) && chunk.maxLenLive > 0;
     }
 
     /** An estimate of what the pages in use take. */

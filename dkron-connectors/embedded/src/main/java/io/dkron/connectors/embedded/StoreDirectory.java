@@ -1,5 +1,6 @@
 package io.dkron.connectors.embedded;
 
+import io.dkron.core.store.StoreDamagedException;
 import io.dkron.core.store.StoreException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -22,7 +23,10 @@ import org.h2.mvstore.MVStoreException;
 final class StoreDirectory {
     private static final System.Logger LOG = System.getLogger(StoreDirectory.class.getName());
     private static final String ADVICE =
-            "Restore the whole data directory from a backup, or move all of it away to start with an empty store";
+            "If most servers are healthy: stop this one, move store/ and raft/ out of its data directory, and start it"
+                    + " with --join. With one server: while it runs, try dkron backup and save GET /v1/jobs. Restore your"
+                    + " newest backup into an empty data directory, with the old secrets.key. See 'A damaged store' in the"
+                    + " manual";
 
     private static final int PROBE = 1 << 20;
 
@@ -34,6 +38,8 @@ final class StoreDirectory {
     private final Mark mark;
     private final EngineType preferred;
     private final boolean fsync;
+    private volatile Optional<StoreException> damage = Optional.empty();
+    private volatile boolean wasOpened;
 
     /** @param preferred the engine of a new store */
     StoreDirectory(Path folder, EngineType preferred, boolean fsync) {
@@ -59,7 +65,7 @@ final class StoreDirectory {
                 refuseIfLost(position);
                 create();
             } else if (Files.size(file) == 0) {
-                throw new StoreException(file + ": damaged (it is empty). " + ADVICE);
+                throw recorded(new StoreDamagedException(file + ": damaged (it is empty). " + ADVICE));
             }
             closeToOthers(file);
             StoreEngine opened = EngineType.of(file).open(file, fsync);
@@ -69,6 +75,7 @@ final class StoreDirectory {
             if (opened instanceof StoreFile withRedo) {
                 prepare(withRedo);
             }
+            wasOpened = true;
             return opened;
         } catch (IOException | RuntimeException e) {
             throw explain(e);
@@ -145,8 +152,8 @@ final class StoreDirectory {
                         : "";
         if (!problem.isEmpty()) {
             opened.abandon();
-            throw new StoreException(
-                    file + ": " + problem + ". " + ADVICE + "; to continue with this copy, delete " + markFile);
+            throw recorded(new StoreDamagedException(
+                    file + ": " + problem + ". " + ADVICE + "; to continue with this copy, delete " + markFile));
         }
     }
 
@@ -187,6 +194,7 @@ final class StoreDirectory {
         Files.deleteIfExists(redoFile);
         Folders.force(folder);
         Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        damage.ifPresent(this::withdraw);
         Folders.force(folder);
     }
 
@@ -230,12 +238,16 @@ final class StoreDirectory {
         return new StoreException(file + ": in use by another process; stop it or choose another --data-dir");
     }
 
+    /** Says what a failure means and what to do. Records it if it is {@link #damage}. */
     StoreException explain(Exception e) {
         if (e instanceof StoreException known) {
             return known;
         }
         if (e instanceof MVStoreException mv && mv.getErrorCode() == DataUtils.ERROR_FILE_LOCKED) {
             return inUse(file);
+        }
+        if (e instanceof MVStoreException mv && mv.getErrorCode() == DataUtils.ERROR_CLOSED) {
+            return new StoreException(file + ": closed", e);
         }
         if (e instanceof AccessDeniedException) {
             return new StoreException(
@@ -248,7 +260,38 @@ final class StoreDirectory {
                                 || mv.getErrorCode() == DataUtils.ERROR_READING_FAILED && !isPastEnd(mv));
         return inputOutput
                 ? new StoreException(file + ": cannot be read or written (" + e + "); make room or repair the disk", e)
-                : new StoreException(file + ": damaged (" + e.getMessage() + "). " + ADVICE, e);
+                : recorded(new StoreDamagedException(file + ": damaged (" + e.getMessage() + "). " + ADVICE, e));
+    }
+
+    /** As {@link #explain} if a write failed because of damage; empty for its many other causes. */
+    Optional<String> explainDamage(Throwable failure) {
+        boolean isDamage = failure instanceof RocksFailure rocks && !rocks.isOfDisk()
+                || failure instanceof MVStoreException mv
+                        && (mv.getErrorCode() == DataUtils.ERROR_FILE_CORRUPT
+                                || mv.getErrorCode() == DataUtils.ERROR_CHUNK_NOT_FOUND
+                                || isPastEnd(mv));
+        return isDamage ? Optional.of(explain((Exception) failure).getMessage()) : Optional.empty();
+    }
+
+    /** The damage that was found last. */
+    Optional<StoreException> damage() {
+        return damage;
+    }
+
+    private synchronized StoreException recorded(StoreException found) {
+        if (wasOpened && damage.isEmpty()) { // a first opening is repeated every second, and its caller logs it
+            LOG.log(System.Logger.Level.ERROR, "store damaged reason=\"{0}\"", found.getMessage());
+        }
+        damage = Optional.of(found);
+        return found;
+    }
+
+    /** That damage is gone. Any that was found since stays. */
+    synchronized void withdraw(StoreException gone) {
+        if (damage.equals(Optional.of(gone))) {
+            damage = Optional.empty();
+            LOG.log(System.Logger.Level.INFO, "store no longer damaged file={0}", file);
+        }
     }
 
     /** A read beyond the end means that the file was truncated. */

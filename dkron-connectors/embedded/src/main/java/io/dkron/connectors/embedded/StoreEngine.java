@@ -3,6 +3,7 @@ package io.dkron.connectors.embedded;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiPredicate;
 
 /**
@@ -58,6 +59,9 @@ interface StoreEngine extends AutoCloseable {
     /** A short step towards that. Call it between batches, when nothing is uncommitted. */
     void shrinkSome();
 
+    /** A new pass over the files. It may run beside reads and writes. */
+    Check check();
+
     long size();
 
     /** An estimate. */
@@ -75,6 +79,12 @@ interface StoreEngine extends AutoCloseable {
     /** Forces all changes first. */
     @Override
     void close();
+
+    /** A search for damage. */
+    interface Check {
+        /** Verifies the next part, and throws as a read would. @return its size in bytes; empty if none is left */
+        OptionalLong step();
+    }
 
     /** Gets the index of an image. */
     interface ImageStart {

@@ -379,6 +379,11 @@ final class StoreFile implements StoreEngine {
     }
 
     @Override
+    public Check check() {
+        return new ChunkCheck(file, published.usage.version);
+    }
+
+    @Override
     public boolean isClosed() {
         return store.isClosed();
     }

@@ -7,7 +7,7 @@ public final class NotLoadedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     public NotLoadedException() {
-        this("the jobs are not read from the store yet");
+        this("the jobs are not read from the store yet; if that lasts, /health/ready says why");
     }
 
     /** For any other cause. @param reason for people */
