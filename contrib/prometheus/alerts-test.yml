@@ -29,6 +29,15 @@ tests:
           - exp_labels: {"severity": "critical"}
             exp_annotations: {summary: "The store takes no writes."}
   - interval: 1m
+    input_series: [{series: 'dkron_store_damaged', values: 0x20 1x20}]
+    alert_rule_test:
+      - {alertname: DkronStoreDamaged, eval_time: 19m}
+      - alertname: DkronStoreDamaged
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {"severity": "critical"}
+            exp_annotations: {summary: "A server's store is damaged; /health/ready has the steps."}
+  - interval: 1m
     input_series: [{series: 'dkron_firings_held', values: 0x20 3x20}]
     alert_rule_test:
       - {alertname: DkronFiringsHeld, eval_time: 19m}

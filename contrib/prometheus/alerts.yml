@@ -16,6 +16,10 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations: {summary: "The store takes no writes."}
+      - alert: DkronStoreDamaged
+        expr: dkron_store_damaged == 1
+        labels: {severity: critical}
+        annotations: {summary: "A server's store is damaged; /health/ready has the steps."}
       - alert: DkronFiringsHeld
         expr: dkron_firings_held > 0
         for: 2m
