@@ -59,6 +59,20 @@ class RetentionTest {
     }
 
     @Test
+    void aLimitThatCutsThroughARunKeepsItsCancelledExecution() {
+        runs.save("a", "'tags':{}");
+        bench.run("a");
+        bench.finish(bench.orders.remove(0), CANCELLED);
+        bench.finishAll(SUCCESS);
+        runs.restart();
+        runs.save("a");
+
+        run(SUCCESS);
+
+        assertThat(runs.states("a")).containsExactly(CANCELLED, SUCCESS);
+    }
+
+    @Test
     void everyResultIsPublishedBeforeItIsDeleted() {
         runs.save("a");
         IntStream.range(0, 9).forEach(i -> bench.run("a"));
