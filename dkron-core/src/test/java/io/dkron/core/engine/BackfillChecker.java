@@ -68,7 +68,7 @@ final class BackfillChecker implements Checker {
         commit.starts().forEach(first -> backfillOf(first).ifPresent(before -> checkNotStopped(before, first)));
         commit.written(StoredKinds.BACKFILLS).forEach((id, backfill) -> {
             backfills.put(id, backfill);
-            inactiveAtStart.computeIfAbsent(id, any -> inactive(history.jobs().values().stream(), commit));
+            inactiveAtStart.computeIfAbsent(id, any -> inactive(followersOf(backfill.job()), commit));
             backfill.cursor().failed().forEach(at -> onceFailed.add(backfill.jobUid() + " " + at));
         });
         commit.written(StoredKinds.QUEUED_RUNS)
@@ -96,6 +96,12 @@ final class BackfillChecker implements Checker {
         }
     }
 
+    private Stream<Job> followersOf(JobName parent) {
+        return history.jobs().values().stream()
+                .filter(job -> job.definition().parents().contains(parent))
+                .flatMap(job -> Stream.concat(Stream.of(job), followersOf(job.name())));
+    }
+
     private static Set<JobName> inactive(Stream<Job> jobs, ObservedCommit commit) {
         return jobs.filter(job -> !job.definition().isActiveAt(commit.time()))
                 .map(Job::name)
@@ -112,7 +118,7 @@ final class BackfillChecker implements Checker {
         }
     }
 
-    /** An instant fails without a follower that was enabled when the backfill began, although its chain run succeeds. */
+    /** An instant may lack only the followers that it had, switched off, when the backfill began. */
     private boolean isComplete(ChainRun chain, Backfill backfill) {
         return chain.state() == ChainRun.State.SUCCESS
                 && inactiveAtStart.get(backfill.id()).containsAll(leftOut.getOrDefault(chain.id(), Set.of()));

@@ -123,7 +123,11 @@ final class VerdictChecker implements Checker, RunArchive {
         boolean wrong = switch (verdict.state()) {
             case SUCCESS, STALE -> !isDone;
             case CANCELLED -> isDone && !verdict.runs().isEmpty() && !isCancelledStep(groups.get(groups.size() - 1));
-            case FAILED, MISSED, NOT_REACHED -> isDone && !verdict.runs().isEmpty();
+            case FAILED ->
+                isDone
+                        && !verdict.runs().isEmpty()
+                        && !endedAfter(verdict.runs().get(0).group(), groups);
+            case MISSED, NOT_REACHED -> isDone && !verdict.runs().isEmpty();
             default -> false;
         };
         cluster.history.saw(
@@ -135,6 +139,23 @@ final class VerdictChecker implements Checker, RunArchive {
                                     .map(run -> run.id() + " " + run.state() + " attempt " + run.attempt())
                                     .toList());
         }
+    }
+
+    /** Of runs that overlapped, retention keeps the one that ended last. If that one failed, it may have undone the other's work. */
+    private boolean endedAfter(long failed, List<List<Execution>> groups) {
+        List<Execution> newest = groups.get(groups.size() - 1);
+        return executions(newest.get(0).job()).stream()
+                        .noneMatch(run -> run.group() == newest.get(0).group())
+                && groups.stream()
+                        .anyMatch(group ->
+                                group.get(0).group() == failed && endOf(group).isAfter(endOf(newest)));
+    }
+
+    private static Instant endOf(List<Execution> group) {
+        return group.stream()
+                .flatMap(run -> run.finishedAt().stream())
+                .max(Instant::compareTo)
+                .orElseThrow();
     }
 
     /** In a chain run, a user's cancellation counts even if the process succeeded before it arrived. */
@@ -156,7 +177,8 @@ final class VerdictChecker implements Checker, RunArchive {
 
     @Override
     public ChainRunSteps withSteps(ChainRun run) {
-        return new ChainRunSteps(run, chains.steps(run).collect(Collectors.toMap(ChainStep::job, step -> step)));
+        return new ChainRunSteps(
+                run, chains.steps(run).collect(Collectors.toMap(ChainStep::job, ChainStep::withoutResults)));
     }
 
     @Override
