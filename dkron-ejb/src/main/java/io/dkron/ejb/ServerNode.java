@@ -157,11 +157,15 @@ public class ServerNode {
     private void fatal(String reason) {
         LOG.log(Level.ERROR, "node exits reason=\"{0}\"", reason);
         ProcessBridge.because(reason);
-        threads.newThread(() -> {
-                    server.ifPresent(Server::stop);
-                    ProcessBridge.exit(1);
-                })
-                .start();
+        Thread stopper = threads.newThread(() -> {
+            server.ifPresent(Server::stop);
+            ProcessBridge.exit(1);
+        });
+        try {
+            stopper.start();
+        } catch (OutOfMemoryError e) { // at a limit on processes; the launcher's own thread then stops the node
+            ProcessBridge.exit(1);
+        }
     }
 
     private void failed(String reason) {

@@ -565,15 +565,18 @@ public final class Server {
     private void end(String reason) {
         LOG.log(Level.ERROR, "node exits reason=\"{0}\"", reason);
         ProcessBridge.because(reason);
-        parts.threads()
-                .newThread(() -> {
-                    try {
-                        stop();
-                    } finally {
-                        parts.exit().accept(1);
-                    }
-                })
-                .start();
+        Thread stopper = parts.threads().newThread(() -> {
+            try {
+                stop();
+            } finally {
+                parts.exit().accept(1);
+            }
+        });
+        try {
+            stopper.start();
+        } catch (OutOfMemoryError e) { // at a limit on processes; the launcher's own thread then stops the node
+            parts.exit().accept(1);
+        }
     }
 
     /** Handles requests that other servers forward to this one. */

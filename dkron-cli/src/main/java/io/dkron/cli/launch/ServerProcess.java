@@ -118,7 +118,7 @@ final class ServerProcess {
         } catch (ExecutionException e) {
             console.error(String.valueOf(e.getCause().getMessage()));
             return 1;
-        } catch (Exception e) {
+        } catch (Exception | OutOfMemoryError e) { // the process must end even if the stop gets no thread
             console.error(String.valueOf(e.getMessage()));
             return 1;
         }

@@ -2,6 +2,7 @@ package io.dkron.server.notify;
 
 import io.dkron.agent.executor.http.EnvironmentProxies;
 import io.dkron.agent.pem.OutboundTls;
+import io.dkron.agent.process.DaemonThreads;
 import io.dkron.agent.telemetry.Span;
 import io.dkron.agent.telemetry.Traces;
 import io.dkron.core.config.Settings;
@@ -36,7 +37,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -115,14 +115,8 @@ public final class Notifier {
     }
 
     private void addPool(Endpoint endpoint) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                THREADS,
-                THREADS,
-                IDLE.toSeconds(),
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MOST_WAITING),
-                task -> named(endpoint.channel(), task));
-        pool.allowCoreThreadTimeOut(true);
+        ThreadPoolExecutor pool = DaemonThreads.pool(task -> named(endpoint.channel(), task), THREADS, MOST_WAITING);
+        pool.setKeepAliveTime(IDLE.toSeconds(), TimeUnit.SECONDS);
         pools.put(endpoint, pool);
     }
 
@@ -149,7 +143,11 @@ public final class Notifier {
         try {
             pool(effect.notice()).execute(() -> deliverUnlessPaused(effect));
         } catch (RejectedExecutionException e) {
-            answer(effect, Optional.of("too many messages wait, or the node stops"), "", DeliveryFailure.UNAVAILABLE);
+            answer(
+                    effect,
+                    Optional.of("too many messages wait, no thread can be started, or the node stops"),
+                    "",
+                    DeliveryFailure.UNAVAILABLE);
         }
     }
 
@@ -215,6 +213,9 @@ public final class Notifier {
             underWay.remove(effect.key());
             Thread.currentThread().interrupt();
             return;
+        } catch (OutOfMemoryError e) { // no thread for the connection, as at a limit on processes
+            error = Optional.of(String.valueOf(e.getMessage()));
+            failure = DeliveryFailure.UNAVAILABLE;
         } catch (RuntimeException | Error e) { // the engine waits for an outcome, also if this is a bug
             error = Optional.of(e.getClass().getSimpleName());
             LOG.log(

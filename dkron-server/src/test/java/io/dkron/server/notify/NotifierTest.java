@@ -85,6 +85,7 @@ class NotifierTest {
     private final Map<String, String> environment = new HashMap<>();
     private Receiver receiver;
     private int keys;
+    private volatile boolean noThreads;
 
     private final Map<JobName, JobDefinition> jobs = new ConcurrentHashMap<>();
 
@@ -101,6 +102,15 @@ class NotifierTest {
         later.shutdownNow();
     }
 
+    private static Thread unstartable() {
+        return new Thread() {
+            @Override
+            public synchronized void start() {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+        };
+    }
+
     private Notifier notifier(Duration limit, String... settings) {
         Map<String, String> values = new HashMap<>();
         for (int i = 0; i < settings.length; i += 2) {
@@ -115,7 +125,7 @@ class NotifierTest {
                         layout.executions(store),
                         name -> Optional.ofNullable(jobs.get(name)),
                         name -> List.of(),
-                        Thread::new,
+                        task -> noThreads ? unstartable() : new Thread(task),
                         later,
                         metrics,
                         Traces.NONE,
@@ -165,6 +175,19 @@ class NotifierTest {
         assertThat(answer).isNotNull();
         assertThat(answer.key()).isEqualTo(effect.key());
         return answer;
+    }
+
+    @Test
+    void withoutAThreadAMessageIsRetriedAndTheCallerGoesOn() throws Exception {
+        Notifier notifier = notifier("webhook-endpoint", "http://" + receiver.address(), "webhook-payload", "x");
+        Effect.Notify message = notice(Channel.WEBHOOK, Moment.END, "");
+        noThreads = true;
+        assertThat(outcome(notifier, message).failure()).isEqualTo(DeliveryFailure.UNAVAILABLE);
+
+        noThreads = false;
+
+        assertThat(outcome(notifier, message).error()).isEmpty();
+        assertThat(receiver.got).hasSize(1);
     }
 
     @Test
