@@ -12,12 +12,12 @@
 const NONE = { total: 0, jobs: [] };
 
 /**
- * @param {{broken?: Listed, missed?: Listed, overdue?: Listed, held?: Listed, situations?: Record<string, number>}} overview
+ * @param {{broken?: Listed, missed?: Listed, overdue?: Listed, held?: Listed, situations?: Record<string, number>, stalledTotal?: number}} overview
  * @param {Alert[]} alerts the open ones
  * @param {ListedJob[]} [backfills] those with failed instants
  * @returns {Group[]} without empty groups
  */
-export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE, held = NONE, situations = {} }, alerts, backfills = []) {
+export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE, held = NONE, situations = {}, stalledTotal = 0 }, alerts, backfills = []) {
     const hanging = overdue.jobs.map((job) => ({ ...job, alert: alerts.find((alert) => alert.job === job.name && ['longest', 'unusual'].includes(alert.kind)) }));
     const others = (/** @type {(kind: string) => boolean} */ wanted) => alerts
         .filter((alert) => wanted(alert.kind) && !hanging.some((job) => job.alert === alert))
@@ -43,7 +43,7 @@ export function groupProblems({ broken = NONE, missed = NONE, overdue = NONE, he
     return [
         { kind: 'quarantined', total: quarantined.length, problems: quarantined },
         { kind: 'lost', total: lost.length, problems: lost },
-        { kind: 'stalled', total: stalled.length, problems: stalled },
+        { kind: 'stalled', total: Math.max(stalledTotal, stalled.length), problems: stalled },
         { kind: 'failed', total: broken.total, problems: broken.jobs },
         heldAs('not_reached'),
         { kind: 'backfills', total: backfills.length, problems: backfills },

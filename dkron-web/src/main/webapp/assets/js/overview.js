@@ -1,7 +1,7 @@
 // The overview: what needs attention, all runs over time, and what runs now and next.
 
 import { may } from './account.js';
-import { get } from './api.js';
+import { get, request } from './api.js';
 import { jobPage, listPage, newPage, readList, runPage, STATUSES } from './address.js';
 import { cluster } from './cluster.js';
 import { countIn } from './counting.js';
@@ -48,6 +48,10 @@ class Overview extends Page {
         ]);
         this.#delaysRead = true;
         started.reverse().forEach((execution) => this.#delay(execution));
+        if (alerts.length === ALERTS) { // one missing machine can stall more jobs than are read
+            const { response } = await request('/v1/alerts?open&kind=work_stalled&_end=1', { signal });
+            overview.stalledTotal = Number(response.headers.get('X-Total-Count'));
+        }
         return { overview, alerts, running, upcoming, backfills };
     }
 
