@@ -1,5 +1,6 @@
 package io.dkron.core.engine;
 
+import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
@@ -9,8 +10,10 @@ import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Suspension;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Checks that work whose only machine has died or left has an alert, also if nothing ran there, and that no such alert stays
@@ -24,6 +27,7 @@ final class StallChecker implements Checker {
     private final HistoryChecker history;
     private final BackfillChecker backfills;
     private final Map<String, Long> stuckSince = new HashMap<>();
+    private final Set<String> boundToGoneAgent = new HashSet<>(); // a successor does not take their retries
 
     StallChecker(SimulatedCluster cluster, BackfillChecker backfills) {
         this.cluster = cluster;
@@ -47,7 +51,14 @@ final class StallChecker implements Checker {
                 .filter(agent -> agent.place.equals(job.definition().tags().get("n")))
                 .toList();
         JobWatch watch = job.state().watch();
+        if (history.open()
+                .anyMatch(run -> run.job().equals(job.name())
+                        && run.state() == ExecutionState.WAITING
+                        && agents.stream().anyMatch(agent -> agent.node.gone && agent.node.name.equals(run.node())))) {
+            boundToGoneAgent.add(job.state().uid());
+        }
         if (watch.isOpen(Alert.Kind.WORK_STALLED)
+                && !boundToGoneAgent.contains(job.state().uid())
                 && agents.stream()
                         .anyMatch(agent -> agent.runsTasks()
                                 && agent.node.works()

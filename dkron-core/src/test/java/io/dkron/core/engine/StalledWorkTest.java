@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Notification;
+import io.dkron.core.job.JobName;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeRoute;
 import io.dkron.core.task.TaskRequest;
+import io.dkron.core.worker.WorkerRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +40,7 @@ class StalledWorkTest extends StallBench {
         "SCHEDULED,a1,FAILED,runs,is out of reach",
         "SCHEDULED,a1,LEFT,runs,has left the cluster",
         "QUEUED,a1,LEAVING,runs,is shutting down",
-        "RETRY,a1,FAILED,runs,is out of reach"
+        "RETRY,a1,FAILED,a run,Start that node"
     })
     void p50ItIsOpenFromAgentLostAfterUntilANodeJoins(
             Work work, String node, MemberStatus status, String what, String why) {
@@ -221,6 +223,35 @@ class StalledWorkTest extends StallBench {
         bench.passInSeconds(110);
 
         assertThat(stall("shop-mail").orElseThrow()).contains("no worker of shop has its method");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'tasks':{}", "'schedule':'@every 20s'," + FORBID})
+    void aWorkerThatPollsButNeverClaimsCountsAsMissing(String work) {
+        runs.worker.send(WorkerRequest.Kind.REGISTER, "{'tasks':true,'jobs':[{'name':'mail'," + work + "}]}");
+        runs.queue.ask(request -> new Event.ChangeTasks(
+                bench.now, request, new JobName("shop-mail"), TaskFixture.adding(false, "'key':'a'")));
+
+        for (int i = 0; i < 40; i++) {
+            runs.worker.poll(4);
+            bench.passInSeconds(3);
+        }
+
+        assertThat(headlines()).singleElement().asString().contains("no worker of shop takes them");
+    }
+
+    @Test
+    void anotherNodeDoesNotHelpARetryThatIsBoundToItsOwn() {
+        give(Work.RETRY, "a1", FAILED);
+        join("a2");
+
+        for (int i = 0; i < 4; i++) {
+            bench.run("job");
+            bench.finish(take(), ExecutionState.SUCCESS);
+            bench.passInSeconds(30);
+        }
+
+        assertThat(headlines()).singleElement().asString().contains("node a1 is missing");
     }
 
     private void give(Work work, String node, MemberStatus status) {

@@ -2,7 +2,6 @@ package io.dkron.core.engine.stall;
 
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.backfill.BackfillRunner;
-import io.dkron.core.engine.run.BlockedWorkRule;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.stall.MissingTargetRule.Work;
@@ -89,6 +88,9 @@ final class MissingTargetDetector implements RunListener {
     Optional<Stall> check(JobEntry entry, Instant now) {
         Set<Work> waiting = rule.unserved(entry);
         waiting.removeIf(work -> !isWaiting(work, entry, now));
+        if (!waiting.contains(Work.RUNS)) {
+            withFailedRun.remove(entry.name());
+        }
         if (waiting.isEmpty()) {
             forget(entry.name());
             return Optional.empty();
@@ -98,16 +100,21 @@ final class MissingTargetDetector implements RunListener {
         boolean stalled = !now.isBefore(since.plus(lostAfter))
                 && (watch.isOpen(Alert.Kind.WORK_STALLED)
                         || !waiting.stream().allMatch(work -> isReported(work, watch)));
-        return stalled ? Optional.of(rule.describe(entry, waiting)) : Optional.empty();
+        return stalled ? Optional.of(rule.describe(entry, waiting, now)) : Optional.empty();
     }
 
     private boolean isWaiting(Work work, JobEntry entry, Instant now) {
         return switch (work) {
-            case TASKS -> tasks.hasStartableTask(entry, now);
+            case TASKS ->
+                tasks.hasStartableTask(entry, now)
+                        || entry.unsettled().stream()
+                                .anyMatch(run -> run.input().task().isPresent() && !WorkerClaim.mayHaveStarted(run));
+            case BOUND_RUN -> rule.boundRuns(entry, now).findAny().isPresent();
             case BACKFILL -> backfills.jobsWantingMore().contains(entry.name());
             case RUNS ->
                 admission.hasWaitingRuns(entry.name())
-                        || entry.unsettled().stream().anyMatch(run -> isDue(run, now))
+                        || entry.unsettled().stream()
+                                .anyMatch(run -> run.input().task().isEmpty() && MissingTargetRule.isDue(run, now))
                         || (withFailedRun.contains(entry.name()) && expectsRuns(entry, now));
         };
     }
@@ -117,19 +124,12 @@ final class MissingTargetDetector implements RunListener {
                 && (entry.definition().hasParents() || entry.state().next().isPresent());
     }
 
-    /** The margin lets {@code run_lost} come first if the execution blocks other work. */
-    private static boolean isDue(Execution run, Instant now) {
-        return !WorkerClaim.mayHaveStarted(run)
-                && !run.awaitsWave()
-                && now.isAfter(run.notBefore().orElse(run.startedAt()).plus(BlockedWorkRule.MARGIN.multipliedBy(2)));
-    }
-
     private static boolean isReported(Work work, JobWatch watch) {
         return watch.isOpen(Alert.Kind.RUN_LOST)
                 || switch (work) {
                     case RUNS -> watch.isOpen(Alert.Kind.START_WITHIN);
                     case TASKS -> watch.isOpen(Alert.Kind.TASKS_LATE);
-                    case BACKFILL -> false;
+                    case BACKFILL, BOUND_RUN -> false;
                 };
     }
 
@@ -147,6 +147,7 @@ final class MissingTargetDetector implements RunListener {
         } else if (hasRun(last)
                 && last.startedAt()
                         .isAfter(waitingSince.getOrDefault(run.entry().name(), Instant.MAX))
+                && rule.boundRuns(run.entry(), now).findAny().isEmpty()
                 && (last.input().task().isPresent()
                         || !tasks.jobsWithDueTasks().contains(run.entry().name()))) {
             forget(run.entry().name());

@@ -4,18 +4,23 @@ import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.TargetSelector;
 import io.dkron.core.engine.NodeFilter;
 import io.dkron.core.engine.placement.Placement;
+import io.dkron.core.engine.run.BlockedWorkRule;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.worker.ApplicationRegistry;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.queue.LostRunText;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Says whether a job lacks a node or worker that nobody has taken away on purpose, and what helps. It changes nothing. */
 record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry applications) {
@@ -24,7 +29,9 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
     enum Work {
         RUNS("runs"),
         TASKS("due tasks"),
-        BACKFILL("a backfill");
+        BACKFILL("a backfill"),
+        /** An execution that no other node may take, such as a retry. */
+        BOUND_RUN("a run");
 
         private final String text;
 
@@ -33,7 +40,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
         }
     }
 
-    /** Those kinds of work that the job has no node or worker for. */
+    /** Those kinds of work that the job may have no node or worker for. */
     Set<Work> unserved(JobEntry entry) {
         JobDefinition job = entry.definition();
         if (job.disabledOrRetired() || jobs.isSuspended(entry) || placement.allCordoned(job)) {
@@ -43,8 +50,26 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
             return EnumSet.allOf(Work.class);
         }
         return job.isSet(JobFields.TASKS) && !hasTarget(job, true)
-                ? EnumSet.of(Work.TASKS)
-                : EnumSet.noneOf(Work.class);
+                ? EnumSet.of(Work.TASKS, Work.BOUND_RUN)
+                : EnumSet.of(Work.BOUND_RUN);
+    }
+
+    /** The executions that wait for one certain node, which is missing. */
+    Stream<Execution> boundRuns(JobEntry entry, Instant now) {
+        return entry.unsettled().stream()
+                .filter(run -> isDue(run, now)
+                        && !WorkerClaim.isForWorker(run)
+                        && run.input().task().isEmpty()
+                        && !placement.isMovable(entry, run)
+                        && placement.bound(entry.definition(), run.node()).isEmpty()
+                        && !placement.isCordoned(run.node()));
+    }
+
+    /** Whether it should have started. The margin lets {@code run_lost} come first if it blocks other work. */
+    static boolean isDue(Execution run, Instant now) {
+        return !WorkerClaim.mayHaveStarted(run)
+                && !run.awaitsWave()
+                && now.isAfter(run.notBefore().orElse(run.startedAt()).plus(BlockedWorkRule.MARGIN.multipliedBy(2)));
     }
 
     private boolean hasTarget(JobDefinition job, boolean forTasks) {
@@ -54,8 +79,17 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
                         && (!forTasks || placement.available(job).stream().anyMatch(Member::runsTasks)));
     }
 
-    Stall describe(JobEntry entry, Set<Work> waiting) {
+    Stall describe(JobEntry entry, Set<Work> waiting, Instant now) {
         JobDefinition job = entry.definition();
+        if (waiting.contains(Work.BOUND_RUN)) {
+            Execution run = boundRuns(entry, now).findFirst().orElseThrow();
+            return new Stall(
+                    "has a run that cannot start: node " + LostRunText.names(Stream.of(run.node()))
+                            + " is missing, and no other may take it. Start that node, or cancel the run."
+                            + LostRunText.seeExplain(job.name()),
+                    Set.of("node " + run.node()),
+                    false);
+        }
         String head = waiting.stream()
                 .map(work -> work.text)
                 .collect(Collectors.joining(" and ", "has ", " that cannot start: "));
@@ -84,8 +118,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
         }
         return applications.hasUsableWorker(method, false)
                 ? none + " takes tasks. Start one that does."
-                : none
-                        + " has a thread for them, as when settled runs still hold all threads. Restart the application.";
+                : none + " takes them: it hangs, or settled runs hold its threads. Restart the application.";
     }
 
     private String ofNodes(JobDefinition job, List<Member> matching) {

@@ -87,8 +87,8 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
     }
 
     /**
-     * Whether a worker has the method, and a thread that is free or is busy with an open run. One that has missed a poll does not
-     * count, although it stays registered for longer.
+     * Whether a worker has the method, and a thread that is free or is busy with an open run. One that has missed a poll or
+     * ignores its offers does not count, although it stays registered.
      */
     public boolean hasUsableWorker(WorkerTarget target, boolean forTasks) {
         long maxSilence = context.settings().lostAfter().toSeconds() / 2;
@@ -96,6 +96,7 @@ public final class ApplicationRegistry implements WorkerDispatch, LeaderTask {
                 .anyMatch(app -> app.workers().stream()
                         .anyMatch(worker -> worker.has(target.method())
                                 && second - worker.heard <= maxSilence
+                                && worker.ignoredOffer < second - maxSilence
                                 && (worker.takesTasks || !forTasks)
                                 && (worker.givenUp < worker.slots
                                         || !app.claimedBy(worker.id).isEmpty())));

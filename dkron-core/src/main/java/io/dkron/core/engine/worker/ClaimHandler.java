@@ -88,6 +88,7 @@ final class ClaimHandler {
             new RunWatch(jobs, writes).started(entry, claimed, now);
             jobs.lookAgain(entry);
             app.claim(run, claim.worker());
+            app.worker(claim.worker()).ifPresent(worker -> worker.ignoredOffer = Long.MIN_VALUE);
             admission.review(entry); // a queued run may take its place
             applications.slotsChanged(app); // it may have been on offer to another worker
         }

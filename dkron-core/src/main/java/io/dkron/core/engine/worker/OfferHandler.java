@@ -161,6 +161,7 @@ final class OfferHandler {
                 run.withdrawOffer();
                 run.ignoredBy = Optional.of(worker.id);
                 worker.missedOffer = worker.poll.isEmpty();
+                worker.ignoredOffer = applications.second();
                 app.waiting.add(run);
                 applications.slotsChanged(app);
             }

@@ -16,6 +16,7 @@ final class Worker {
     int offered; // offers that are neither claimed nor lapsed
     boolean missedOffer; // an offer has lapsed and it has not polled since, so it may be dead
     long heard; // see ApplicationRegistry.second()
+    long ignoredOffer = Long.MIN_VALUE; // the same, when its last offer lapsed, unless it has claimed since
     Optional<String> poll = Optional.empty(); // the request id of its open poll
     Optional<String> refillToken = Optional.empty(); // with which its next report may take runs
 
