@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.Notification;
+import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobName;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeRoute;
@@ -96,8 +97,9 @@ class StalledWorkTest extends StallBench {
 
     @ParameterizedTest
     @ValueSource(strings = {"disable", "suspend", "cordon"})
-    void anOperatorsHoldOpensNothing(String hold) {
+    void anOperatorsHoldClosesItWithoutAnAllClearAndOpensNoOther(String hold) {
         give(Work.TASK, "a1", FAILED);
+        bench.passInSeconds(80);
 
         switch (hold) {
             case "disable" -> bench.toggle("job");
@@ -108,7 +110,8 @@ class StalledWorkTest extends StallBench {
 
         bench.passInSeconds(200);
 
-        assertThat(notices()).isEmpty();
+        assertThat(stall("job")).isEmpty();
+        assertThat(notices()).hasSize(1);
     }
 
     @Test
@@ -217,12 +220,20 @@ class StalledWorkTest extends StallBench {
 
     @Test
     void aWorkerThatDiesWhileIdleIsReportedWithinTwoMinutes() {
-        runs.worker.register("1", "{'name':'mail','schedule':'@every 10s'}");
+        runs.worker.register(
+                "1",
+                "{'name':'mail','schedule':'@every 10s'," + FORBID + "}",
+                "{'name':'sms','schedule':'@every 5s'," + FORBID + "}");
         runs.worker.poll(1);
 
         bench.passInSeconds(110);
 
         assertThat(stall("shop-mail").orElseThrow()).contains("no worker of shop has its method");
+        bench.passInSeconds(100);
+        assertThat(notices()).hasSize(1);
+        assertThat(bench.job("shop-sms").state().watch().alerts())
+                .extracting(Alert::kind)
+                .containsExactly(Alert.Kind.WORK_STALLED);
     }
 
     @ParameterizedTest

@@ -12,6 +12,8 @@ import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.Alert;
 import io.dkron.core.queue.LostRunText;
 import io.dkron.core.queue.OrphanedRun;
+import io.dkron.core.queue.RunKind;
+import io.dkron.core.queue.WaitReason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -91,7 +93,20 @@ public record BlockedWorkRule(LeaderContext context, Members members, Runs runs,
                 .plus(MARGIN);
         return missing
                 && known
-                && (!now.isBefore(overdue) || hasWaitedBefore(entry.groups().get(run.group()), run));
+                && ((!now.isBefore(overdue) && !failsSoon(entry, run))
+                        || hasWaitedBefore(entry.groups().get(run.group()), run));
+    }
+
+    /**
+     * A dead worker stays registered for a while, so the run's grace begins late. Each job of the application would get an alert
+     * that closes when its run fails; {@code work_stalled} reports them together.
+     */
+    private boolean failsSoon(JobEntry entry, Execution run) {
+        return WorkerClaim.isForWorker(run)
+                && run.repeats() == 0
+                && context.maxWait(RunKind.EXECUTION, WaitReason.NO_WORKER, entry.definition())
+                                .compareTo(context.settings().lostAfter())
+                        <= 0;
     }
 
     /** The waits of a group's attempts and waves add up. */

@@ -42,7 +42,7 @@ public record VariantRule(Jobs jobs) {
 
     /** A variant without a chosen instant sets the status like any run, so its resume must be able to correct that. */
     boolean leavesStatus(JobEntry entry, Trigger trigger, RunInput input) {
-        return input.rerun()
+        return !input.runClass().isFresh()
                 && isVariant(entry, trigger, input)
                 && jobs.chains().findOpen(input.chain()).map(ChainRun::origin).stream()
                         .allMatch(origin -> origin.rerun() || origin.backfill().isPresent());

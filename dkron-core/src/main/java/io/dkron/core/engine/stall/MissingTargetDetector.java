@@ -108,13 +108,13 @@ final class MissingTargetDetector implements RunListener {
             case TASKS ->
                 tasks.hasStartableTask(entry, now)
                         || entry.unsettled().stream()
-                                .anyMatch(run -> run.input().task().isPresent() && !WorkerClaim.mayHaveStarted(run));
+                                .anyMatch(run -> run.runClass().retriesAsNewRun() && !WorkerClaim.mayHaveStarted(run));
             case BOUND_RUN -> rule.boundRuns(entry, now).findAny().isPresent();
             case BACKFILL -> backfills.jobsWantingMore().contains(entry.name());
             case RUNS ->
                 admission.hasWaitingRuns(entry.name())
                         || entry.unsettled().stream()
-                                .anyMatch(run -> run.input().task().isEmpty() && MissingTargetRule.isDue(run, now))
+                                .anyMatch(run -> !run.runClass().retriesAsNewRun() && MissingTargetRule.isDue(run, now))
                         || (withFailedRun.contains(entry.name()) && expectsRuns(entry, now));
         };
     }
@@ -148,7 +148,7 @@ final class MissingTargetDetector implements RunListener {
                 && last.startedAt()
                         .isAfter(waitingSince.getOrDefault(run.entry().name(), Instant.MAX))
                 && rule.boundRuns(run.entry(), now).findAny().isEmpty()
-                && (last.input().task().isPresent()
+                && (last.runClass().retriesAsNewRun()
                         || !tasks.jobsWithDueTasks().contains(run.entry().name()))) {
             forget(run.entry().name());
         }

@@ -40,10 +40,16 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
         }
     }
 
+    boolean isHeldOnPurpose(JobEntry entry) {
+        return entry.definition().disabledOrRetired()
+                || jobs.isSuspended(entry)
+                || placement.allCordoned(entry.definition());
+    }
+
     /** Those kinds of work that the job may have no node or worker for. */
     Set<Work> unserved(JobEntry entry) {
         JobDefinition job = entry.definition();
-        if (job.disabledOrRetired() || jobs.isSuspended(entry) || placement.allCordoned(job)) {
+        if (isHeldOnPurpose(entry)) {
             return EnumSet.noneOf(Work.class);
         }
         if (!hasTarget(job, false)) {
@@ -59,7 +65,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
         return entry.unsettled().stream()
                 .filter(run -> isDue(run, now)
                         && !WorkerClaim.isForWorker(run)
-                        && run.input().task().isEmpty()
+                        && !run.runClass().retriesAsNewRun()
                         && !placement.isMovable(entry, run)
                         && placement.bound(entry.definition(), run.node()).isEmpty()
                         && !placement.isCordoned(run.node()));

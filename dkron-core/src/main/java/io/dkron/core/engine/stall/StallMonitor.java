@@ -49,6 +49,7 @@ public final class StallMonitor implements LeaderTask {
     private final Writes writes;
     private final OrphanTracker orphans;
     private final OverdueRunDetector overdue;
+    private final MissingTargetRule targets;
     private final MissingTargetDetector missing;
     private final SharedAlertNotifier notifier;
     private final Set<JobName> watched = new HashSet<>(); // they have executions or the alert
@@ -73,12 +74,8 @@ public final class StallMonitor implements LeaderTask {
         this.writes = writes;
         orphans = runs.orphans();
         overdue = new OverdueRunDetector(members, writes, runs, applications);
-        missing = new MissingTargetDetector(
-                context.settings().lostAfter(),
-                new MissingTargetRule(jobs, runs.placement(), applications),
-                admission,
-                tasks,
-                backfills);
+        targets = new MissingTargetRule(jobs, runs.placement(), applications);
+        missing = new MissingTargetDetector(context.settings().lostAfter(), targets, admission, tasks, backfills);
         notifier = new SharedAlertNotifier(notifications);
         firstScan = context.membersKnownAt();
         nextScan = firstScan;
@@ -168,8 +165,7 @@ public final class StallMonitor implements LeaderTask {
         recovered.sort(Comparator.comparing((JobEntry entry) -> openAlert(entry).opened())
                 .thenComparing(JobEntry::name)
                 .reversed());
-        recovered.forEach(
-                entry -> step(entry, () -> close(entry, !entry.definition().disabledOrRetired(), now)));
+        recovered.forEach(entry -> step(entry, () -> close(entry, isAllClear(entry), now)));
         return true;
     }
 
@@ -223,6 +219,14 @@ public final class StallMonitor implements LeaderTask {
             store(entry, entry.state().watch().changing(KIND, alert -> alert.withText(stall.text())));
             notifier.adopt(entry.definition(), stall.causes());
         }
+    }
+
+    /** Not if the work still waits, and only does so on purpose now. */
+    private boolean isAllClear(JobEntry entry) {
+        return Optional.ofNullable(reported.get(entry.name()))
+                        .filter(Stall::overdue)
+                        .isPresent()
+                || !targets.isHeldOnPurpose(entry);
     }
 
     private void close(JobEntry entry, boolean notify, Instant now) {
