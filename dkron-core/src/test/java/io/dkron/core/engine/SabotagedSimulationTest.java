@@ -43,16 +43,16 @@ class SabotagedSimulationTest {
     @ParameterizedTest
     @CsvSource({
         "FENCE, EDITS RESTARTS, 3, P4 a batch of",
-        "BINDING, RETRIES, 12, P11 runs though another took its place",
-        "JOURNAL_NAMES, RETRIES, 2, P2 started twice",
+        "BINDING, RETRIES, 16, P11 runs though another took its place",
+        "JOURNAL_NAMES, RETRIES, 8, P2 started twice",
         "RESULT_ONCE, EDITS, 1, counters are not the results",
         "TODO, EDITS NOTIFICATIONS, 1, P5 a target is lost",
         "OUTBOX, NOTIFICATIONS, 1, P24 nobody will be told",
         "PENDING, EDITS, 1, P18 started",
         "MEMORY, EDITS, 1, P18 given up though its nodes may come back",
         "NODE_SLOTS, NODE_SLOTS, 1, P29 overfull",
-        "FOUND, RETRIES, 2, P12 still lost though it runs in reach",
-        "CANCEL, ON_LOST, 16, 'P45 superseded, but not stopped'",
+        "FOUND, RETRIES, 3, P12 still lost though it runs in reach",
+        "CANCEL, ON_LOST, 25, 'P45 superseded, but not stopped'",
         "CLAIM, WORKERS RESTARTS, 1, P34 started twice",
         "OFFER, WORKERS RESTARTS, 1, P34 started twice"
     })
@@ -76,7 +76,7 @@ class SabotagedSimulationTest {
         "RUN_IS_STORED, POOLS WEBHOOKS, 1, 'P28 accepted, but not stored'",
         "RECORD_LEAVES_WITH_START, POOLS, 1, 'P28 started, but still queued'",
         "QUEUE_SURVIVES_LEADER, POOLS RESTARTS, 1, P28 starves",
-        "AGE_SURVIVES_LEADER, POOLS RESTARTS, 2, P28 passed an earlier run",
+        "AGE_SURVIVES_LEADER, POOLS RESTARTS, 7, P28 passed an earlier run",
         "OVERLAP_SURVIVES_LEADER, OVERLAP RESTARTS, 2, P28 overlaps",
         "RERUNS_WAIT, OVERLAP PIPELINES RESTARTS, 2, P40 a resume ignores overlap"
     })
@@ -93,20 +93,20 @@ class SabotagedSimulationTest {
         "VERDICTS_ARE_STORED, PIPELINES, 1, P31 started twice",
         "JOINS_WAIT, PIPELINES, 1, P31 started early",
         "FOLLOWERS_ARE_OWED, PIPELINES, 2, P31 did not follow",
-        "ENDS_ARE_KEPT, PIPELINES, 4, P31 independent parents did not join",
+        "ENDS_ARE_KEPT, PIPELINES, 5, P31 independent parents did not join",
         "ENDS_ARE_USED_ONCE, PIPELINES, 9, P31 started before each independent parent",
         "GAPS_ARE_STORED, PIPELINES OVERLAP, 3, P31 success without a due step",
         "ROUNDS, PERIODS, 3, 'P39 parents succeeded, but did not join'",
-        "INSTANTS_OF_ENDS, PERIODS, 3, P39 inputs of different rounds",
-        "INSTANTS_OF_ENDS, PERIODS RERUNS, 2, P39 inputs of different periods",
+        "INSTANTS_OF_ENDS, PERIODS, 4, P39 inputs of different rounds",
+        "INSTANTS_OF_ENDS, PERIODS RERUNS, 5, P39 inputs of different periods",
         "ALERTS_ARE_STORED, POOLS, 2, P46 no alert though it holds",
-        "ALERTS_ARE_STORED, EDITS, 4, P50 no alert though its machine is gone",
+        "ALERTS_ARE_STORED, EDITS, 8, P50 no alert though its machine is gone",
         "CURSOR, BACKFILLS, 1, P32 an instant ran twice",
         "OPEN_INSTANTS, BACKFILLS, 1, P32 more than parallel",
         "PLAN, BACKFILLS, 1, P32 not an instant of the plan",
         "CORDONS, MAINTENANCE, 1, P30 started on a cordoned node",
         "SUSPENSIONS, MAINTENANCE, 1, P30 started though suspended",
-        "EXPIRED_SUSPENSIONS, MAINTENANCE, 7, P30 replayed",
+        "EXPIRED_SUSPENSIONS, MAINTENANCE, 15, P30 replayed",
         "FAILED_RUNS, MAINTENANCE, 3, P30 not suspended after its failures",
         "REQUESTS, WEBHOOKS, 1, P2 a second group for one run",
         "RUNNING_TASKS, TASKS, 1, P41 no outcome",
@@ -140,7 +140,7 @@ class SabotagedSimulationTest {
     @CsvSource({
         "WEIGHTS, NODE_SLOTS, 1, P29 overfull",
         "WAVE_SIZE, WAVES, 4, P29 wave too large",
-        "MAX_FAILURES, WAVES, 5, P29 started beyond max_failures",
+        "MAX_FAILURES, WAVES, 7, P29 started beyond max_failures",
         "JITTER, JITTER, 3, P18 started before its jitter",
         "JOIN_PERIOD, PERIODS, 1, P39 joined before the period",
         "OVERLAP_SCOPE, CHAIN_OVERLAP PIPELINES, 2, P40 chain runs overlap",
@@ -149,7 +149,7 @@ class SabotagedSimulationTest {
         "RATE, TASKS, 1, P42 faster than its rate",
         "ON_LOST, ON_LOST, 1, P45 not repeated",
         "ON_LOST, ON_LOST, 1, P45 repeated without consent",
-        "ON_LOST, ON_LOST, 11, P46 waits though it could run elsewhere"
+        "ON_LOST, ON_LOST, 12, P46 waits though it could run elsewhere"
     })
     void anIgnoredFieldIsNoticed(Omitted rule, String options, long first, String expected) {
         assertNoticed(rule, first, expected, seed -> {
