@@ -44,12 +44,12 @@ final class Witness {
 
     /**
      * The command of a checked job: a token of process id and time goes to the job's file, with the file of the run's own
-     * output, which lies in the data of the node that started it; then to the output; at the end to the file again.
+     * result, which lies in the data of the node that started it; then to the output; at the end to the file again.
      */
     String command(String job, String seconds) {
         Path file = written.resolve(job);
-        return "n=$(date +%s%N); t=$$-$n; echo \"start $t $n $(readlink /proc/$$/fd/1)\" >> " + file
-                + "; echo $t; sleep " + seconds + "; echo \"end $t $(date +%s%N)\" >> " + file + "; echo end";
+        return "n=$(date +%s%N); t=$$-$n; echo \"start $t $n $DKRON_RESULT\" >> " + file + "; echo $t; sleep " + seconds
+                + "; echo \"end $t $(date +%s%N)\" >> " + file + "; echo end";
     }
 
     /** The lines of a job's processes. */
@@ -68,8 +68,8 @@ final class Witness {
         return lines;
     }
 
-    private String node(String output) {
-        return base.relativize(Path.of(output)).getName(0).toString();
+    private String node(String resultFile) {
+        return base.relativize(Path.of(resultFile)).getName(0).toString();
     }
 
     /** What a server shows now. */
