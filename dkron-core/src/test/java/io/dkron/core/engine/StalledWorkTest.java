@@ -83,6 +83,54 @@ class StalledWorkTest extends StallBench {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"'queue_timeout':'10s'", "'queue_limit':0"})
+    void followersThatAreDroppedWhileTheyHaveNoNodeKeepCounting(String limit) {
+        join("a1");
+        runs.save("parent", ANY);
+        furtherTags.put("role", "db");
+        set("a2", FAILED);
+        runs.save("job", "'tags':{'role':'db'}", "'parent_job':'parent'", limit);
+
+        for (int i = 0; i < 3; i++) {
+            bench.run("parent");
+            bench.finish(take(), ExecutionState.SUCCESS);
+            bench.passInSeconds(30);
+        }
+        assertThat(stall("job")).isPresent();
+        runs.restart();
+        bench.passInSeconds(30);
+        assertThat(headlines()).singleElement().asString().contains("node a2 is out of reach");
+
+        join("a2");
+        bench.passInSeconds(6);
+
+        assertThat(stall("job")).isEmpty();
+    }
+
+    @Test
+    void aRouteThatAnEditAddsGetsBothMessages() {
+        bench.settings = bench.settings.telling(NoticeRules.NONE
+                .on(Set.of(Notification.Channel.MAIL))
+                .with(
+                        List.of(
+                                NoticeRoute.parse("status=alert -> ops@example.com"),
+                                NoticeRoute.parse("owner=Billing -> billing@example.com")),
+                        Duration.ZERO));
+        runs.restart();
+        give(Work.TASK, "a1", FAILED);
+        bench.passInSeconds(80);
+
+        runs.save("job", ANY, "'tasks':{}", "'owner':'Billing'");
+        bench.passInSeconds(6);
+        assertThat(notices()).extracting(Notice::recipient).containsExactly("ops@example.com", "billing@example.com");
+        join("a1");
+        bench.passInSeconds(6);
+
+        assertThat(headlines()).hasSize(3).endsWith("No longer stalled: job");
+        assertThat(notices().get(2).recipient()).isEqualTo("ops@example.com,billing@example.com");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"'tasks':{'rate':'1/h'}", "'tasks':{'parallel':1}", "'tasks':{}," + POOL})
     void limitsOpenNothing(String limit) {
         join("a1");

@@ -193,6 +193,13 @@ public final class BackfillRunner implements RunListener, LeaderTask, BackfillOu
                 .collect(Collectors.toSet());
     }
 
+    /** Whether the job is one of {@link #jobsWantingMore}. */
+    public boolean wantsMore(JobName job) {
+        return registry.active().stream()
+                .flatMap(id -> registry.find(id).stream())
+                .anyMatch(backfill -> backfill.job().equals(job) && backfill.wantsMore());
+    }
+
     /** The ids of the job's backfills that may still start instants. */
     public List<String> running(JobName job) {
         return registry.active().stream()

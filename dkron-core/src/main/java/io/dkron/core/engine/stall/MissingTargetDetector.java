@@ -16,21 +16,28 @@ import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.JobWatch;
+import io.dkron.core.job.MissedFirings;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Measures for how long each job's work has had no node or worker. A scheduled run or a follower that has failed for that reason
- * keeps counting until the job has one again: the next one would fail too, and the alert must not close in between. The times are
+ * Measures for how long each job's work has had no node or worker. A scheduled run or a follower that has failed or was dropped
+ * meanwhile keeps counting until the job has one again: the next one would fail too, and the alert must not close in between. The times are
  * kept in memory, so a new leader measures them again, unless the alert is open already.
  */
 final class MissingTargetDetector implements RunListener {
+    /** How a run that waits for a node or worker is missed. */
+    private static final Set<MissedFirings.Reason> DROPPED = EnumSet.of(
+            MissedFirings.Reason.NO_TARGET, MissedFirings.Reason.QUEUE_TIMEOUT, MissedFirings.Reason.QUEUE_FULL);
+
     private final Duration lostAfter;
     private final MissingTargetRule rule;
     private final RunAdmission admission;
@@ -55,7 +62,10 @@ final class MissingTargetDetector implements RunListener {
     /** Takes over an alert that an earlier leader has opened. */
     void recover(JobEntry entry) {
         waitingSince.put(entry.name(), Instant.EPOCH);
-        if (entry.state().status() == JobStatus.FAILED) {
+        List<MissedFirings> missed = entry.state().missed();
+        if (entry.state().status() == JobStatus.FAILED
+                || (!missed.isEmpty()
+                        && DROPPED.contains(missed.get(missed.size() - 1).reason()))) {
             withFailedRun.add(entry.name());
         }
     }
@@ -110,7 +120,7 @@ final class MissingTargetDetector implements RunListener {
                         || entry.unsettled().stream()
                                 .anyMatch(run -> run.runClass().retriesAsNewRun() && !WorkerClaim.mayHaveStarted(run));
             case BOUND_RUN -> rule.boundRuns(entry, now).findAny().isPresent();
-            case BACKFILL -> backfills.jobsWantingMore().contains(entry.name());
+            case BACKFILL -> backfills.wantsMore(entry.name());
             case RUNS ->
                 admission.hasWaitingRuns(entry.name())
                         || entry.unsettled().stream()
@@ -136,12 +146,17 @@ final class MissingTargetDetector implements RunListener {
     /** A worker that comes and goes between two checks still moves the backlog. */
     @Override
     public void ended(RunOutcome outcome, Instant now) {
+        if (outcome instanceof RunOutcome.NotStarted dropped
+                && recurs(dropped.run().trigger())
+                && dropped.reason().missedAs().filter(DROPPED::contains).isPresent()) {
+            withFailedRun.add(dropped.run().job());
+        }
         if (!(outcome instanceof RunOutcome.Started run)) {
             return;
         }
         Execution last = run.last().execution();
         if (last.termination().isAnyOf(Termination.Reason.NO_TARGET)) {
-            if (last.trigger() == Trigger.SCHEDULE || last.trigger() == Trigger.DEPENDENT) {
+            if (recurs(last.trigger())) {
                 withFailedRun.add(run.entry().name());
             }
         } else if (hasRun(last)
@@ -152,6 +167,10 @@ final class MissingTargetDetector implements RunListener {
                         || !tasks.jobsWithDueTasks().contains(run.entry().name()))) {
             forget(run.entry().name());
         }
+    }
+
+    private static boolean recurs(Trigger trigger) {
+        return trigger == Trigger.SCHEDULE || trigger == Trigger.DEPENDENT;
     }
 
     private static boolean hasRun(Execution ended) {
