@@ -33,6 +33,15 @@ public final class SharedAlertNotifier {
         adopt(job, causes);
     }
 
+    /** The job was edited while its alert is open. Sends the opening message to the receivers that know nothing of its causes. */
+    public void edited(JobDefinition job, Alert alert, Set<String> causes, Instant now) {
+        List<Receiver> added = withoutAlert(topics(job, causes));
+        if (!added.isEmpty()) {
+            notifications.alert(job, alert, added, now);
+        }
+        adopt(job, causes);
+    }
+
     /** Sends the closing message in the present step. */
     public void closed(JobDefinition job, Alert alert, Instant now) {
         List<Topic> topics = byJob.getOrDefault(job.name(), List.of());

@@ -54,6 +54,7 @@ public final class StallMonitor implements LeaderTask {
     private final SharedAlertNotifier notifier;
     private final Set<JobName> watched = new HashSet<>(); // they have executions or the alert
     private final Map<JobName, Stall> reported = new HashMap<>();
+    private final Set<JobName> edited = new HashSet<>(); // since their alert was last reported
     private final Instant firstScan;
     private Instant nextScan; // not before this
     private Optional<Instant> nextLimit = Optional.empty();
@@ -115,8 +116,11 @@ public final class StallMonitor implements LeaderTask {
     }
 
     /** Call before the job gets this definition. */
-    public void beforeEdit(JobEntry entry, JobDefinition edited) {
-        if (overdue.beforeEdit(entry, edited)) {
+    public void beforeEdit(JobEntry entry, JobDefinition definition) {
+        if (reported.containsKey(entry.name())) {
+            edited.add(entry.name());
+        }
+        if (overdue.beforeEdit(entry, definition)) {
             nextScan = firstScan;
         }
     }
@@ -166,6 +170,7 @@ public final class StallMonitor implements LeaderTask {
                 .thenComparing(JobEntry::name)
                 .reversed());
         recovered.forEach(entry -> step(entry, () -> close(entry, isAllClear(entry), now)));
+        edited.clear();
         return true;
     }
 
@@ -207,18 +212,27 @@ public final class StallMonitor implements LeaderTask {
         if (reported.getOrDefault(entry.name(), stall).overdue() != stall.overdue()) {
             close(entry, false, now);
         }
-        boolean known = stall.equals(reported.put(entry.name(), stall));
+        Optional<Stall> before = Optional.ofNullable(reported.put(entry.name(), stall));
         if (!entry.state().watch().isOpen(KIND)) {
             store(
                     entry,
                     entry.state().watch().broken(KIND, stall.text(), now).changing(KIND, alert -> alert.withTold(1)));
-            String message = stall.text() + (stall.overdue() ? "" : "; for other jobs with this cause: dkron alerts");
-            notifier.opened(
-                    entry.definition(), openAlert(entry).withText(message).withTold(0), stall.causes(), now);
-        } else if (!known) {
+            notifier.opened(entry.definition(), opening(entry, stall), stall.causes(), now);
+            return;
+        }
+        if (before.isPresent() && edited.contains(entry.name())) {
+            notifier.edited(
+                    entry.definition(), opening(entry, stall), before.get().causes(), now);
+        }
+        if (!before.equals(Optional.of(stall))) {
             store(entry, entry.state().watch().changing(KIND, alert -> alert.withText(stall.text())));
             notifier.adopt(entry.definition(), stall.causes());
         }
+    }
+
+    private static Alert opening(JobEntry entry, Stall stall) {
+        String message = stall.text() + (stall.overdue() ? "" : "; for other jobs with this cause: dkron alerts");
+        return openAlert(entry).withText(message).withTold(0);
     }
 
     /** Not if the work still waits, and only does so on purpose now. */
