@@ -5,7 +5,7 @@ import io.dkron.core.execution.ExecutionJson;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.job.Alert;
-import io.dkron.core.job.AttemptLimit;
+import io.dkron.core.job.AttemptTimeout;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -55,7 +55,7 @@ public record OrphanedRun(Execution execution, JobDefinition job) {
                         .set(JobFields.LOST_AFTER, job.lostAfter())
                         .set(
                                 JobFields.TIMEOUT,
-                                AttemptLimit.of(job).map(GoDuration::format).orElse(""))
+                                AttemptTimeout.of(job).map(GoDuration::format).orElse(""))
                         .build());
     }
 

@@ -95,7 +95,7 @@ final class MissingTargetDetector implements RunListener {
         return waitingSince.values().stream().map(since -> since.plus(lostAfter));
     }
 
-    Optional<Stall> check(JobEntry entry, Instant now) {
+    Optional<StallFinding> check(JobEntry entry, Instant now) {
         Set<Work> waiting = rule.unserved(entry);
         waiting.removeIf(work -> !isWaiting(work, entry, now));
         if (!waiting.contains(Work.RUNS)) {

@@ -85,11 +85,11 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
                         && (!forTasks || placement.available(job).stream().anyMatch(Member::runsTasks)));
     }
 
-    Stall describe(JobEntry entry, Set<Work> waiting, Instant now) {
+    StallFinding describe(JobEntry entry, Set<Work> waiting, Instant now) {
         JobDefinition job = entry.definition();
         if (waiting.contains(Work.BOUND_RUN)) {
             Execution run = boundRuns(entry, now).findFirst().orElseThrow();
-            return new Stall(
+            return new StallFinding(
                     "has a run that cannot start: node " + LostRunText.names(Stream.of(run.node()))
                             + " is missing, and no other may take it. Start that node, or cancel the run."
                             + LostRunText.seeExplain(job.name()),
@@ -102,7 +102,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
         String tail = LostRunText.seeExplain(job.name());
         Optional<WorkerTarget> method = WorkerTarget.of(job);
         if (method.isPresent()) {
-            return new Stall(
+            return new StallFinding(
                     head + ofWorkers(method.get()) + tail,
                     Set.of("application " + method.get().app()),
                     false);
@@ -114,7 +114,7 @@ record MissingTargetRule(Jobs jobs, Placement placement, ApplicationRegistry app
                                 .map(tag -> tag.getKey() + "=" + TargetSelector.value(tag.getValue()))
                                 .toList())
                 : nodes.stream().map(node -> "node " + node.name()).collect(Collectors.toSet());
-        return new Stall(head + ofNodes(job, nodes) + tail, causes, false);
+        return new StallFinding(head + ofNodes(job, nodes) + tail, causes, false);
     }
 
     private String ofWorkers(WorkerTarget method) {

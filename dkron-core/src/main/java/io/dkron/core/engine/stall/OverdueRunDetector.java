@@ -10,7 +10,7 @@ import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.WorkerClaim;
-import io.dkron.core.job.AttemptLimit;
+import io.dkron.core.job.AttemptTimeout;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.KubernetesConfig;
 import io.dkron.core.queue.LostRunText;
@@ -55,10 +55,10 @@ final class OverdueRunDetector {
 
     /** A run keeps the timeout that it started with. Returns whether the next check has to store that. */
     boolean beforeEdit(JobEntry entry, JobDefinition edited) {
-        if (entry.groups().isEmpty() || AttemptLimit.of(edited).equals(AttemptLimit.of(entry.definition()))) {
+        if (entry.groups().isEmpty() || AttemptTimeout.of(edited).equals(AttemptTimeout.of(entry.definition()))) {
             return false;
         }
-        Duration limit = AttemptLimit.of(entry.definition()).orElse(Duration.ZERO);
+        Duration limit = AttemptTimeout.of(entry.definition()).orElse(Duration.ZERO);
         entry.unsettled().stream()
                 .filter(WorkerClaim::mayHaveStarted)
                 .forEach(run -> limitsBeforeEdit.putIfAbsent(run.key(), limit));
@@ -66,7 +66,7 @@ final class OverdueRunDetector {
     }
 
     /** Marks the job's overdue runs, each in a step of its own. */
-    Optional<Stall> check(JobEntry entry, Instant now) {
+    Optional<StallFinding> check(JobEntry entry, Instant now) {
         for (Execution run : entry.unsettled()) {
             revise(run, entry.definition(), now).ifPresent(revised -> {
                 entry.update(revised);
@@ -79,7 +79,8 @@ final class OverdueRunDetector {
                 entry.unsettled().stream().filter(Execution::isOverdue).toList();
         return overdue.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Stall(LostRunText.ofOverdue(overdue), Set.of("runs of " + entry.name()), true));
+                : Optional.of(
+                        new StallFinding(LostRunText.ofOverdue(overdue), Set.of("runs of " + entry.name()), true));
     }
 
     /**
@@ -124,7 +125,7 @@ final class OverdueRunDetector {
         }
         boolean timedOut = run.details()
                 .timeout()
-                .or(() -> AttemptLimit.of(job))
+                .or(() -> AttemptTimeout.of(job))
                 .filter(limit -> !limit.isZero() && hasPassed(run.startedAt().plus(limit), now))
                 .isPresent();
         Optional<Duration> grace =

@@ -53,7 +53,7 @@ public final class StallMonitor implements LeaderTask {
     private final MissingTargetDetector missing;
     private final SharedAlertNotifier notifier;
     private final Set<JobName> watched = new HashSet<>(); // they have executions or the alert
-    private final Map<JobName, Stall> reported = new HashMap<>();
+    private final Map<JobName, StallFinding> reported = new HashMap<>();
     private final Set<JobName> edited = new HashSet<>(); // since their alert was last reported
     private final Instant firstScan;
     private Instant nextScan; // not before this
@@ -143,7 +143,7 @@ public final class StallMonitor implements LeaderTask {
             return false;
         }
         nextScan = now.plus(INTERVAL);
-        Map<JobEntry, Stall> stalled = new LinkedHashMap<>();
+        Map<JobEntry, StallFinding> stalled = new LinkedHashMap<>();
         List<JobEntry> recovered = new ArrayList<>();
         for (JobEntry entry : candidates()) {
             jobs.quarantine()
@@ -197,8 +197,8 @@ public final class StallMonitor implements LeaderTask {
         return found;
     }
 
-    private Optional<Stall> check(JobEntry entry, Instant now) {
-        Optional<Stall> withoutTarget = missing.check(entry, now);
+    private Optional<StallFinding> check(JobEntry entry, Instant now) {
+        Optional<StallFinding> withoutTarget = missing.check(entry, now);
         return overdue.check(entry, now).or(() -> withoutTarget);
     }
 
@@ -208,11 +208,11 @@ public final class StallMonitor implements LeaderTask {
     }
 
     /** The text follows the cause without a further message, unless the other kind of stall takes over. */
-    private void report(JobEntry entry, Stall stall, Instant now) {
+    private void report(JobEntry entry, StallFinding stall, Instant now) {
         if (reported.getOrDefault(entry.name(), stall).overdue() != stall.overdue()) {
             close(entry, false, now);
         }
-        Optional<Stall> before = Optional.ofNullable(reported.put(entry.name(), stall));
+        Optional<StallFinding> before = Optional.ofNullable(reported.put(entry.name(), stall));
         if (!entry.state().watch().isOpen(KIND)) {
             store(
                     entry,
@@ -230,7 +230,7 @@ public final class StallMonitor implements LeaderTask {
         }
     }
 
-    private static Alert opening(JobEntry entry, Stall stall) {
+    private static Alert opening(JobEntry entry, StallFinding stall) {
         String message = stall.text() + (stall.overdue() ? "" : "; for other jobs with this cause: dkron alerts");
         return openAlert(entry).withText(message).withTold(0);
     }
@@ -238,7 +238,7 @@ public final class StallMonitor implements LeaderTask {
     /** Not if the work still waits, and only does so on purpose now. */
     private boolean isAllClear(JobEntry entry) {
         return Optional.ofNullable(reported.get(entry.name()))
-                        .filter(Stall::overdue)
+                        .filter(StallFinding::overdue)
                         .isPresent()
                 || !targets.isHeldOnPurpose(entry);
     }

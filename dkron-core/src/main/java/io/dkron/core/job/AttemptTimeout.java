@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The time after which an attempt is stopped: the shorter of the job's and its executor's timeout. Stateless. */
-public final class AttemptLimit {
+public final class AttemptTimeout {
     private static final Set<String> BROKERS = Set.of("kafka", "nats", "rabbitmq", "gcppubsub");
 
-    private AttemptLimit() {}
+    private AttemptTimeout() {}
 
     /** Empty if there is no limit. */
     public static Optional<Duration> of(JobDefinition job) {

@@ -9,9 +9,9 @@ import java.util.Set;
  * @param causes equal for jobs that the same machine or application holds up; each gets one notification for each receiver
  * @param overdue a run does not stop; otherwise work lacks a node or worker
  */
-record Stall(String text, Set<String> causes, boolean overdue) {
+record StallFinding(String text, Set<String> causes, boolean overdue) {
     @Override
     public String toString() {
-        return "Stall" + causes;
+        return "StallFinding" + causes;
     }
 }
