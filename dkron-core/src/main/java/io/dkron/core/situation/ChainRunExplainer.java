@@ -1,11 +1,11 @@
 package io.dkron.core.situation;
 
 import io.dkron.core.backfill.BackfillHistory;
+import io.dkron.core.chain.BlockerRule;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ResumePlan;
-import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -93,7 +92,8 @@ public final class ChainRunExplainer {
         Set<JobName> again = Stream.concat(plan.restart().stream(), plan.reset().stream())
                 .map(ChainStep::job)
                 .collect(Collectors.toSet());
-        return again.contains(step.job()) && (!isBlocked(step) || again.containsAll(blockers(step, steps)));
+        return again.contains(step.job())
+                && (!BlockerRule.isBlocked(step) || again.containsAll(new BlockerRule(steps).blockers(step)));
     }
 
     private ResumePlan plan(ChainRun run, Collection<ChainStep> steps) {
@@ -140,35 +140,6 @@ public final class ChainRunExplainer {
         return history.earlier().stream()
                 .filter(backfill -> run.backfill().equals(Optional.of(backfill.id())))
                 .anyMatch(backfill -> history.madeUp(backfill).contains(run.at()));
-    }
-
-    /** Whether the step is a handler of failures, or on a branch that was not taken, so that nothing is missing. */
-    public static boolean isNotNeeded(ChainStep step, Map<JobName, ChainStep> steps) {
-        return isBlocked(step) && blockers(step, steps).isEmpty();
-    }
-
-    /** The jobs at which the chain run broke, however far above the step they are. */
-    static List<JobName> blockers(ChainStep step, Map<JobName, ChainStep> steps) {
-        Function<JobName, Optional<ChainStep>> find = name -> Optional.ofNullable(steps.get(name));
-        return Lineage.reachable(
-                        List.of(step.job()),
-                        name -> find.apply(name)
-                                .filter(ChainRunExplainer::isBlocked)
-                                .map(its -> JobFacts.regular(its.needs()).stream()
-                                        .filter(its.reason().parents()::contains)
-                                        .toList())
-                                .orElse(List.of()))
-                .stream()
-                .filter(name -> find.apply(name)
-                        .filter(its -> isBlocked(its) || its.state() == StepState.SUCCESS)
-                        .isEmpty())
-                .toList();
-    }
-
-    static boolean isBlocked(ChainStep step) {
-        return step.state() == StepState.NOT_REACHED
-                && Set.of(StepReason.CONDITION, StepReason.CANCELLED)
-                        .contains(step.reason().code());
     }
 
     /** Such a run counts as failed for its job and as cancelled for its followers, as when a retry is cancelled. */

@@ -6,6 +6,7 @@ import static io.dkron.core.situation.SituationState.SUCCESS;
 import static io.dkron.core.situation.SituationState.UNKNOWN;
 import static io.dkron.core.situation.SituationState.WAITING;
 
+import io.dkron.core.chain.BlockerRule;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
@@ -247,13 +248,13 @@ final class StepExplainer {
 
     /** Names the jobs at which the chain run broke, however far above they are. */
     private SituationReason ofUnreached(ChainStep step, ChainRunSteps chain, String when) {
-        if (!ChainRunExplainer.isBlocked(step)) {
+        if (!BlockerRule.isBlocked(step)) {
             return stated(
                     step.isUnjudged() || !step.reason().parents().isEmpty() ? NOT_REACHED : SKIPPED,
                     "Not reached" + when,
                     step);
         }
-        List<JobName> causes = ChainRunExplainer.blockers(step, chain.steps());
+        List<JobName> causes = new BlockerRule(chain.steps()).blockers(step);
         if (causes.isEmpty()) {
             return new SituationReason(
                     SKIPPED,

@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.api.pipeline;
 
+import io.dkron.core.chain.BlockerRule;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepReason;
@@ -89,7 +90,11 @@ final class ChainRunView {
     }
 
     boolean isNotNeeded(ChainStep step) {
-        return ChainRunExplainer.isNotNeeded(step, all);
+        return new BlockerRule(all).isNotNeeded(step);
+    }
+
+    boolean isBlockedElsewhere(ChainStep step) {
+        return new BlockerRule(all).isBlockedElsewhere(step);
     }
 
     private boolean isRepeated() {

@@ -41,7 +41,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The steps that failed or were not reached, in chain runs that did not succeed. The newest chain run comes first. */
+/** The steps that failed or were not reached, in chain runs that did not succeed, and joins that a parent in another
+ * chain run kept from starting. The newest chain run comes first. */
 @Path("v1/chain-steps")
 @ApplicationScoped
 public class ChainStepsResource {
@@ -119,14 +120,10 @@ public class ChainStepsResource {
                 query.jobs(jobs, visibility).stream().collect(Collectors.toMap(Job::name, job -> job));
         ChainRunExplainer explainer = situations.chainRunExplainer(call.caller());
         VerdictProvider verdicts = situations.verdicts();
-        Stream<Row> steps = chains.of(roots(matching.keySet()), RUNS_PER_ROOT).stream()
-                .filter(run -> run.state() != ChainRun.State.SUCCESS
-                        && query.overlaps(run.startedAt(), run.finishedAt().orElse(Instant.MAX)))
-                .limit(MAX_EXAMINED)
+        Stream<Row> steps = examined(matching.keySet(), query, states.contains(StepState.NOT_REACHED))
                 .map(run -> new ChainRunView(run, chains.steps(run), jobs::find, visibility, explainer))
-                .filter(view -> view.state() != ChainRun.State.SUCCESS) // or it would tell of a hidden failure
-                .flatMap(view -> view.visibleSteps()
-                        .filter(step -> states.contains(view.resultOf(step)) && !view.isNotNeeded(step))
+                .flatMap(view -> undone(view)
+                        .filter(step -> states.contains(view.resultOf(step)))
                         .flatMap(step -> Optional.ofNullable(matching.get(step.job()))
                                 .filter(view::includes)
                                 .map(job -> row(
@@ -147,18 +144,52 @@ public class ChainStepsResource {
         return Rendered.counted(response, call, all.size(), rows).build();
     }
 
+    /** Successful chain runs have their own bound, so that they crowd out no failure. */
+    private Stream<ChainRun> examined(Set<JobName> wanted, RunQuery query, boolean withJoins) {
+        Map<Boolean, List<ChainRun>> bySuccess = chains.of(roots(wanted), RUNS_PER_ROOT).stream()
+                .filter(run -> query.overlaps(run.startedAt(), run.finishedAt().orElse(Instant.MAX)))
+                .collect(Collectors.partitioningBy(run -> run.state() == ChainRun.State.SUCCESS));
+        Set<JobName> aboveJoins = withJoins ? aboveSpanningJoins(wanted) : Set.of();
+        return Stream.concat(
+                bySuccess.get(false).stream().limit(MAX_EXAMINED),
+                bySuccess.get(true).stream()
+                        .filter(run -> aboveJoins.contains(run.root()))
+                        .limit(MAX_EXAMINED));
+    }
+
+    /** The jobs whose chain runs can reach a join that also takes parents from others. */
+    private Set<JobName> aboveSpanningJoins(Set<JobName> below) {
+        List<JobName> joins = withAncestors(below).stream()
+                .filter(job -> parents(job).size() > 1
+                        && withAncestors(List.of(job)).stream()
+                                        .filter(above -> parents(above).isEmpty())
+                                        .count()
+                                > 1)
+                .toList();
+        return withAncestors(joins);
+    }
+
+    /** If the caller sees a success, other steps would tell of a hidden failure. */
+    private static Stream<ChainStep> undone(ChainRunView view) {
+        boolean succeeded = view.state() == ChainRun.State.SUCCESS;
+        return view.visibleSteps().filter(step -> succeeded ? view.isBlockedElsewhere(step) : !view.isNotNeeded(step));
+    }
+
+    private Set<JobName> withAncestors(Collection<JobName> below) {
+        return Lineage.reachable(below, this::parents);
+    }
+
+    private List<JobName> parents(JobName job) {
+        return jobs.find(job).map(found -> found.job().definition().parents()).orElse(List.of());
+    }
+
     private static Optional<StepState> state(String text) {
         return STATES.stream().filter(state -> state.text().equals(text)).findFirst();
     }
 
     /** Any job with dependents is a root if it is run by hand. First jobs are preferred, then those that ran last. */
     private List<Job> roots(Set<JobName> below) {
-        return Lineage.reachable(
-                        below,
-                        name -> jobs.find(name)
-                                .map(found -> found.job().definition().parents())
-                                .orElse(List.of()))
-                .stream()
+        return withAncestors(below).stream()
                 .flatMap(name -> jobs.find(name).stream())
                 .filter(found -> !found.dependents().isEmpty())
                 .map(CatalogJob::job)
