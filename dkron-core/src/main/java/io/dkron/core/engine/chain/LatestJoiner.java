@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Joins the newest run of each independent parent, once all have ended since the job last started. */
@@ -32,7 +33,7 @@ record LatestJoiner(Jobs jobs, PendingJoins pending, EndCollector collector) {
         if (backfill || alone.state() != StepState.DEFERRED || isOvertaken(arrival)) {
             return new JoinDecision(alone); // it must neither use nor replace the ends that newer runs join
         }
-        Map<JobName, ParentEnd> ends = collector.merged(job, pending.of(job), arrival.own());
+        Map<JobName, ParentEnd> ends = collector.merged(job, usableEnds(arrival), arrival.own());
         JoinRule.Verdict verdict = arrival.rule().judge(Join.ALL, ends);
         List<Instant> instants =
                 ends.values().stream().flatMap(end -> end.at().stream()).toList();
@@ -42,6 +43,28 @@ record LatestJoiner(Jobs jobs, PendingJoins pending, EndCollector collector) {
                 rounds.filter(any -> instants.size() == job.definition().needs().size())
                         .flatMap(found -> found.observe(instants)));
         return new JoinDecision(verdict, () -> pending.set(job, ends));
+    }
+
+    /** The rerun of an old day waits only for reruns of the other parents. */
+    private Map<JobName, ParentEnd> usableEnds(JoinArrival arrival) {
+        Map<JobName, ParentEnd> ends = new TreeMap<>(pending.of(arrival.job()));
+        if (!arrival.run().isRerun()) {
+            ends.entrySet()
+                    .removeIf(end -> jobs.find(end.getKey())
+                            .filter(parent -> isRerunOfThePast(parent, end.getValue(), arrival.now()))
+                            .isPresent());
+        }
+        return ends;
+    }
+
+    /** A recent run was the newest when it began, and still counts if a later one was missed or has not ended. */
+    private boolean isRerunOfThePast(JobEntry parent, ParentEnd end, Instant now) {
+        return parent.state().recent().stream().noneMatch(run -> run.group() == end.group())
+                && parent.state()
+                        .newestInstant()
+                        .filter(newest -> !newest.isAfter(now))
+                        .flatMap(newest -> end.at().filter(at -> jobs.graph().isOlder(parent.name(), at, newest)))
+                        .isPresent();
     }
 
     /** Whether a parent has a run for a newer instant. One in the future is from before the clock was set back. */
