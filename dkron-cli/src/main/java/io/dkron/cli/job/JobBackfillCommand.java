@@ -7,6 +7,7 @@ import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.core.json.Json;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -170,7 +171,8 @@ final class JobBackfillCommand extends ApiCommand {
         if (backfill != created || !omitted.isEmpty()) {
             out().println((terminal ? "\n" : "") + summary(backfill) + omitted);
         }
-        List<String> failed = Fields.strings(backfill, "failed");
+        List<String> failed = new ArrayList<>(Fields.strings(backfill, "failed"));
+        failed.removeAll(Fields.strings(backfill, "made_up"));
         failed.forEach(at -> out().println(surroundings().terminal().red("failed: " + Safe.text(at))));
         if (!failed.isEmpty()) {
             out().println(Safe.text(

@@ -111,6 +111,15 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
+    void aBackfillSucceedsIfItsFailuresAreMadeUp() {
+        answer("{'id':'b','state':'finished','total':1,'succeeded':0,'failed':['t'],'made_up':['t']}");
+        assertThat(dkron("job", "backfill", "orders", "--from=a", "--to=b")
+                        .ends(0)
+                        .out())
+                .doesNotContain("--retry");
+    }
+
+    @Test
     void aBackfillWithFailuresSaysHowToRepeatThem() {
         String failed = "{'id':'b','state':'finished','total':1,'succeeded':0,'failed':['2026-01-01T02:00:00Z']}";
         answer(failed);

@@ -333,4 +333,40 @@ class PeriodJoinTest {
         days.work();
         assertThat(days.computed("revenue")).containsExactly("03-02 with corrected", "03-02 with corrected");
     }
+
+    @ParameterizedTest
+    @CsvSource({"orders 02-01,1,1", "clean 02-01,1,1", "nothing,2,0"})
+    void anInstantWhoseJoinLacksAParentOfAnotherChainRunFailsItsBackfill(String failing, int succeeded, int failed) {
+        runs.save("orders", daily(2));
+        runs.save("clean", "'parent_job':'orders'");
+        runs.save("prices", daily(3));
+        runs.save("revenue", "'needs':[{'job':'clean'},{'job':'prices'}]", BY_DAY);
+        runs.save("alarm", "'needs':[{'job':'orders','on':'failure'},{'job':'prices'}]", BY_DAY);
+        days.failing.add(failing);
+        days.backfill("orders", "2026-02-01", "2026-02-02");
+
+        String id = runs.backfill("prices", 2, true);
+        days.work();
+
+        assertThat(days.computed("revenue")).hasSize(succeeded);
+        assertThat(runs.progress(id)).isEqualTo("finished succeeded=" + succeeded + " failed=" + failed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRegularJoinOfTheNewestRunsDoesNotTakeTheRerunOfAnOldDay(boolean missesADay) {
+        withoutPeriod(daily(2), "'schedule':'@weekly'");
+        days.until(2, 9);
+        days.runNow("prices");
+        days.rerun("orders", march(1, 2));
+        if (missesADay) {
+            days.outageUntil(3, 9);
+        }
+
+        days.runNow("prices");
+        assertThat(days.computed("revenue")).containsExactly("03-02");
+        days.until(4, 9);
+
+        assertThat(days.computed("revenue")).hasSize(2).last().asString().doesNotContain("03-01");
+    }
 }

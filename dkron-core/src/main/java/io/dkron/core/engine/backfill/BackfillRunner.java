@@ -1,6 +1,7 @@
 package io.dkron.core.engine.backfill;
 
 import io.dkron.core.backfill.Backfill;
+import io.dkron.core.chain.BlockerRule;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepReason;
@@ -255,7 +256,9 @@ public final class BackfillRunner implements RunListener, LeaderTask, BackfillOu
     public void chainEnded(ChainRun chain, Collection<ChainStep> steps) {
         chain.backfill()
                 .ifPresent(id -> update(id, backfill -> {
-                    boolean success = chain.state() == ChainRun.State.SUCCESS && !hasLeftOut(backfill, steps);
+                    boolean success = chain.state() == ChainRun.State.SUCCESS
+                            && !hasLeftOut(backfill, steps)
+                            && !hasBlockedJoin(backfill, steps);
                     return backfill.cursor().open().contains(chain.at())
                                     || !chain.root().equals(backfill.job())
                             ? backfill.ended(chain.at(), success)
@@ -267,6 +270,14 @@ public final class BackfillRunner implements RunListener, LeaderTask, BackfillOu
     private static boolean hasLeftOut(Backfill backfill, Collection<ChainStep> steps) {
         return steps.stream()
                 .anyMatch(step -> step.reason().code().equals(StepReason.INACTIVE) && backfill.expects(step.job()));
+    }
+
+    /** Not for a repair: it runs the other parents too, in any order, and a hundred such instants must not stop it. */
+    private static boolean hasBlockedJoin(Backfill backfill, Collection<ChainStep> steps) {
+        return backfill.origin() != Backfill.Origin.REPAIR
+                && steps.stream()
+                        .filter(step -> BlockerRule.isBlocked(step) && backfill.expects(step.job()))
+                        .anyMatch(BlockerRule.of(steps)::isBlockedElsewhere);
     }
 
     @Override
