@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -292,5 +294,39 @@ class ExplainIT {
         await().atMost(TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(send("GET", path, "").path("restarts")).isEmpty());
+    }
+
+    @Test
+    void aJoinThatAParentInAnotherChainRunHasBlockedIsListedAndFailsTheBackfill() {
+        save("why-secret", "false", "'schedule':'0 0 2 29 2 *','timezone':'UTC'");
+        save("why-rates", "true", "'schedule':'0 0 3 29 2 *','timezone':'UTC'");
+        save("why-join", "true", "'needs':[{'job':'why-secret'},{'job':'why-rates'}],'join_period':'day'");
+        save("why-mail", "true", "'parent_job':'why-join'");
+        save("why-alarm", "true", "'needs':[{'job':'why-rates','on':'failure'}]");
+        String range = "{'from':'2024-02-29','to':'2024-02-29','chain':true}";
+        backfill("why-secret", range);
+
+        JsonNode second = backfill("why-rates", range);
+
+        assertThat(second.path("failed")).extracting(JsonNode::asText).containsExactly("2024-02-29T03:00:00Z");
+        assertThat(send("GET", "chain-steps?search=why-&state=not_reached", "").findValuesAsText("job_name"))
+                .containsExactly("why-join", "why-mail");
+    }
+
+    @Test
+    void anEditThatSkipsTheRunOfADayWarnsAndIsAccepted() {
+        int offset = OffsetDateTime.now(ZoneOffset.UTC).getHour() - 12; // so that it is about noon
+        String zone = "'timezone':'Etc/GMT%+d'".formatted(offset);
+        save("why-moved", "true", "'schedule':'0 0 18 * * *'," + zone);
+        String moved = "{'name':'why-moved','executor':'shell','executor_config':{'command':'true'},"
+                + "'schedule':'0 0 6 * * *'," + zone + "}";
+
+        assertThat(send("POST", "jobs/validate?strict", moved).path("warnings").toString())
+                .contains("is skipped");
+        Api.Answer saved = as(admin, "PUT", "jobs/why-moved?strict", moved);
+
+        assertThat(saved.status()).isEqualTo(201);
+        assertThat(saved.header("Warning").orElseThrow()).contains("is skipped", "dkron job run why-moved --at");
+        assertThat(as(admin, "PUT", "jobs/why-moved", moved).header("Warning")).isEmpty();
     }
 }

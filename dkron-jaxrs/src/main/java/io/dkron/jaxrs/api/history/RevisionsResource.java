@@ -128,10 +128,11 @@ public class RevisionsResource {
                 JobJson.parse(JobJson.write(then, List.of(), Profile.V4), JobJson.Reading.of(Profile.V4, jobs::exists)),
                 Offers.of(cluster, settings));
         JobService.SaveMode mode = new JobService.SaveMode(false, call.query().flag("dry_run"));
+        Optional<Job> before = pipelines.beforeSave(call, then.name());
         return Failures.answered(
                 call,
                 jobs.save(request, then.definition(), List.of(), condition(call, then.name()), mode)
-                        .thenApply(outcome -> saved(call, parsed, outcome)));
+                        .thenApply(outcome -> saved(call, parsed, before, outcome)));
     }
 
     private Condition condition(Call call, JobName name) {
@@ -142,23 +143,24 @@ public class RevisionsResource {
         return Headers.condition(call, revision, settings.bool(Setting.REQUIRE_IF_MATCH));
     }
 
-    private List<Problem> warnings(Call call, JobJson.Parsed parsed, Job job) {
+    private List<Problem> warnings(Call call, JobJson.Parsed parsed, Optional<Job> before, Job job) {
         List<Problem> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster, settings)));
+        pipelines.ofEdit(before, job).ifPresent(warnings::add);
         warnings.addAll(pipelines.ofSave(call, job));
         warnings.addAll(taskExpiry.ofSave(job));
         return warnings;
     }
 
-    private Response saved(Call call, JobJson.Parsed parsed, Outcome outcome) {
+    private Response saved(Call call, JobJson.Parsed parsed, Optional<Job> before, Outcome outcome) {
         if (outcome instanceof Outcome.Saved saved) {
             Response.ResponseBuilder answer = answers.changed(call, saved.job(), 200);
-            Headers.warn(answer, Warnings.messages(warnings(call, parsed, saved.job())));
+            Headers.warn(answer, Warnings.messages(warnings(call, parsed, before, saved.job())));
             return answer.build();
         } else if (outcome instanceof Outcome.Repeated repeated) {
             return answers.again(call, repeated, 200, Optional.of(parsed.definition()))
                     .build();
         } else if (outcome instanceof Outcome.Checked checked) {
-            List<Problem> warnings = warnings(call, parsed, checked.job());
+            List<Problem> warnings = warnings(call, parsed, before, checked.job());
             return ValidationAnswers.valid(call, checked.job(), warnings, records.all(StoredKinds.CALENDARS))
                     .header("Dkron-Dry-Run", "true")
                     .build();

@@ -174,7 +174,7 @@ public class JobsResource {
         Condition asked = Headers.condition(call, revision, settings.bool(Setting.REQUIRE_IF_MATCH));
         Condition condition = asked.equals(Condition.NONE) ? Condition.revision(revision.getAsLong()) : asked;
         return jobs.save(request, parsed.definition(), List.of(), condition, mode(call))
-                .thenApply(outcome -> saved(call, parsed, outcome, new Saving(200, false)));
+                .thenApply(outcome -> saved(call, parsed, outcome, new Saving(200, false, Optional.of(current))));
     }
 
     /**
@@ -305,8 +305,9 @@ public class JobsResource {
      *
      * @param status if the job was saved
      * @param whole whether the client sent the whole job
+     * @param before the job that it replaces
      */
-    private record Saving(int status, boolean whole) {}
+    private record Saving(int status, boolean whole, Optional<Job> before) {}
 
     private CompletionStage<Response> save(Call call, InputStream body, Optional<String> pathName) {
         byte[] bytes = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));
@@ -316,11 +317,12 @@ public class JobsResource {
         pathName.ifPresent(name -> requireName(name, parsed));
         Request request = Headers.request(call);
         JobDefinition job = parsed.definition();
+        Saving saving = new Saving(201, true, pipelines.beforeSave(call, job.name()));
         return Failures.answered(
                 call,
                 condition(call, job.name())
                         .thenCompose(condition -> jobs.save(request, job, List.of(), condition, mode(call)))
-                        .thenApply(outcome -> saved(call, parsed, outcome, new Saving(201, true))));
+                        .thenApply(outcome -> saved(call, parsed, outcome, saving)));
     }
 
     private static JobService.SaveMode mode(Call call) {
@@ -333,19 +335,21 @@ public class JobsResource {
         if (outcome instanceof Outcome.Saved saved) {
             answer = answers.changed(call, saved.job(), saving.status());
             saved.group().ifPresent(group -> answer.header("Dkron-Execution-Group", group));
-            Headers.warn(answer, Warnings.messages(warnings(call, parsed, saved.job())));
+            Headers.warn(answer, Warnings.messages(warnings(call, parsed, saving.before(), saved.job())));
         } else if (outcome instanceof Outcome.Repeated repeated) {
             answer = answers.again(
                     call,
                     repeated,
                     saving.status(),
                     Optional.of(parsed.definition()).filter(all -> saving.whole()));
-            repeated.job().ifPresent(job -> Headers.warn(answer, Warnings.messages(warnings(call, parsed, job))));
+            repeated.job()
+                    .ifPresent(job ->
+                            Headers.warn(answer, Warnings.messages(warnings(call, parsed, Optional.empty(), job))));
         } else if (outcome instanceof Outcome.Checked checked) {
             return ValidationAnswers.valid(
                             call,
                             checked.job(),
-                            warnings(call, parsed, checked.job()),
+                            warnings(call, parsed, saving.before(), checked.job()),
                             records.all(StoredKinds.CALENDARS))
                     .header("Dkron-Dry-Run", "true")
                     .build();
@@ -368,6 +372,7 @@ public class JobsResource {
         byte[] bytes = Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY));
         JobJson.Parsed parsed = accepted(call, JobJson.parse(bytes, JobJson.Reading.of(call.dialect(), jobs::exists)));
         Request request = Headers.request(call);
+        Optional<Job> before = pipelines.beforeSave(call, parsed.definition().name());
         CompletionStage<Outcome> check = call.query().flag("as_save")
                 ? jobs.save(request, parsed.definition(), List.of(), Condition.NONE, JobService.SaveMode.DRY_RUN)
                 : jobs.validate(request, parsed.definition());
@@ -377,16 +382,17 @@ public class JobsResource {
                         ? ValidationAnswers.valid(
                                         call,
                                         checked.job(),
-                                        warnings(call, parsed, checked.job()),
+                                        warnings(call, parsed, before, checked.job()),
                                         records.all(StoredKinds.CALENDARS))
                                 .build()
                         : OutcomeMapper.of(call, outcome, parsed.definition())));
     }
 
-    private List<Problem> warnings(Call call, JobJson.Parsed parsed, Job job) {
+    private List<Problem> warnings(Call call, JobJson.Parsed parsed, Optional<Job> before, Job job) {
         List<Problem> warnings = new ArrayList<>(Warnings.of(parsed, job.state().next(), Offers.of(cluster, settings)));
         Firings.idleWorkDay(job, records.all(StoredKinds.CALENDARS))
                 .ifPresent(text -> warnings.add(new Problem("schedule", text)));
+        pipelines.ofEdit(before, job).ifPresent(warnings::add);
         warnings.addAll(pipelines.ofSave(call, job));
         warnings.addAll(taskExpiry.ofSave(job));
         return warnings;

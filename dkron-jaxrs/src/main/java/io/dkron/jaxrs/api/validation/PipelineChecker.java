@@ -56,6 +56,21 @@ public class PipelineChecker {
         }
     }
 
+    /** The job as the caller sees it before a save; empty if it is new or hidden, or if this server cannot tell yet. */
+    public Optional<Job> beforeSave(Call call, JobName name) {
+        try {
+            return find(name).filter(JobVisibility.of(call, jobs)::has);
+        } catch (NotLoadedException e) { // the leader can save it all the same
+            LOG.log(Level.DEBUG, "edit of a job not checked", e);
+            return Optional.empty();
+        }
+    }
+
+    /** @param before from {@link #beforeSave} */
+    public Optional<Problem> ofEdit(Optional<Job> before, Job after) {
+        return before.flatMap(old -> new ScheduleEditWarnings(graph(this::find).timetables()).of(old, after));
+    }
+
     /** For a backfill with {@code chain}. */
     public List<String> ofBackfill(Call call, JobName root, Supplier<List<Instant>> instants) {
         return ofBackfill(call, root, instants, true);
