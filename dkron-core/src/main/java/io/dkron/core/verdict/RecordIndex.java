@@ -192,6 +192,11 @@ final class RecordIndex {
                 });
     }
 
+    /** Of all its kept runs, whatever they worked for; 0 if there is none. */
+    long newestGroup(Job job) {
+        return executions(job).stream().mapToLong(Execution::group).max().orElse(0);
+    }
+
     private List<Execution> executions(Job job) {
         return executions.computeIfAbsent(job.name(), source.archive()::executions);
     }

@@ -20,11 +20,14 @@ import java.util.stream.Stream;
 public record RepairPlan(List<Resume> resumes, List<Range> backfills, List<Verdict> follows, List<Left> left) {
     /** The jobs that its resumes and backfills start. */
     public List<JobName> startedJobs() {
+        return starts().map(Verdict::job).distinct().toList();
+    }
+
+    /** The verdicts whose jobs its resumes and backfills start. */
+    Stream<Verdict> starts() {
         return Stream.concat(
-                        resumes.stream().flatMap(resume -> resume.jobs().stream()),
-                        backfills.stream().map(Range::job))
-                .distinct()
-                .toList();
+                resumes.stream().flatMap(resume -> resume.verdicts().stream()),
+                backfills.stream().flatMap(range -> range.verdicts().stream()));
     }
 
     /**
@@ -56,6 +59,6 @@ public record RepairPlan(List<Resume> resumes, List<Range> backfills, List<Verdi
         }
     }
 
-    /** @param why for people; it names no other job, which the reader may not know */
+    /** @param why for people; it names no job that the caller may not read */
     public record Left(Verdict verdict, String why) {}
 }

@@ -35,6 +35,7 @@ public final class RepairPlanner {
     private final Caller caller;
     private final Set<VerdictState> included;
     private final Predicate<Job> suspended;
+    private final OverlapScopeRule.Decision scopes;
     private final Set<Verdict> reached = new HashSet<>();
     private final Map<String, RepairPlan.Resume> resumes = new LinkedHashMap<>();
     private final Map<JobName, RepairPlan.Range> backfills = new LinkedHashMap<>();
@@ -43,6 +44,16 @@ public final class RepairPlanner {
 
     /** @param included those of {@code UNKNOWN} and {@code CANCELLED} that the caller wants run too */
     public RepairPlanner(VerdictReader verdicts, Caller caller, Set<VerdictState> included, Predicate<Job> suspended) {
+        this(verdicts, caller, included, suspended, OverlapScopeRule.Decision.NONE);
+    }
+
+    private RepairPlanner(
+            VerdictReader verdicts,
+            Caller caller,
+            Set<VerdictState> included,
+            Predicate<Job> suspended,
+            OverlapScopeRule.Decision scopes) {
+        this.scopes = scopes;
         this.verdicts = verdicts;
         this.caller = caller;
         this.included = included;
@@ -51,6 +62,28 @@ public final class RepairPlanner {
 
     /** @param selected the instants to repair, in order, for each job after those of its parents */
     public RepairPlan plan(Map<Job, List<Instant>> selected) {
+        RepairPlan plan = draft(selected);
+        OverlapScopeRule.Decision decision = new OverlapScopeRule(
+                        verdicts,
+                        caller,
+                        plan,
+                        first -> canRestart(first, selected),
+                        job -> whySkipped(job).isPresent())
+                .decide();
+        return decision.equals(OverlapScopeRule.Decision.NONE)
+                ? plan
+                : new RepairPlanner(verdicts, caller, included, suspended, decision).draft(selected);
+    }
+
+    private boolean canRestart(Verdict first, Map<Job, List<Instant>> selected) {
+        return first.state() == VerdictState.SUCCESS
+                && selected.entrySet().stream()
+                        .anyMatch(each -> each.getKey().name().equals(first.job())
+                                && each.getValue().contains(first.at())
+                                && whyNotStartable(each.getKey()).isEmpty());
+    }
+
+    private RepairPlan draft(Map<Job, List<Instant>> selected) {
         selected.forEach((job, instants) -> instants.forEach(at -> add(job, verdicts.ofInstant(job, at))));
         List<RepairPlan.Resume> oldestFirst = resumes.values().stream()
                 .sorted(Comparator.comparing(resume -> resume.verdicts().get(0).at()))
@@ -59,7 +92,9 @@ public final class RepairPlanner {
     }
 
     private boolean isWanted(Verdict verdict) {
-        return verdict.state().needsRepair() || included.contains(verdict.state());
+        return verdict.state().needsRepair()
+                || included.contains(verdict.state())
+                || scopes.restarted().contains(verdict);
     }
 
     private void add(Job job, Verdict verdict) {
@@ -67,7 +102,8 @@ public final class RepairPlanner {
             return;
         }
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.at());
-        boolean isSuccess = verdict.state() == VerdictState.SUCCESS;
+        boolean isSuccess =
+                verdict.state() == VerdictState.SUCCESS && !scopes.restarted().contains(verdict);
         // A run above it starts it whatever its state, so a success is repeated too.
         boolean isFollowing =
                 parents.all().anyMatch(reached::contains) && (!isSuccess || parents.restartsJobOnSuccess());
@@ -102,7 +138,9 @@ public final class RepairPlanner {
         } else if (isBlocked(job, verdict, parents)) {
             return Optional.of(BLOCKED);
         }
-        return whyNotStartable(job).or(() -> start(job, verdict));
+        return whyNotStartable(job)
+                .or(() -> Optional.ofNullable(scopes.withheld().get(verdict)))
+                .or(() -> start(job, verdict));
     }
 
     /** A job that has run before can run again although its parents' records have expired. */

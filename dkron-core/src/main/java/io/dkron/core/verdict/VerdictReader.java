@@ -174,6 +174,14 @@ public final class VerdictReader {
                 .toList();
     }
 
+    /** Whether the verdict's run is the job's last one, and no other is queued. */
+    boolean isLastRun(Job job, Verdict verdict) {
+        return verdict.run()
+                        .filter(run -> run.group() >= index.newestGroup(job))
+                        .isPresent()
+                && source.queued().stream().noneMatch(run -> run.job().equals(job.name()));
+    }
+
     boolean isScheduled(Job job, Instant at) {
         return index.of(job).mapper().isDue(at);
     }

@@ -403,7 +403,8 @@ class VerdictTest {
         bench.finish(pipeline.chains.take("extract"), ExecutionState.CANCELLED);
 
         assertThat(pipeline.verdict("join", 2).state()).isEqualTo(VerdictState.STALE);
-        assertThat(pipeline.repair(2, 2)).containsExactly("join 03-02");
+        // The resumes of earlier hours have overwritten the files of the last one.
+        assertThat(pipeline.repair(2, 2)).containsExactly("extract 03-02", "join 03-02");
     }
 
     private void twoFailuresBelowAnOverlapScope() {
@@ -1003,5 +1004,70 @@ class VerdictTest {
                                 .state()
                                 .text()))
                 .containsExactly("success", "success", "success", "success", "stale");
+    }
+
+    /** One staging file: extract writes it, and left reads it. */
+    private void staging() {
+        days.runs.save("extract", PipelineBench.daily(2), SCOPED);
+        days.runs.save("left", "'parent_job':'extract'");
+        days.runs.save("publish", "'needs':[{'job':'left','on':'always'}]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "03-04, left 03-04 publish 03-04",
+        "03-03, extract 03-03 left 03-03 publish 03-03",
+        "03-02 03-04, extract 03-02 left 03-02 publish 03-02 extract 03-04 left 03-04 publish 03-04"
+    })
+    void belowAnOverlapScopeARepairWritesTheFilesAgainIfAnotherRunHasBegunSince(String failed, String ran) {
+        staging();
+        List.of(failed.split(" ", -1)).forEach(day -> days.failing.add("left " + day));
+        pipeline.until(4, 9);
+
+        assertThat(String.join(" ", pipeline.repair(2, 4))).isEqualTo(ran);
+        assertThat(pipeline.repair(2, 4)).isEmpty();
+    }
+
+    @Test
+    void aRepairsOwnBackfillOverwritesTheFilesOfTheNewestDay() {
+        staging();
+        pipeline.outageUntil(3, 9);
+        days.failing.add("left 03-04");
+        pipeline.until(4, 9);
+
+        assertThat(pipeline.repair(3, 4)).containsSequence("extract 03-04", "left 03-04");
+    }
+
+    @Test
+    void aRepairLeavesADayWhoseFilesItCouldWriteAgainOnlyByRepeatingAnotherBranch() {
+        staging();
+        days.runs.save("right", "'parent_job':'extract'");
+        days.failing.add("left 03-02");
+        pipeline.until(3, 9);
+
+        assertThat(pipeline.plan(2, 3, Caller.SYSTEM).left())
+                .singleElement()
+                .satisfies(left -> assertThat(left.why())
+                        .endsWith("dkron chain resume "
+                                + days.chain("extract", march(2, 2)).id() + " --from extract"));
+        assertThat(pipeline.repair(2, 3)).isEmpty();
+    }
+
+    @Test
+    void aRepairThatMayNotSeeTheFirstJobLeavesAnOverwrittenDayAndDoesNotNameIt() {
+        staging();
+        days.failing.add("left 03-02");
+        pipeline.until(3, 9);
+
+        RepairPlan plan = pipeline.plan(
+                2, 3, new Caller("anna", List.of(Grant.parse("run:left").orElseThrow())));
+
+        assertThat(plan.startedJobs()).isEmpty();
+        assertThat(plan.left())
+                .extracting(RepairPlan.Left::why)
+                .singleElement()
+                .asString()
+                .contains("overwritten")
+                .doesNotContain("extract");
     }
 }
