@@ -6,12 +6,16 @@ import io.dkron.cli.client.Fields;
 import io.dkron.cli.print.Safe;
 import io.dkron.core.json.Json;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -27,7 +31,6 @@ import picocli.CommandLine.Parameters;
         })
 final class ChainRepairCommand extends ApiCommand {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    private static final Set<String> BROKEN = Set.of("failed", "missed", "not_reached", "stale");
 
     @Parameters(paramLabel = "<job>", description = "any job of the pipeline")
     private String job;
@@ -53,6 +56,12 @@ final class ChainRepairCommand extends ApiCommand {
             description = "run these instants too, although their work may be done or unwanted")
     private List<String> include = new ArrayList<>();
 
+    @Option(
+            names = "--parallel",
+            paramLabel = "<n>",
+            description = "repair at most so many days at once, oldest first; by default all at once")
+    private Optional<Integer> parallel = Optional.empty();
+
     @Option(names = "--dry-run", description = "show the plan, and run nothing")
     private boolean dryRun;
 
@@ -70,6 +79,11 @@ final class ChainRepairCommand extends ApiCommand {
 
     @Override
     protected int run(ApiClient api) {
+        if (parallel.filter(days -> days < 1).isPresent()) {
+            throw wrong("--parallel must be at least 1");
+        } else if (parallel.isPresent() && noWait) {
+            throw wrong("--parallel cannot be used with --no-wait, since the command starts each day in its turn");
+        }
         boolean asks = !yes && surroundings().terminal().person();
         Map<String, Object> body = new TreeMap<>(Map.of("from", from, "to", to, "include", include));
         if (dryRun || asks) {
@@ -92,21 +106,62 @@ final class ChainRepairCommand extends ApiCommand {
                 return FAILED;
             }
         }
-        Map<String, Object> repair = send(api, "/repairs", body);
-        print(repair, "started");
-        if (noWait) {
-            return rows(repair, "refused").isEmpty() ? OK : FAILED;
+        boolean refused = false;
+        List<Deque<String>> running = new ArrayList<>();
+        for (Map<String, Object> part : parallel.isPresent() ? byDay(api, body) : List.of(body)) {
+            await(api, running, parallel.orElse(1) - 1);
+            Map<String, Object> repair = send(api, "/repairs", part);
+            print(repair, "started");
+            refused |= !rows(repair, "refused").isEmpty();
+            running.add(rows(repair, "starts").stream()
+                    .map(ChainRepairCommand::path)
+                    .distinct()
+                    .collect(Collectors.toCollection(ArrayDeque::new)));
         }
-        rows(repair, "starts").stream().map(ChainRepairCommand::path).distinct().forEach(path -> await(api, path));
+        if (noWait) {
+            return refused ? FAILED : OK;
+        }
+        await(api, running, 0);
         int result = result(api);
-        return rows(repair, "refused").isEmpty() ? result : FAILED;
+        return refused ? FAILED : result;
+    }
+
+    /**
+     * A request for each day that has something to run, oldest first. Prints what the plan leaves on the other days. An instant
+     * is on two days if the jobs' zones differ, and then belongs to the first.
+     */
+    private List<Map<String, Object>> byDay(ApiClient api, Map<String, Object> body) {
+        Map<String, Object> plan = send(api, "/repairs?dry_run", body);
+        Map<String, String> dayOf = toRun(plan)
+                .collect(Collectors.toMap(
+                        row -> Fields.text(row, "at"),
+                        row -> Fields.text(row, "day"),
+                        BinaryOperator.minBy(Comparator.<String>naturalOrder())));
+        if (dayOf.isEmpty()) {
+            print(plan, "started");
+            return List.of();
+        }
+        rows(plan, "left").stream()
+                .filter(row -> !dayOf.containsKey(Fields.text(row, "at")))
+                .forEach(row -> printWithMessage("left", row));
+        return dayOf.keySet().stream()
+                .sorted()
+                .collect(Collectors.groupingBy(dayOf::get, TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(instants ->
+                        Map.<String, Object>of("from", from, "to", to, "include", include, "instants", instants))
+                .toList();
     }
 
     private record Run(String job, String at) {}
 
+    private static Stream<Map<String, Object>> toRun(Map<String, Object> plan) {
+        return Stream.of("starts", "follows").flatMap(list -> rows(plan, list).stream());
+    }
+
     private static Set<Run> runs(Map<String, Object> plan) {
-        return Stream.of("starts", "follows")
-                .flatMap(list -> rows(plan, list).stream())
+        return toRun(plan)
                 .map(row -> new Run(Fields.text(row, "job"), Fields.text(row, "at")))
                 .collect(Collectors.toSet());
     }
@@ -123,22 +178,19 @@ final class ChainRepairCommand extends ApiCommand {
         Fields.strings(repair, "warnings").forEach(warning -> err().println("warning: " + Safe.text(warning)));
         rows(repair, "starts").forEach(row -> print(verb, row, ", by a " + Fields.text(row, "by")));
         rows(repair, "follows").forEach(row -> print("follows", row, ""));
-        Stream.of("left", "refused")
-                .forEach(list ->
-                        rows(repair, list).forEach(row -> print(list, row, ": " + Fields.text(row, "message"))));
+        Stream.of("left", "refused").forEach(list -> rows(repair, list).forEach(row -> printWithMessage(list, row)));
         if (rows(repair, "starts").isEmpty()) {
             out().println("nothing to start");
         }
         out().flush();
     }
 
-    private void print(String verb, Map<String, Object> row, String end) {
-        out().println(Safe.text(verb + ": " + describe(Fields.text(row, "job"), row) + end));
+    private void printWithMessage(String verb, Map<String, Object> row) {
+        print(verb, row, ": " + Fields.text(row, "message"));
     }
 
-    private static String describe(String name, Map<String, Object> verdict) {
-        return name + " for " + Fields.text(verdict, "day") + " (" + Fields.text(verdict, "at") + ", "
-                + Fields.text(verdict, "state") + ")";
+    private void print(String verb, Map<String, Object> row, String end) {
+        out().println(Safe.text(verb + ": " + RepairResult.describe(Fields.text(row, "job"), row) + end));
     }
 
     private static String path(Map<String, Object> start) {
@@ -147,54 +199,34 @@ final class ChainRepairCommand extends ApiCommand {
                 : ChainRunFollower.path(Fields.text(start, "chain_run"));
     }
 
-    /** A chain run that has ended may be deleted at any time. */
-    private void await(ApiClient api, String path) {
-        while (api.askOrSkip(Call.get(path))
-                .filter(answer -> Set.of("running", "stopping").contains(Fields.text(answer.object(), "state")))
-                .isPresent()) {
-            surroundings().pause().sleep(POLL_INTERVAL);
+    /** Waits until at most so many of these repairs go on, and removes the others. */
+    private void await(ApiClient api, List<Deque<String>> repairs, int most) {
+        while (repairs.size() > most) {
+            repairs.removeIf(paths -> hasEnded(api, paths));
+            if (repairs.size() > most) {
+                surroundings().pause().sleep(POLL_INTERVAL);
+            }
         }
+    }
+
+    /** Removes the paths that have ended. A chain run that has ended may be deleted at any time. */
+    private static boolean hasEnded(ApiClient api, Deque<String> paths) {
+        while (!paths.isEmpty()
+                && api.askOrSkip(Call.get(paths.peek()))
+                        .filter(answer -> Set.of("running", "stopping").contains(Fields.text(answer.object(), "state")))
+                        .isEmpty()) {
+            paths.remove();
+        }
+        return paths.isEmpty();
     }
 
     private int result(ApiClient api) {
-        List<Map<String, Object>> jobs =
-                ChainGridCommand.jobs(api.ask(ChainGridCommand.request(job, Optional.of(from), Optional.of(to))));
-        Set<String> notDue = jobs.stream()
-                .flatMap(each -> ChainGridCommand.instants(each).stream())
-                .filter(verdict -> waitsFor(verdict, "schedule"))
-                .map(verdict -> Fields.text(verdict, "day"))
-                .collect(Collectors.toSet());
-        List<String> open = jobs.stream()
-                .flatMap(each -> ChainGridCommand.instants(each).stream()
-                        .filter(verdict -> isOpen(verdict, notDue))
-                        .map(verdict -> describe(Fields.text(each, "name"), verdict)))
-                .toList();
+        RepairResult result = new RepairResult(
+                ChainGridCommand.jobs(api.ask(ChainGridCommand.request(job, Optional.of(from), Optional.of(to)))),
+                include);
+        List<String> open = result.open();
         open.forEach(line -> out().println(surroundings().terminal().red("not done: " + Safe.text(line))));
-        if (open.isEmpty()) {
-            long left = jobs.stream()
-                    .flatMap(each -> ChainGridCommand.instants(each).stream())
-                    .filter(verdict -> Set.of("unknown", "cancelled").contains(Fields.text(verdict, "state")))
-                    .count();
-            out().println(
-                            left == 0
-                                    ? "nothing is left to repair"
-                                    : "not repaired, since unknown or cancelled: " + left + "; see --include");
-        }
+        out().println(result.summary());
         return open.isEmpty() ? OK : FAILED;
-    }
-
-    /** @param notDue the days on which a first job is yet to be due, so that its followers wait as they should */
-    private boolean isOpen(Map<String, Object> verdict, Set<String> notDue) {
-        String state = Fields.text(verdict, "state");
-        if (state.equals("waiting")) {
-            return !waitsFor(verdict, "schedule")
-                    && !(waitsFor(verdict, "parents") && notDue.contains(Fields.text(verdict, "day")));
-        }
-        return state.equals("running") || BROKEN.contains(state) || include.contains(state);
-    }
-
-    private static boolean waitsFor(Map<String, Object> verdict, String reason) {
-        return Fields.text(verdict, "state").equals("waiting")
-                && Fields.text(verdict, "reason").equals(reason);
     }
 }

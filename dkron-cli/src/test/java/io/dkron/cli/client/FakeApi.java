@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -55,6 +56,7 @@ public final class FakeApi implements AutoCloseable {
     private int revision;
     private boolean checksDeletions = true;
     private volatile String lastBody = "";
+    private final List<String> bodies = new CopyOnWriteArrayList<>();
 
     /** An answer. */
     private record Reply(int status, Map<String, String> headers, String type, byte[] body) {}
@@ -114,6 +116,11 @@ public final class FakeApi implements AutoCloseable {
         synchronized (asked) {
             return List.copyOf(asked);
         }
+    }
+
+    /** Of all requests so far; empty text for those without one. */
+    public List<String> bodies() {
+        return List.copyOf(bodies);
     }
 
     public String lastBody() {
@@ -204,6 +211,7 @@ public final class FakeApi implements AutoCloseable {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             lastBody = new String(body, StandardCharsets.UTF_8);
+            bodies.add(lastBody);
             String query = exchange.getRequestURI().getRawQuery();
             String path = exchange.getRequestURI().getRawPath();
             asked.add(exchange.getRequestMethod() + " " + path + (query == null ? "" : "?" + query));

@@ -79,8 +79,64 @@ class PipelineCommandsTest extends CommandTest {
         assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b")
                         .ends(0)
                         .out())
-                .contains("not repaired, since unknown or cancelled: 1")
+                .contains("not repaired: 1 day (1 unknown); see --include")
                 .doesNotContain("nothing is left");
+    }
+
+    @Test
+    void theLastLineOfARepairCountsEachDayThatItLeftUnderItsCause() {
+        answer(
+                "{'starts':[]}",
+                "{'jobs':[{'name':'load','instants':[{'day':'1','state':'failed'},{'day':'2','state':'cancelled'},"
+                        + "{'day':'3','state':'success'},{'day':'4','state':'success'}]},"
+                        + "{'name':'mail','instants':[{'day':'1','state':'not_reached'},{'day':'2','state':'cancelled'},"
+                        + "{'day':'3','state':'failed'},{'day':'4','state':'success'}]}]}");
+        assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b")
+                        .ends(1)
+                        .out())
+                .endsWith("not repaired: 3 days (2 failed, 1 cancelled); see --include\n");
+    }
+
+    @Test
+    void aParallelRepairStartsTheNextDayOnlyWhenAnotherHasEnded() {
+        String start = "{'job':'load','at':'t%1$d','day':'%1$d','chain_run':'c%1$d'}";
+        String running = "{'state':'running'}";
+        String ended = "{'state':'success'}";
+        answer(
+                "{'starts':[" + start.formatted(3) + "," + start.formatted(1) + "," + start.formatted(2) + "],"
+                        + "'left':[{'job':'load','at':'t0','day':'0','message':'why'}]}",
+                "{'starts':[" + start.formatted(1) + "]}",
+                "{'starts':[" + start.formatted(2) + "]}",
+                running,
+                running,
+                running,
+                ended,
+                "{'starts':[" + start.formatted(3) + "]}",
+                ended,
+                ended,
+                "{'jobs':[]}");
+
+        assertThat(dkron("chain", "repair", "load", "--from=a", "--to=b", "--parallel=2")
+                        .ends(0)
+                        .out())
+                .containsOnlyOnce("left: load for 0");
+
+        String repair = "POST /v1/jobs/load/repairs";
+        assertThat(server.asked())
+                .map(call -> call.replace("GET /v1/chain-runs/", ""))
+                .startsWith(repair + "?dry_run", repair, repair, "c1", "c2", "c1", "c2", repair, "c1", "c3");
+        assertThat(server.bodies())
+                .filteredOn(body -> body.contains("instants"))
+                .map(body -> body.replaceAll(".*\"instants\":\\[\"(\\w+)\"].*", "$1"))
+                .containsExactly("t1", "t2", "t3");
+    }
+
+    @Test
+    void aParallelRepairNeedsAPositiveNumberAndMustWait() {
+        dkron("chain", "repair", "load", "--from=a", "--to=b", "--parallel=0").ends(2);
+        dkron("chain", "repair", "load", "--from=a", "--to=b", "--parallel=1", "--no-wait")
+                .ends(2);
+        assertThat(server.asked()).isEmpty();
     }
 
     @Test

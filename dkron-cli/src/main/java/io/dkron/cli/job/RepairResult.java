@@ -1,0 +1,87 @@
+package io.dkron.cli.job;
+
+import io.dkron.cli.client.Fields;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads from a pipeline's grid what a repair has left. */
+final class RepairResult {
+    /** A day counts under the first of these that it has, so causes come before their effects. */
+    private static final List<String> REASONS =
+            List.of("failed", "missed", "cancelled", "unknown", "running", "waiting", "not_reached", "stale");
+
+    private static final Set<String> ON_REQUEST = Set.of("unknown", "cancelled");
+
+    private final List<Map<String, Object>> jobs;
+    private final List<String> included;
+    private final Set<String>
+            notDue; // the days on which a first job is yet to be due, so that its followers wait as they should
+
+    /** @param included the states that the repair was told to run too */
+    RepairResult(List<Map<String, Object>> jobs, List<String> included) {
+        this.jobs = jobs;
+        this.included = included;
+        notDue = verdicts()
+                .filter(verdict -> waitsFor(verdict, "schedule"))
+                .map(verdict -> Fields.text(verdict, "day"))
+                .collect(Collectors.toSet());
+    }
+
+    static String describe(String job, Map<String, Object> verdict) {
+        return job + " for " + Fields.text(verdict, "day") + " (" + Fields.text(verdict, "at") + ", "
+                + Fields.text(verdict, "state") + ")";
+    }
+
+    /** What the repair should have done, or is still under way. */
+    List<String> open() {
+        return jobs.stream()
+                .flatMap(job -> ChainGridCommand.instants(job).stream()
+                        .filter(verdict -> isLeft(verdict) && !needsRequest(verdict))
+                        .map(verdict -> describe(Fields.text(job, "name"), verdict)))
+                .toList();
+    }
+
+    /** Such as {@code not repaired: 3 days (2 failed, 1 unknown); see --include}. */
+    String summary() {
+        Map<String, Integer> reasonOfDay = new HashMap<>();
+        verdicts()
+                .filter(this::isLeft)
+                .forEach(verdict -> reasonOfDay.merge(
+                        Fields.text(verdict, "day"), REASONS.indexOf(Fields.text(verdict, "state")), Math::min));
+        if (reasonOfDay.isEmpty()) {
+            return "nothing is left to repair";
+        }
+        Map<Integer, Integer> days = new TreeMap<>();
+        reasonOfDay.values().forEach(reason -> days.merge(reason, 1, Integer::sum));
+        return "not repaired: " + reasonOfDay.size() + (reasonOfDay.size() == 1 ? " day" : " days")
+                + days.entrySet().stream()
+                        .map(each -> each.getValue() + " " + REASONS.get(each.getKey()))
+                        .collect(Collectors.joining(", ", " (", ")"))
+                + (verdicts().anyMatch(this::needsRequest) ? "; see --include" : "");
+    }
+
+    private Stream<Map<String, Object>> verdicts() {
+        return jobs.stream().flatMap(job -> ChainGridCommand.instants(job).stream());
+    }
+
+    private boolean isLeft(Map<String, Object> verdict) {
+        return REASONS.contains(Fields.text(verdict, "state"))
+                && !waitsFor(verdict, "schedule")
+                && !(waitsFor(verdict, "parents") && notDue.contains(Fields.text(verdict, "day")));
+    }
+
+    private boolean needsRequest(Map<String, Object> verdict) {
+        String state = Fields.text(verdict, "state");
+        return ON_REQUEST.contains(state) && !included.contains(state);
+    }
+
+    private static boolean waitsFor(Map<String, Object> verdict, String reason) {
+        return Fields.text(verdict, "state").equals("waiting")
+                && Fields.text(verdict, "reason").equals(reason);
+    }
+}
