@@ -1,0 +1,152 @@
+package io.dkron.core.engine;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * Says which work of a tree of jobs is done. It knows only the accepted requests, and what processes received and returned, in
+ * their order. It reads no record and no schedule, and uses no class of the product. States are those of the API.
+ */
+final class OutcomeModel {
+    /**
+     * @param work the date, hour or file that it was told to work on
+     * @param started its place in the order of all events, which also names its result
+     * @param input the {@code started} of the process whose result it got
+     */
+    record Process(String job, String work, int started, boolean success, Optional<Integer> input) {
+        @Override
+        public String toString() {
+            return started + " " + job + (success ? "" : " failed")
+                    + input.map(from -> " from " + from).orElse("");
+        }
+    }
+
+    /** @param since when the job was created */
+    private record Edge(String parent, int since) {}
+
+    private final Map<String, Edge> edges = new HashMap<>(); // by the follower
+    private final List<Process> processes = new ArrayList<>();
+    private final Map<Process, Integer> ends = new HashMap<>();
+    private final Map<Process, Integer> marks = new HashMap<>();
+    private int events;
+    private int lastRestore;
+
+    /** The place of an event that happens now. */
+    int nextEvent() {
+        return ++events;
+    }
+
+    void follows(String job, String parent) {
+        edges.merge(job, new Edge(parent, nextEvent()), (old, moved) -> new Edge(parent, old.since()));
+    }
+
+    void ended(Process process) {
+        processes.add(process);
+        ends.put(process, nextEvent());
+    }
+
+    void marked(String job, String work) {
+        marks.put(last(job, work).orElseThrow(), nextEvent());
+    }
+
+    void restored() {
+        lastRestore = nextEvent();
+    }
+
+    boolean wasRestored() {
+        return lastRestore > 0;
+    }
+
+    Optional<String> parentOf(String job) {
+        return Optional.ofNullable(edges.get(job)).map(Edge::parent);
+    }
+
+    List<Process> processes() {
+        return List.copyOf(processes);
+    }
+
+    List<Process> processesOf(String work) {
+        return processes.stream().filter(process -> process.work().equals(work)).toList();
+    }
+
+    Set<String> works() {
+        return processes.stream().map(Process::work).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The one that started last, whichever ended last. */
+    Optional<Process> last(String job, String work) {
+        return processesOf(work).stream()
+                .filter(process -> process.job().equals(job))
+                .reduce((one, other) -> one.started() > other.started() ? one : other);
+    }
+
+    Optional<Process> writerOf(Process reader) {
+        return processes.stream()
+                .filter(process -> reader.input().equals(Optional.of(process.started())))
+                .findFirst();
+    }
+
+    /** What a reader may say once nothing runs. Only a restore excuses {@code unknown}. */
+    Set<String> states(String job, String work) {
+        String state = state(job, work);
+        Set<String> states = new TreeSet<>(Set.of(state));
+        if (state.equals("not_reached") && wasAddedMeanwhile(job, work)) {
+            states.add("missed");
+        }
+        if (!state.equals("success")
+                && processesOf(work).stream().anyMatch(process -> ends.get(process) < lastRestore)) {
+            states.add("unknown");
+        }
+        return states;
+    }
+
+    boolean isDone(String job, String work) {
+        return Set.of("success", "not_needed").contains(state(job, work));
+    }
+
+    private String state(String job, String work) {
+        Optional<Process> last = last(job, work);
+        if (last.isEmpty()) {
+            return withoutProcess(job, work);
+        } else if (!last.get().success() && !marks.containsKey(last.get())) {
+            return "failed";
+        }
+        return isStale(last.get()) ? "stale" : "success";
+    }
+
+    /** Work that had ended before a job was created does not need that job. */
+    private String withoutProcess(String job, String work) {
+        Edge edge = edges.get(job);
+        if (edge == null) {
+            return "missed";
+        }
+        String above = state(edge.parent(), work);
+        boolean wasOver = processesOf(work).stream()
+                .filter(process -> process.job().equals(edge.parent()) || process.started() < edge.since())
+                .allMatch(process -> marks.getOrDefault(process, ends.get(process)) < edge.since());
+        return above.equals("not_needed") || (wasOver && above.equals("success")) ? "not_needed" : "not_reached";
+    }
+
+    private boolean wasAddedMeanwhile(String job, String work) {
+        return edges.containsKey(job)
+                && processesOf(work).stream()
+                        .anyMatch(process -> process.started() < edges.get(job).since());
+    }
+
+    /** By the job whose result it got, which an edit may have replaced as its parent since. A mark takes the present results. */
+    private boolean isStale(Process process) {
+        int since = marks.getOrDefault(process, 0);
+        return writerOf(process)
+                .filter(writer -> state(writer.job(), process.work()).equals("stale")
+                        || last(writer.job(), process.work())
+                                .filter(newest -> !newest.equals(writer) && newest.started() > since)
+                                .isPresent())
+                .isPresent();
+    }
+}
