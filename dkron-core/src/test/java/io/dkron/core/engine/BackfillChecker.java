@@ -7,6 +7,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.Trigger;
@@ -42,6 +43,8 @@ final class BackfillChecker implements Checker {
     private final Set<String> onceFailed = new HashSet<>(); // job uid and instant
     private final Map<String, Set<JobName>> inactiveAtStart = new HashMap<>(); // by backfill
     private final Map<String, Set<JobName>> leftOut = new HashMap<>(); // by chain run, the jobs that were switched off
+    private final Map<String, Map<JobName, ChainStep>> steps = new HashMap<>(); // by chain run
+    private final Set<JobName> onceUnsuccessful = new HashSet<>(); // in any chain run
 
     BackfillChecker(HistoryChecker history) {
         this.history = history;
@@ -63,7 +66,7 @@ final class BackfillChecker implements Checker {
     public void applied(ObservedCommit commit) {
         chains.putAll(commit.written(StoredKinds.CHAIN_RUNS));
         chains.putAll(commit.written(StoredKinds.OPEN_CHAIN_RUNS));
-        commit.steps().forEach((name, step) -> noteLeftOut(name.substring(0, name.indexOf('/')), step, commit));
+        commit.steps().forEach((name, step) -> noteStep(name.substring(0, name.indexOf('/')), step, commit));
         leftQueue.addAll(commit.deleted(StoredKinds.QUEUED_RUNS));
         commit.starts().forEach(first -> backfillOf(first).ifPresent(before -> checkNotStopped(before, first)));
         commit.written(StoredKinds.BACKFILLS).forEach((id, backfill) -> {
@@ -108,7 +111,11 @@ final class BackfillChecker implements Checker {
                 .collect(Collectors.toSet());
     }
 
-    private void noteLeftOut(String chain, ChainStep step, ObservedCommit commit) {
+    private void noteStep(String chain, ChainStep step, ObservedCommit commit) {
+        steps.computeIfAbsent(chain, any -> new HashMap<>()).put(step.job(), step);
+        if (step.state().ended() && step.state() != StepState.SUCCESS && step.state() != StepState.DEFERRED) {
+            onceUnsuccessful.add(step.job());
+        }
         Set<JobName> jobs = leftOut.computeIfAbsent(chain, any -> new HashSet<>());
         if (!step.reason().code().equals(StepReason.INACTIVE)) {
             jobs.remove(step.job());
@@ -121,7 +128,28 @@ final class BackfillChecker implements Checker {
     /** An instant may lack only the followers that it had, switched off, when the backfill began. */
     private boolean isComplete(ChainRun chain, Backfill backfill) {
         return chain.state() == ChainRun.State.SUCCESS
-                && inactiveAtStart.get(backfill.id()).containsAll(leftOut.getOrDefault(chain.id(), Set.of()));
+                && inactiveAtStart.get(backfill.id()).containsAll(leftOut.getOrDefault(chain.id(), Set.of()))
+                && (backfill.origin() == Backfill.Origin.REPAIR || !hasBlockedJoin(chain, backfill));
+    }
+
+    private boolean hasBlockedJoin(ChainRun chain, Backfill backfill) {
+        Map<JobName, ChainStep> own = steps.getOrDefault(chain.id(), Map.of());
+        return own.values().stream()
+                .filter(step -> !inactiveAtStart.get(backfill.id()).contains(step.job()))
+                .anyMatch(step -> lacksParentOfOtherChain(step, own));
+    }
+
+    /** That parent must have been seen to end without success. */
+    private boolean lacksParentOfOtherChain(ChainStep step, Map<JobName, ChainStep> own) {
+        return step.state() == StepState.NOT_REACHED
+                && step.reason().code().equals(StepReason.CONDITION)
+                && step.needs().stream()
+                        .filter(need -> need.on().isMetBySuccess()
+                                && step.reason().parents().contains(need.job()))
+                        .anyMatch(need -> Optional.ofNullable(own.get(need.job()))
+                                .filter(parent -> parent.state() != StepState.DEFERRED)
+                                .map(parent -> lacksParentOfOtherChain(parent, own))
+                                .orElseGet(() -> onceUnsuccessful.contains(need.job())));
     }
 
     private void noteOtherRun(Execution first) {
