@@ -32,6 +32,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class ShellExecutor implements CommandExecutor, AutoCloseable {
     private static final Logger LOG = System.getLogger(ShellExecutor.class.getName());
+    /** A run can fail in every supervisor while probes succeed and other runs end, so that it is never overdue. */
+    private static final Duration MAX_START_RETRY = Duration.ofMinutes(1);
 
     private final Accounts accounts = new Accounts();
     private final LineEndingChecker lineEndings = new LineEndingChecker();
@@ -245,13 +247,15 @@ public final class ShellExecutor implements CommandExecutor, AutoCloseable {
 
     private void inspectSupervisors(SupervisorPool shells, Instant now) throws IOException {
         for (ShellRun run : shells.lost()) {
-            if (run.files().readClaim().isEmpty()) {
+            if (run.files().readClaim().isPresent()) {
+                run.watch();
+            } else if (run.startFailed(now).compareTo(MAX_START_RETRY) < 0) {
                 shells.submit(run); // the supervisor died before it began
             } else {
-                run.watch();
+                run.giveUp();
             }
         }
-        shells.overdue(now).forEach(run -> run.giveUp(trouble().orElse("the node could not start commands")));
+        shells.overdue(now).forEach(ShellRun::giveUp);
     }
 
     /** Once a second, for all runs together: supervisors that died, whether commands start again, memory used. */

@@ -54,8 +54,11 @@ final class ShellRun implements Run {
     private String remark = "";
     private Optional<Future<?>> timer = Optional.empty();
     private Optional<Instant> goneSince = Optional.empty();
+    private Optional<Instant> firstFailedStart = Optional.empty();
     private volatile Optional<ProcessTable.Entry> first = Optional.empty();
     private volatile boolean foundAgain;
+    /** Why it could not start when it last waited for a supervisor. */
+    private volatile Optional<String> blockedBy = Optional.empty();
     /** The first process has ended, or will never start. */
     private volatile boolean exited;
 
@@ -212,8 +215,20 @@ final class ShellRun implements Run {
         }
     }
 
+    /** It has to wait for this cause, which its result names if it never starts. */
+    void blockedBy(String cause) {
+        blockedBy = Optional.of(cause);
+    }
+
+    /** Records that its supervisor ended without starting it. @return the time since that first happened */
+    synchronized Duration startFailed(Instant now) {
+        firstFailedStart = Optional.of(firstFailedStart.orElse(now));
+        return Duration.between(firstFailedStart.get(), now);
+    }
+
     /** Ends a run that no supervisor of this node will get. */
-    void giveUp(String why) {
+    void giveUp() {
+        String why = blockedBy.orElse("the node could not start commands");
         try {
             if (!exited && files.claim()) {
                 fail(Reason.NOT_STARTED, "never started: " + why);
@@ -378,6 +393,7 @@ final class ShellRun implements Run {
                 return;
             }
             if (mayStart && files.claim()) {
+                blockedBy.ifPresent(cause -> remark("never started: " + cause));
                 end(Optional.empty(), context.clock().instant(), "stopped before it started");
                 mayStart = false;
             }

@@ -20,8 +20,10 @@ final class StartMonitor {
         return trouble;
     }
 
-    synchronized void failed(String cause) {
-        trouble = Optional.of("the node cannot start commands: " + cause + "; " + REMEDY);
+    /** @return the new {@link #trouble} */
+    synchronized String failed(String cause) {
+        String text = "the node cannot start commands: " + cause + "; " + REMEDY;
+        trouble = Optional.of(text);
         if (log.allows("failed")) {
             logged = true;
             LOG.log(
@@ -30,6 +32,7 @@ final class StartMonitor {
                     REMEDY,
                     VisibleText.quoted(cause));
         }
+        return text;
     }
 
     synchronized void succeeded() {

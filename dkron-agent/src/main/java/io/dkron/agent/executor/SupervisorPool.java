@@ -78,6 +78,7 @@ final class SupervisorPool implements AutoCloseable {
 
     /** Hands a prepared run to a shell, now or when one is free. */
     synchronized void submit(ShellRun run) {
+        monitor.trouble().ifPresent(run::blockedBy);
         waiting.add(run);
         assign();
         if (!waiting.isEmpty()) {
@@ -132,7 +133,7 @@ final class SupervisorPool implements AutoCloseable {
         } catch (IOException e) {
             synchronized (this) {
                 if (!closed) {
-                    monitor.failed(String.valueOf(e.getMessage()));
+                    cannotStart(String.valueOf(e.getMessage()));
                 }
                 // The shell may have started although Java had no thread to wait for it.
                 if (made.isEmpty() || (all.containsKey(number) && !made.get().isReady())) {
@@ -141,6 +142,13 @@ final class SupervisorPool implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** @return the text that refusals and the waiting runs give as their cause */
+    private String cannotStart(String cause) {
+        String trouble = monitor.failed(cause);
+        waiting.forEach(run -> run.blockedBy(trouble));
+        return trouble;
     }
 
     /** Finds out whether commands can start, by starting a shell. Idle ones make room for it. */
@@ -201,7 +209,8 @@ final class SupervisorPool implements AutoCloseable {
         }
         if (words[0].equals("F")) {
             supervisor.failed();
-            monitor.failed("a shell could not create a process");
+            String trouble = cannotStart("a shell could not create a process");
+            supervisor.current().ifPresent(run -> run.blockedBy(trouble));
             return Optional.empty();
         }
         Optional<ShellRun> ended = Optional.empty();
@@ -248,6 +257,8 @@ final class SupervisorPool implements AutoCloseable {
             if (supervisor.isDead()) {
                 if (supervisor.hasFailed()) {
                     supervisor.current().ifPresent(run -> run.files().releaseUnusedClaim());
+                } else if (!supervisor.isReady()) {
+                    cannotStart("a shell did not report that it had started");
                 } else {
                     LOG.log(Level.WARNING, "supervisor died, its run goes on number=" + supervisor.number());
                 }

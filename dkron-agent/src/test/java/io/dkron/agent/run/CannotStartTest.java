@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.dkron.agent.executor.NoopExecutor;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.RunReport;
+import io.dkron.core.execution.Termination.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +16,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -68,6 +73,15 @@ class CannotStartTest {
         return order;
     }
 
+    /** Returns once the command runs, which creates the file itself. */
+    private RunOrder runWhileExists(String file) {
+        RunOrder order =
+                shell("touch $F; while [ -e $F ]; do sleep 0.1; done", "cwd", directory.toString(), "env", "F=" + file);
+        node.accept(order);
+        await("its start").atMost(Duration.ofSeconds(30)).until(() -> Files.exists(directory.resolve(file)));
+        return order;
+    }
+
     @Test
     void onlyNewCommandsAreRefusedAndTheAcceptedOneRunsOnceAfterRecovery() throws IOException {
         RunOrder accepted = acceptOnBrokenNode();
@@ -92,6 +106,62 @@ class CannotStartTest {
         });
         assertThat(node.result(accepted).error()).startsWith("never started: the node cannot start commands");
         assertThat(directory.resolve("count")).doesNotExist();
+    }
+
+    @Test
+    void aCommandThatNoSupervisorCanStartDoesNotWaitForEverWhileOthersEnd() throws IOException {
+        Map<String, RunOrder> others = Map.of("a", runWhileExists("a"), "b", runWhileExists("b"));
+        Files.createDirectories(directory.resolve("runs/3/copier"));
+        RunOrder accepted = shell("echo once >>count", "cwd", directory.toString());
+        node.accept(accepted);
+        Path output = directory.resolve("runs/3/output");
+        await("the first try").until(() -> Files.deleteIfExists(output));
+        await("the second try").atMost(Duration.ofSeconds(30)).until(() -> Files.exists(output));
+
+        for (Map.Entry<String, RunOrder> other : others.entrySet()) {
+            secondsAhead.addAndGet(30); // less than the time for which no command may end
+            Files.delete(directory.resolve(other.getKey()));
+            node.result(other.getValue());
+        }
+
+        await("its end")
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> node.journal.result(accepted.key()).isPresent());
+        RunReport report = node.result(accepted);
+        assertThat(report.error()).startsWith("never started: the node cannot start commands: a shell could not");
+        assertThat(report.termination().reason()).contains(Reason.NOT_STARTED);
+        assertThat(directory.resolve("count")).doesNotExist();
+    }
+
+    @Test
+    void aCommandThatIsStoppedWhileItWaitsNamesTheCause() throws IOException {
+        RunOrder accepted = acceptOnBrokenNode();
+        node.runner.cancel(TestNode.FENCE, List.of(accepted.key()));
+        assertThat(text(node.result(accepted))).contains("never started: the node cannot start commands");
+        assertThat(directory.resolve("count")).doesNotExist();
+    }
+
+    @Tag("slow")
+    @Test
+    void supervisorsThatEndWithoutAWordCountAsAFailureToStart() throws IOException {
+        node.run(shell("true"));
+        Files.delete(directory.resolve("runs/supervisors/events"));
+        Path hold = Files.createFile(directory.resolve("hold"));
+        // More commands than the first run can have left supervisors.
+        List<RunOrder> orders = Stream.generate(() -> shell("while [ -e " + hold + " ]; do sleep 0.2; done"))
+                .limit(20)
+                .toList();
+        RunOrder last = orders.get(orders.size() - 1);
+        node.accept(orders.toArray(RunOrder[]::new));
+
+        await("the end of the last one").atMost(Duration.ofSeconds(70)).until(() -> {
+            secondsAhead.addAndGet(60);
+            return node.journal.result(last.key()).isPresent();
+        });
+
+        assertThat(node.result(last).error()).contains("never started", "a shell did not report");
+        Files.delete(hold);
+        orders.forEach(node::result);
     }
 
     @Test
