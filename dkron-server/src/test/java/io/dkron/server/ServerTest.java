@@ -47,11 +47,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -372,7 +376,42 @@ class ServerTest {
         assertThat(save(JobDefinition.named("a").schedule("@manually").build())).isInstanceOf(Outcome.NoLeader.class);
     }
 
+    @Test
+    void theProcessEndsAfterAFatalErrorEvenIfNoThreadCanBeStarted() {
+        server.stop();
+        AtomicBoolean limited = new AtomicBoolean();
+        List<Thread> loops = new CopyOnWriteArrayList<>();
+        server = make(
+                loop -> {
+                    Thread thread = new Thread(loop);
+                    loops.add(thread);
+                    thread.start();
+                },
+                work -> limited.get() ? new UnstartableThread() : new Thread(work));
+        server.start();
+        await("the lead")
+                .atMost(20, TimeUnit.SECONDS)
+                .until(() -> server.cluster().leads());
+
+        limited.set(true);
+        loops.forEach(Thread::interrupt);
+
+        await("the exit").atMost(20, TimeUnit.SECONDS).until(() -> exit.get() == 1);
+    }
+
+    /** Fails as a thread does at a limit on processes. */
+    private static final class UnstartableThread extends Thread {
+        @Override
+        public synchronized void start() {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
+    }
+
     private Server make() {
+        return make(task -> new Thread(task).start(), Thread::new);
+    }
+
+    private Server make(Executor loops, ThreadFactory threads) {
         return new Server(new ServerParts(
                 Settings.from(name -> Optional.ofNullable(
                                 Map.of("dkron.node-name", "node1").get(name)))
@@ -385,8 +424,8 @@ class ServerTest {
                         settings, node, layout, (job, anchor, calendars) -> new Every(job.schedule(), anchor)),
                 workers,
                 workers,
-                task -> new Thread(task).start(),
-                Thread::new,
+                loops,
+                threads,
                 later,
                 later,
                 exit::set));
