@@ -26,7 +26,8 @@ import org.jgroups.stack.IpAddress;
 /**
  * Finds out whether a process with this node's id runs elsewhere, without joining. It sends a heartbeat, which nodes of
  * every release answer with their id, to the node's former address and to some of the members to join. Those tell where
- * they know the node, and that address is asked too. Only an answer of the original itself counts.
+ * they know the node, and that address is asked too. If the original does not answer, it may only be out of this node's
+ * reach, so a member that knows it is asked until it must have noticed a failure.
  */
 public final class CloneDetector {
     private static final Logger LOG = System.getLogger(Gossip.class.getName());
@@ -45,6 +46,9 @@ public final class CloneDetector {
     /** By the address that was asked. An answer repeats it, since its sender may advertise another one. */
     private final Map<String, CompletableFuture<Optional<Packet>>> answers = new ConcurrentHashMap<>();
 
+    /** A member that counts a process with this node's id as present. */
+    private volatile Optional<IpAddress> witness = Optional.empty();
+
     private CloneDetector(GossipConfig config, Member member) throws Exception {
         ObjectFilter.install();
         this.config = config;
@@ -58,9 +62,10 @@ public final class CloneDetector {
 
     /**
      * Blocks until all have answered or proved unreachable, at most for the time after which a silent member has failed.
+     * While a member counts a silent original as present, it blocks for about three times as long.
      *
      * @param former where the last process with this data directory was reached
-     * @return why this node must not start, with the remedy; empty if no original answers
+     * @return why this node must not start, with the remedy; empty if no original is found
      */
     public static Optional<String> refusal(GossipConfig config, Member self, Optional<InetSocketAddress> former) {
         if (former.isEmpty() && !config.joins()) {
@@ -85,7 +90,7 @@ public final class CloneDetector {
             original.completeOnTimeout(
                     Optional.empty(), config.timing().timeout().toMillis(), TimeUnit.MILLISECONDS);
             CompletableFuture.anyOf(original, all).join();
-            return original.getNow(Optional.empty());
+            return original.getNow(Optional.empty()).or(() -> witness.flatMap(this::staysPresentAt));
         } finally {
             threads.shutdownNow();
             sender.close(0);
@@ -93,24 +98,49 @@ public final class CloneDetector {
         }
     }
 
+    /** The original, if the member still knows it after the time in which a process that has ended is missed. */
+    private Optional<MemberRecord> staysPresentAt(IpAddress member) {
+        GossipTiming timing = config.timing();
+        long end = System.nanoTime()
+                + timing.timeout().plus(timing.probe()).multipliedBy(2).toNanos();
+        Optional<MemberRecord> known;
+        do {
+            LockSupport.parkNanos(PING_INTERVAL);
+            answers.remove(member.toString());
+            known = knownIn(ask(member)
+                    .completeOnTimeout(Optional.empty(), timing.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                    .join());
+        } while (known.isPresent() && System.nanoTime() - end < 0);
+        return known;
+    }
+
+    private static Optional<MemberRecord> knownIn(Optional<Packet> answer) {
+        return answer.flatMap(pong -> pong.records().stream().findFirst());
+    }
+
     private CompletableFuture<Void> askAll(Stream<IpAddress> addresses) {
         return CompletableFuture.allOf(addresses
-                .map(address -> ask(address).thenCompose(this::askWhereKnown))
+                .map(address -> ask(address).thenCompose(answer -> askWhereKnown(address, answer)))
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    private CompletableFuture<Optional<Packet>> askWhereKnown(Optional<Packet> answer) {
-        return answer.flatMap(pong -> pong.records().stream().findFirst())
-                .map(known -> ask(MessageSender.addressOf(known)))
-                .orElseGet(() -> CompletableFuture.completedFuture(answer));
+    private CompletableFuture<Optional<Packet>> askWhereKnown(IpAddress member, Optional<Packet> answer) {
+        Optional<MemberRecord> known = knownIn(answer);
+        if (known.isEmpty()) {
+            return CompletableFuture.completedFuture(answer);
+        }
+        witness = Optional.of(member);
+        return ask(MessageSender.addressOf(known.get()));
     }
 
     private CompletableFuture<Optional<Packet>> ask(IpAddress address) {
-        String key = address.toString();
-        if (answers.putIfAbsent(key, new CompletableFuture<>()) == null) {
-            threads.execute(() -> ping(address, answers.get(key)));
+        CompletableFuture<Optional<Packet>> answer = new CompletableFuture<>();
+        CompletableFuture<Optional<Packet>> earlier = answers.putIfAbsent(address.toString(), answer);
+        if (earlier != null) {
+            return earlier;
         }
-        return answers.get(key);
+        threads.execute(() -> ping(address, answer));
+        return answer;
     }
 
     /** Repeats, since one broken connection proves nothing. The first ones of a new channel sometimes break. */

@@ -106,7 +106,7 @@ public final class NodeData implements AutoCloseable {
      * original first. Call it before the journal or the store is opened: a clone would adopt the original's runs, and
      * vote in its name.
      *
-     * @throws IOException if the original answers; the message says what to do
+     * @throws IOException if the original is running; the message says what to do
      */
     public void claim(Settings settings) throws IOException {
         GossipConfig config = GossipConfig.from(settings);
