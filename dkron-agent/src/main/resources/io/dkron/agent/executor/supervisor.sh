@@ -44,8 +44,12 @@ _dk_copy() {
     sleep 0.1
   done
 }
+# Not from stat: dash reads a byte at a time, and that line is seven times as long as the top of status.
 _dk_state() {
-  IFS=' ' read -r _dk_x _dk_x _dk_t _dk_x <"/proc/$1/stat" || _dk_t=Z
+  while IFS=' ' read -r _dk_t _dk_x; do
+    case $_dk_t in State:*) _dk_t=${_dk_t#State:?}; return ;; esac
+  done <"/proc/$1/status"
+  _dk_t=Z
 }
 # Waits until the copier has written what was in its pipe: then it sleeps, or $1 has ended. A background process can keep
 # it busy, so it is also enough that it has written more than a pipe holds, or fails again and again.
