@@ -1,11 +1,42 @@
-// The columns of a pipeline's grid of verdicts.
+// The columns of a pipeline's grid of verdicts, and what its newest day has left undone. Pure.
 
 /**
  * @typedef {{at: string, day: string, state: string, reason?: string, chain_run?: string, execution?: string, started_at?: string,
  *     finished_at?: string, marked?: string}} Verdict
  * @typedef {{name: string, timezone: string, instants: Verdict[]}} Row
  * @typedef {{key: string, at: string, day: string, cells: Map<string, Verdict>}} Column
+ * @typedef {Verdict & {job: string, zone: string}} Undone
  */
+
+const DONE = ['success', 'not_needed'];
+/** The worst comes last. Causes rank above their effects. */
+const SEVERITY = ['not_needed', 'success', 'waiting', 'running', 'unknown', 'stale', 'not_reached', 'cancelled', 'missed', 'failed'];
+
+/**
+ * The first of the worst. A state of a newer server counts as unknown.
+ * @template {Verdict} T
+ * @param {T[]} verdicts
+ * @returns {T|undefined}
+ */
+function worstOf(verdicts) {
+    const rank = (/** @type {T} */ { state }) => SEVERITY.indexOf(SEVERITY.includes(state) ? state : 'unknown');
+    return [...verdicts].sort((a, b) => rank(b) - rank(a))[0];
+}
+
+/** A job's last verdict. While that waits, the one before it counts too. @param {Verdict[]} instants */
+function newestOf(instants) {
+    return instants.slice(instants.at(-1)?.state === 'waiting' ? -2 : -1);
+}
+
+/**
+ * The worst of the jobs' newest verdicts, unless they are all done.
+ * @param {Row[]} rows
+ * @returns {Undone|undefined}
+ */
+export function newestUndone(rows) {
+    return worstOf(rows.flatMap(({ name, timezone, instants }) => newestOf(instants)
+        .filter(({ state }) => !DONE.includes(state)).map((verdict) => ({ job: name, zone: timezone, ...verdict }))));
+}
 
 /**
  * A column for each day if no job has several instants in one, and otherwise for each instant. The days are the jobs' own.

@@ -7,7 +7,8 @@ import { keepFocus } from './focus.js';
 import { readZone } from './job-zones.js';
 import { ListPage, emptyState, queryOf } from './list-page.js';
 import { table } from './panels.js';
-import { isResumable, notableRun, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
+import { readHeadlineRun, readUndone } from './pipeline-headline.js';
+import { headlineVerdict, isResumable, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
 import { pipelineName, readRuns, runStrip, took } from './pipeline-runs.js';
 import { resumeLink } from './situation.js';
 import { chip, statusWord } from './status.js';
@@ -18,7 +19,7 @@ import { number, say, sayCount } from './words.js';
 /**
  * @typedef {import('./pipeline-model.js').Pipeline} Pipeline
  * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
- * @typedef {{pipeline: Pipeline, runs: ChainRun[], last?: ChainRun, zone: string}} Row
+ * @typedef {{pipeline: Pipeline, runs: ChainRun[], last?: ChainRun, undone?: import('./grid-model.js').Undone, zone: string}} Row
  */
 
 const COLUMNS = ['name', 'last', 'recent', 'actions'];
@@ -53,7 +54,7 @@ export class PipelineListPage extends ListPage {
 
     /** @param {{rows: Row[], total: number}} data */
     show({ rows, total }) {
-        this.#idle = new Map(rows.filter(({ runs }) => runs.every(({ state }) => state !== 'running')).map((each) => [JSON.stringify(each.pipeline), each]));
+        this.#idle = new Map(rows.filter(({ runs, last }) => [last, ...runs].every((run) => run?.state !== 'running')).map((each) => [JSON.stringify(each.pipeline), each]));
         if (this.#idle.size < rows.length) {
             this.reloadSoon(REFRESH_INTERVAL); // no event tells of the end of a chain run
         }
@@ -68,21 +69,32 @@ export class PipelineListPage extends ListPage {
 
 /** @param {Pipeline} pipeline @param {AbortSignal} signal @returns {Promise<Row>} */
 async function readRow(pipeline, signal) {
-    const [runs, { zone }] = await Promise.all([readRuns(pipeline.jobs[0].name, RUNS, signal), readZone(pipeline.jobs[0].name, signal)]);
-    return { pipeline, runs, last: notableRun(pipeline, runs), zone };
+    const job = pipeline.jobs[0].name;
+    const [runs, undone, { zone }] = await Promise.all([readRuns(job, RUNS, signal), readUndone(job, signal), readZone(job, signal)]);
+    return { pipeline, runs, last: await readHeadlineRun(pipeline, runs, undone, signal), undone, zone };
 }
 
 /** @param {Row} row */
-function row({ pipeline, runs, last, zone }) {
-    const job = pipeline.jobs[0].name;
+function headline({ last, undone, zone }) {
+    const below = (/** @type {string} */ job, /** @type {string} */ state) => el('span', { class: 'below' }, bdi(job), `: ${statusWord(state)}`);
+    const verdict = headlineVerdict(last, undone);
+    if (verdict) {
+        return [chip(verdict.state), ' ', instantNode(Number(instant(verdict.at)), verdict.zone), below(verdict.job, verdict.state)];
+    }
     const step = last && notableStep(last);
+    return last ? [chip(last.state), ' ', instantNode(Number(instant(last.at)), zone), last.finished_at && el('span', { class: 'muted' }, ` \u00b7 ${took(last)}`),
+        step && below(step.name, step.state)] : el('span', { class: 'muted' }, say('pipelines.noRun'));
+}
+
+/** @param {Row} row */
+function row({ pipeline, runs, last, undone, zone }) {
+    const job = pipeline.jobs[0].name;
     const suspended = pipeline.jobs.filter((each) => each.suspended).length;
     const cells = [
         [el('a', { class: 'name', href: pipelinePage({ job }), 'data-focus': `pipeline ${job}` }, pipelineName(rootsOf(pipeline))),
             el('span', { class: 'below' }, sayCount('jobs.count', stepsOf(pipeline, last ?? null).length),
                 suspended > 0 ? `, ${say('pipelines.suspended', number(suspended))}` : null)],
-        last ? [chip(last.state), ' ', instantNode(Number(instant(last.at)), zone), last.finished_at && el('span', { class: 'muted' }, ` \u00b7 ${took(last)}`),
-            step && el('span', { class: 'below' }, bdi(step.name), `: ${statusWord(step.state)}`)] : el('span', { class: 'muted' }, say('pipelines.noRun')),
+        headline({ pipeline, runs, last, undone, zone }),
         last && runStrip(runs, zone),
         last && isResumable(last) && resumeLink(last.id),
     ];

@@ -79,6 +79,15 @@ export function notableRun(pipeline, runs) {
     return runs.find((run) => newest.has(run) && run.state !== 'success' && !run.repeated) ?? runs[0];
 }
 
+/**
+ * The verdict that a headline shows in place of this chain run's state. A success may be for another day or other parameters.
+ * @param {ChainRun|null|undefined} run
+ * @param {import('./grid-model.js').Undone} [undone] of the newest day
+ */
+export function headlineVerdict(run, undone) {
+    return !run || run.state === 'success' ? undone : undefined;
+}
+
 /** The step that says most about the chain run's state. @param {ChainRun} run */
 export function notableStep({ jobs }) {
     return jobs.find(({ state }) => state === 'failed') ?? jobs.find(isBroken) ?? jobs.find(({ state }) => state === 'running' || state === 'queued');

@@ -5,15 +5,17 @@ import { actionButton } from './actions.js';
 import { jobPage, pipelinePage } from './address.js';
 import { get } from './api.js';
 import { confirmCancel, confirmResume, findChainRun, nullIfDeleted } from './chain-resume.js';
-import { el, instantNode, setChildren } from './dom.js';
+import { bdi, el, instantNode, setChildren } from './dom.js';
 import { keepFocus } from './focus.js';
+import { newestUndone } from './grid-model.js';
 import { readZone } from './job-zones.js';
 import { emptyState } from './list-page.js';
 import { note } from './news.js';
 import { Page } from './page.js';
 import { PipelineGraph, loadDagre } from './pipeline-graph.js';
 import { PipelineGrid, gridPlace, readGrid } from './pipeline-grid.js';
-import { isResumable, notableRun, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
+import { readHeadlineRun, readUndone } from './pipeline-headline.js';
+import { headlineVerdict, isResumable, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
 import { pipelineName, readRuns, runStrip, took } from './pipeline-runs.js';
 import { StepPanel, readDetails } from './pipeline-step.js';
 import { timeline } from './pipeline-timeline.js';
@@ -25,8 +27,9 @@ import { say, sayCount } from './words.js';
 /**
  * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
  * @typedef {import('./pipeline-model.js').Step} Step
+ * @typedef {import('./grid-model.js').Undone} Undone
  * @typedef {{roots: string[], runs: ChainRun[], run: ChainRun|null, steps: Step[], details: import('./pipeline-step.js').Details,
- *     grid: import('./grid-model.js').Row[], zone: string, dagre: unknown}} Data
+ *     grid: import('./grid-model.js').Row[], undone?: Undone, zone: string, dagre: unknown}} Data
  */
 
 const RUNS = 20;
@@ -76,11 +79,13 @@ export class PipelinePage extends Page {
             readGrid(job, signal).catch(nullIfDeleted), loadDagre()]);
         const pipeline = found?.[0] ?? { jobs: [] };
         const runs = recent ?? [];
-        const run = named ?? runs.find(({ jobs }) => jobs.some(({ name, state }) => name === given.step && state !== 'deferred')) ?? notableRun(pipeline, runs) ?? null;
+        const undone = gridPlace().to ? await readUndone(job, signal) : newestUndone(grid ?? []);
+        const run = named ?? runs.find(({ jobs }) => jobs.some(({ name, state }) => name === given.step && state !== 'deferred'))
+            ?? await readHeadlineRun(pipeline, runs, undone, signal) ?? null;
         const steps = stepsOf(pipeline, run);
         const step = [given.step, run && notableStep(run)?.name, run?.jobs[0].name, job].flatMap((name) => steps.find((each) => each.name === name) ?? [])[0];
         return step ? {
-            roots: found ? rootsOf(pipeline) : [job], runs, run, steps, grid: grid ?? [], dagre,
+            roots: found ? rootsOf(pipeline) : [job], runs, run, steps, grid: grid ?? [], undone, dagre,
             details: await readDetails(run, step, signal), zone: (await readZone(run?.root ?? steps[0].name, signal)).zone,
         } : null;
     }
@@ -98,7 +103,7 @@ export class PipelinePage extends Page {
             this.body.replaceChildren(emptyState(say('pipelines.gone'), say('pipelines.gone.why')));
             return;
         }
-        const { roots, runs, run, steps, details, zone } = data;
+        const { roots, runs, run, steps, details } = data;
         const selected = details.step.name;
         const names = steps.map(({ name }) => name);
         this.#names = new Set(names);
@@ -109,16 +114,24 @@ export class PipelinePage extends Page {
         }
         keepFocus();
         setChildren(this.querySelector('h1'), String(roots), () => pipelineName(roots));
-        setChildren(this.#head, JSON.stringify([run, runs.map(({ id, state }) => id + state)]),
-            () => (run ? this.#runHead(run, runs, zone) : el('p', { class: 'muted' }, say(steps.length > 1 ? 'pipelines.noRun' : 'pipelines.usage'))));
+        setChildren(this.#head, JSON.stringify([run, data.undone, runs.map(({ id, state }) => id + state)]), () => this.#headline(data));
         this.#graph.show(steps, selected, (step) => prefixed(pipelinePage(run ? { run: run.id, step } : { job: step, step })));
         this.#step.show(run, details, () => this.reload());
         setChildren(this.#timeline, JSON.stringify([run, selected, run?.state === 'running' && Date.now()]), () => (run ? timeline(run, steps, selected) : []));
         this.#grid.show(data.grid, run?.id);
-        if ([run, ...runs].some((each) => each?.state === 'running')) {
+        if ([run, data.undone, ...runs].some((each) => each?.state === 'running')) {
             this.reloadSoon(); // no event tells of a job that is skipped or leaves the queue
         }
         this.#resumeIfAsked(data);
+    }
+
+    /** @param {Data} data */
+    #headline({ run, runs, steps, undone, zone }) {
+        const verdict = headlineVerdict(run, undone);
+        if (verdict) {
+            return [undoneHead(verdict), run ? [recentRuns(runs, zone, run), el('p', { class: 'muted' }, say('pipelines.otherSuccess'), ' ', runWords(run, zone))] : []];
+        }
+        return run ? this.#runHead(run, runs, zone) : el('p', { class: 'muted' }, say(steps.length > 1 ? 'pipelines.noRun' : 'pipelines.usage'));
     }
 
     /** @param {ChainRun} run @param {ChainRun[]} runs @param {string} zone */
@@ -128,13 +141,10 @@ export class PipelinePage extends Page {
         resume.dataset.focus = 'resume';
         const cancel = actionButton('stop', say('chain.cancel'), (/** @type {HTMLElement} */ button) => confirmCancel(run, button, () => this.reload()));
         cancel.dataset.focus = 'cancel';
-        const notes = [took(run), run.resumes > 0 && sayCount('chain.run.resumes', run.resumes),
-            run.backfill && el('a', { href: `${jobPage(run.root)}?backfill=${encodeURIComponent(run.backfill)}` }, say('trigger.backfill'))];
         return [chip(run.state),
-            el('span', {}, say('chain.run'), ' ', say('chain.run.for'), ' ', instantNode(Number(instant(run.at)), zone),
-                el('span', { class: 'muted' }, notes.filter(Boolean).map((each) => [' \u00b7 ', each]))),
+            el('span', {}, say('chain.run'), ' ', runWords(run, zone)),
             isResumable(run) ? resume : [], run.state === 'running' && may('run') ? cancel : [],
-            el('div', { class: 'recent-runs muted' }, say('chain.grid'), runStrip(runs, zone, run.id)),
+            recentRuns(runs, zone, run),
             run.state === 'incomplete' ? el('p', { class: 'muted' }, say('pipelines.incomplete')) : [],
             run.repeated ? el('p', { class: 'muted' }, say('chain.repeated')) : []];
     }
@@ -152,4 +162,22 @@ export class PipelinePage extends Page {
             }
         }
     }
+}
+
+/** @param {Undone} verdict */
+function undoneHead({ job, state, at, zone, chain_run: run }) {
+    const link = run ? { href: pipelinePage({ run, step: job }), 'data-focus': 'undone' } : { href: `${jobPage(job)}?at=${encodeURIComponent(at)}` };
+    return [chip(state), el('span', {}, el('a', { class: 'undone', ...link }, bdi(job)), ' ', say('pipelines.undone'), ' ', instantNode(Number(instant(at)), zone))];
+}
+
+/** The instant of a chain run, and how it went. @param {ChainRun} run @param {string} zone */
+function runWords(run, zone) {
+    const notes = [took(run), run.resumes > 0 && sayCount('chain.run.resumes', run.resumes),
+        run.backfill && el('a', { href: `${jobPage(run.root)}?backfill=${encodeURIComponent(run.backfill)}` }, say('trigger.backfill'))];
+    return [say('chain.run.for'), ' ', instantNode(Number(instant(run.at)), zone), el('span', { class: 'muted' }, notes.filter(Boolean).map((each) => [' \u00b7 ', each]))];
+}
+
+/** @param {ChainRun[]} runs @param {string} zone @param {ChainRun} shown */
+function recentRuns(runs, zone, shown) {
+    return el('div', { class: 'recent-runs muted' }, say('chain.grid'), runStrip(runs, zone, shown.id));
 }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -216,6 +217,50 @@ class GridIT {
         awaitVerdict("day-orders", 0, "cancelled");
         Assertions.assertThat(ran(0)).containsExactly("day-extract");
         visitor.heardNoComplaint();
+    }
+
+    @Test
+    void noLaterSuccessOfOtherWorkHidesAFailedDay() throws IOException {
+        ObjectNode extract = step("day-extract", "0 0 2 * * *", "true");
+        extract.putObject("params").putObject("mode").put("default", "full");
+        jobs.save(extract);
+        jobs.save(step("day-orders", "", "true").put("parent_job", "day-extract"));
+        breakOn("day-orders", 0);
+        rerun(0, "full");
+        awaitVerdict("day-orders", 0, "failed");
+        mendAll();
+
+        rerun(0, "sample");
+        headlinesSayFailed(1);
+        rerun(1, "full");
+        headlinesSayFailed(2);
+        backfill("day-extract", 2, 2);
+        headlinesSayFailed(3);
+
+        visitor.at(".run-strip a").last().click();
+        assertThat(visitor.at(".chain-run")).containsText("The chain run shown below succeeded");
+        assertThat(visitor.at(".chain-run .chip")).hasText("failed");
+        visitor.at(".chain-run a:has-text('day-orders')").click();
+        visitor.at(".chain-run button:has-text('Resume')").click();
+        visitor.at("dialog button:text-is('Resume')").click();
+        assertThat(visitor.at(".chain-run .chip")).hasText("success");
+        visitor.heardNoComplaint();
+    }
+
+    private void rerun(int daysAgo, String mode) {
+        Instant at = today.minusDays(daysAgo).atTime(2, 0).atZone(zone).toInstant();
+        api.post("/v1/jobs/day-extract/run", "{\"at\":\"%s\",\"params\":{\"mode\":\"%s\"}}".formatted(at, mode));
+    }
+
+    /** @param successes of the chain runs after the failed one */
+    private void headlinesSayFailed(int successes) {
+        visitor.open("/ui/pipelines?q=day-extract");
+        assertThat(visitor.at(".run-strip .is-success")).hasCount(successes);
+        assertThat(visitor.at("td.c-last .chip")).hasText("failed");
+        assertThat(visitor.at("a.resume")).isVisible();
+        visitor.at("td.c-name a").click();
+        assertThat(visitor.at(".chain-run .chip")).hasText("failed");
+        assertThat(visitor.at("#h-step")).hasText("day-orders");
     }
 
     @Test

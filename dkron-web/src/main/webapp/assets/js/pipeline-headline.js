@@ -1,0 +1,33 @@
+// What stands for a pipeline, on its page and in the list: a chain run, or the work that its newest day has left undone.
+
+import { jobApi } from './address.js';
+import { get } from './api.js';
+import { findChainRun, nullIfDeleted } from './chain-resume.js';
+import { newestUndone } from './grid-model.js';
+import { headlineVerdict, notableRun } from './pipeline-model.js';
+
+/**
+ * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
+ * @typedef {import('./grid-model.js').Undone} Undone
+ */
+
+const NEWEST = 3; // more than one, since the last instant may still wait
+
+/** @param {string} job any of the pipeline @param {AbortSignal} signal */
+export async function readUndone(job, signal) {
+    return newestUndone((await get(`${jobApi(job, 'grid')}?last=${NEWEST}`, { signal }).catch(nullIfDeleted))?.jobs ?? []);
+}
+
+/**
+ * The notable chain run, but in place of a success the one that left the newest day undone.
+ * @param {import('./pipeline-model.js').Pipeline} pipeline
+ * @param {ChainRun[]} runs the recent ones, from which a backfill can have pushed that one
+ * @param {Undone|undefined} undone
+ * @param {AbortSignal} signal
+ * @returns {Promise<ChainRun|undefined>}
+ */
+export async function readHeadlineRun(pipeline, runs, undone, signal) {
+    const notable = notableRun(pipeline, runs);
+    const id = headlineVerdict(notable, undone)?.chain_run;
+    return (id ? runs.find((run) => run.id === id) ?? await findChainRun(id, signal) : null) ?? notable;
+}

@@ -1,0 +1,34 @@
+// What the headline of a pipeline says.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { newestUndone } from '../../main/webapp/assets/js/grid-model.js';
+import { headlineVerdict } from '../../main/webapp/assets/js/pipeline-model.js';
+
+const day = (date, state, more = {}) => ({ at: `2026-03-0${date}T01:00:00Z`, day: `2026-03-0${date}`, state, ...more });
+const row = (name, ...instants) => ({ name, timezone: 'Europe/Berlin', instants });
+
+test('the newest day is undone by its worst verdict, and of equal ones by the topmost', () => {
+    const rows = [row('a', day(2, 'stale')), row('b', day(2, 'failed', { chain_run: '7' })), row('c', day(2, 'failed')), row('d', day(2, 'not_reached'))];
+    assert.deepEqual(newestUndone(rows), { job: 'b', zone: 'Europe/Berlin', ...day(2, 'failed', { chain_run: '7' }) });
+});
+
+test('older failures and jobs that were not needed leave the newest day done', () => {
+    assert.equal(newestUndone([row('a', day(1, 'failed'), day(2, 'success')), row('b', day(2, 'not_needed')), row('new')]), undefined);
+});
+
+test('a join that waits for the end of its day does not hide its failure of the day before', () => {
+    assert.equal(newestUndone([row('a', day(1, 'success'), day(2, 'waiting'))]).state, 'waiting');
+    assert.equal(newestUndone([row('a', day(1, 'failed'), day(2, 'waiting'))]).day, '2026-03-01');
+});
+
+test('no state but success and not needed passes for done', () => {
+    for (const state of ['failed', 'missed', 'not_reached', 'stale', 'cancelled', 'unknown', 'running', 'waiting', 'of-a-newer-server']) {
+        assert.equal(headlineVerdict({ state: 'success' }, newestUndone([row('a', day(2, state))])).state, state);
+    }
+});
+
+test('a chain run that did not succeed speaks for itself, and a day without any does not', () => {
+    const missed = day(2, 'missed');
+    assert.equal(headlineVerdict({ state: 'failed' }, missed), undefined);
+    assert.equal(headlineVerdict(null, missed), missed);
+});
