@@ -73,3 +73,11 @@ test('a quarantine has the first group, and does not count as late', () => {
     const groups = groupProblems({}, [{ job: 'a', kind: 'done_by' }, { job: 'b', kind: 'quarantine' }]);
     assert.deepEqual(groups.map(({ kind, problems }) => [kind, problems.map(({ name }) => name)]), [['quarantined', ['b']], ['late', ['a']]]);
 });
+
+test('stalled jobs are all counted, also those whose alerts were not read', () => {
+    const alerts = [{ job: 'a', kind: 'work_stalled' }, { job: 'b', kind: 'work_stalled' }];
+    const counts = (overview, read) => groupProblems(overview, read).map(({ kind, total, problems }) => [kind, total, problems.length]);
+    assert.deepEqual(counts({ stalledTotal: 150 }, alerts), [['stalled', 150, 2]]);
+    assert.deepEqual(counts({ stalledTotal: 150 }, []), [['stalled', 150, 0]]);
+    assert.deepEqual(counts({}, alerts), [['stalled', 2, 2]]);
+});
