@@ -7,7 +7,7 @@ import { groupProblems } from '../../main/webapp/assets/js/overview-problems.js'
 import { executionsApi, periodOf, readFilter, runsPage } from '../../main/webapp/assets/js/runs-address.js';
 import { arrange } from '../../main/webapp/assets/js/runs-lanes.js';
 import { findRuns } from '../../main/webapp/assets/js/runs-search.js';
-import { rangeWords } from '../../main/webapp/assets/js/time.js';
+import { instantRangeWords, rangeWords, viewerZone } from '../../main/webapp/assets/js/time.js';
 
 test('a filter comes back from its address, and what is invalid becomes the default', () => {
     const filter = { ...readFilter(''), view: 'nodes', range: '1767225600000-1767229200000', owner: 'R&D #1', state: 'failed' };
@@ -29,6 +29,12 @@ test('a range over several days has both dates, even if it ends today', () => {
     const at = (day, hour) => new Date(2026, 11, day, hour).getTime();
     assert.equal(rangeWords(at(23, 6), at(30, 6), at(30, 7)), 'Dec 23, 06:00:00 \u2013 Dec 30, 06:00:00');
     assert.equal(rangeWords(at(23, 6), at(23, 8), at(30, 7)), 'Dec 23, 06:00:00 \u2013 08:00:00');
+});
+
+test('a range of instants has the days of the job, and names its zone unless the viewer is there', () => {
+    const [first, last, now] = [Date.UTC(2026, 0, 14, 12), Date.UTC(2026, 0, 16, 12), Date.UTC(2026, 0, 20)];
+    assert.equal(instantRangeWords(first, last, now, 'Etc/GMT-14'), 'Jan 15, 02:00:00 \u2013 Jan 17, 02:00:00 Etc/GMT-14');
+    assert.equal(instantRangeWords(first, last, now, viewerZone()), rangeWords(first, last, now));
 });
 
 test('a missed run is on exactly one page, also if it lies between the executions of two', async (t) => {

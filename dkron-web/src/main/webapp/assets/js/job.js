@@ -7,7 +7,7 @@ import { ApiError, get, request } from './api.js';
 import { Cells } from './cells.js';
 import { setRefusal } from './cluster.js';
 import { agoNode, countIn } from './counting.js';
-import { bdi, el, foldButton, setChildren, setText, timeNode } from './dom.js';
+import { bdi, el, foldButton, instantNode, setChildren, setText } from './dom.js';
 import { DurationChart, statusSeries, summary } from './duration-chart.js';
 import { code, fact, pairs, parentLinks } from './facts.js';
 import { icon } from './icons.js';
@@ -29,7 +29,7 @@ import { chip, lookOf, setChip, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
 import { eachSecond } from './ticker.js';
 import { TimeLine } from './time-line.js';
-import { instant, rangeWords, span, stamp } from './time.js';
+import { instant, instantRangeWords, instantWords, rangeWords, span, stamp } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 const HISTORY = 200;
@@ -332,6 +332,11 @@ class Job extends Page {
         return this.pending.situation ?? situationOf(this.job);
     }
 
+    /** A job without a zone of its own has that of its parents or of the servers. */
+    #zone() {
+        return this.#situation().timezone ?? this.job.timezone;
+    }
+
     #schedule() {
         return effectiveSchedule(this.schedule, this.pending.situation);
     }
@@ -387,7 +392,7 @@ class Job extends Page {
             this.loadedTab.update(this.panes[this.tab], job, this.loadedTab.rows, () => this.reload());
         } else if (this.tab === this.loadedTab?.tab) {
             const { rows, view } = this.loadedTab;
-            setChildren(this.panes[this.tab], JSON.stringify(rows), () => view(job, rows, () => this.reload()));
+            setChildren(this.panes[this.tab], JSON.stringify(rows), () => view({ ...job, timezone: this.#zone() }, rows, () => this.reload()));
         }
     }
 
@@ -397,7 +402,7 @@ class Job extends Page {
         setChildren(this.notRun, JSON.stringify(missed), () => [
             el('div', { class: 'panel-head' }, el('h2', { id: 'h-missed' }, say('missed.title')),
                 el('span', { class: 'muted count' }, say('missed.counts', number(job.missed_count ?? 0), number(job.skipped_count ?? 0)))),
-            el('ul', { class: 'missed' }, missed.map((record) => missedRow(record, job.timezone, this.#runMissedButton(record)))),
+            el('ul', { class: 'missed' }, missed.map((record) => missedRow(record, this.#zone(), this.#runMissedButton(record)))),
         ]);
     }
 
@@ -409,7 +414,7 @@ class Job extends Page {
             return null;
         }
         const button = actionButton('run', say('missed.makeUp'), async () => {
-            if (await (await import(`./job-backfills.js`)).runMissed(job, record, button)) {
+            if (await (await import(`./job-backfills.js`)).runMissed({ ...job, timezone: this.#zone() }, record, button)) {
                 this.#go({ tab: 'backfills' });
             }
         });
@@ -437,7 +442,7 @@ class Job extends Page {
             if (focused) {
                 queueMicrotask(() => this.tbody.querySelector(`[data-id="${CSS.escape(focused)}"]`)?.focus());
             }
-            const job = { name: this.name, timezone: this.#situation().timezone ?? this.job.timezone };
+            const job = { name: this.name, timezone: this.#zone() };
             const view = { job, resumable: this.#resumable.groups, pointed: this.group, picked: this.#picked?.id, pick: (execution) => this.#pick(execution, true) };
             return [queuedRows(queue, queued, job), historyRows(list, view)];
         });
@@ -451,7 +456,7 @@ class Job extends Page {
         for (const record of missed) {
             const at = instant(record.last);
             if (inRange(range, at)) {
-                marks.push({ at, status: missedStatus(record), words: `${missedWords(record)}, ${stamp(at, now)}` });
+                marks.push({ at, status: missedStatus(record), words: `${missedWords(record)}, ${instantWords(at, now, this.#zone())}` });
             }
         }
         const firings = job.disabled ? [] : (this.#schedule().next ?? []).map((firing) => ({ at: instant(firing.utc), words: stamp(instant(firing.utc), now) }));
@@ -582,7 +587,7 @@ function missedRow(record, zone, action) {
     const status = missedStatus(record);
     return el('li', { class: `is-${lookOf(status)}` }, statusIcon(status),
         el('span', { class: 'grow' }, missedWords(record), el('span', { class: 'muted below' },
-            first === last ? timeNode(first, zone) : rangeWords(first, last, Date.now()))), action);
+            first === last ? instantNode(first, zone) : instantRangeWords(first, last, Date.now(), zone))), action);
 }
 
 customElements.define('dk-job', Job);

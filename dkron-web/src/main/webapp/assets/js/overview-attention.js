@@ -4,7 +4,7 @@ import { alertPage, jobPage, listPage, readList, runPage } from './address.js';
 import { acknowledge, isSeen } from './alert-banner.js';
 import { causeNode } from './cause.js';
 import { needsLeader } from './cluster.js';
-import { bdi, el, setChildren, setNodes, setText, timeNode } from './dom.js';
+import { bdi, el, instantNode, setChildren, setNodes, setText, timeNode } from './dom.js';
 import { icon } from './icons.js';
 import { missedWords } from './missed.js';
 import { groupProblems } from './overview-problems.js';
@@ -159,7 +159,7 @@ function missedParts(job) {
     return {
         href: jobPage(job.name),
         cause: [missedWords({ reason: job.reason, count: job.count }), el('span', { class: job.ran_since ? 'muted below' : 'below not-run' }, say(job.ran_since ? 'overview.missed.ran' : 'overview.missed.notRun'))],
-        when: timeOf(job.reason === 'incomplete-period' ? 'overview.missed.period' : 'overview.missed.due', job.last),
+        when: [say(job.reason === 'incomplete-period' ? 'overview.missed.period' : 'overview.missed.due'), ' ', instantNode(Number(instant(job.last)), job.situation?.timezone)],
         links: [...resumeLinks(job.name, job.situation?.reasons ?? []), smallLink(`${jobPage(job.name)}?at=${encodeURIComponent(job.last)}`, say('instant.go')), jobLink(job.name)],
     };
 }

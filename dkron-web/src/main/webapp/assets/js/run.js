@@ -5,9 +5,10 @@ import { jobApi, jobPage, pipelinePage, readPath, runPage, tasksPage } from './a
 import { ApiError, get } from './api.js';
 import { setRefusal } from './cluster.js';
 import { countIn } from './counting.js';
-import { bdi, el, setChildren, timeNode } from './dom.js';
+import { bdi, el, instantNode, setChildren, timeNode } from './dom.js';
 import { fact } from './facts.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
+import { readZone } from './job-zones.js';
 import { bind } from './keys.js';
 import { LogView, lineOf } from './log-view.js';
 import { Page } from './page.js';
@@ -47,12 +48,13 @@ class Run extends Page {
     }
 
     async read(signal) {
-        const [execution, executions, definition] = await Promise.all([
+        const [execution, executions, definition, { zone }] = await Promise.all([
             get(`${jobApi(this.job, 'executions', this.id)}?output_size_limit=0`, { signal }),
             get(`${jobApi(this.job, 'executions')}?_end=${EXECUTIONS}&output_size_limit=0`, { signal }),
             get(jobApi(this.job), { signal }),
+            readZone(this.job, signal),
         ]);
-        return { execution, executions, definition, resumable: await this.#isResumable(execution, signal) };
+        return { execution, executions, definition, zone, resumable: await this.#isResumable(execution, signal) };
     }
 
     /** Whether it is a step that is still failed, in a chain run that has ended. */
@@ -224,7 +226,7 @@ class Run extends Page {
         setRefusal(this.runButton, runRefusal(this.definition));
         setRefusal(this.cancelButton, roleRefusal('run', this.definition));
         setRefusal(this.settleButton, roleRefusal('run', this.definition));
-        setChildren(this.facts, JSON.stringify([execution.state, execution.started_at, execution.finished_at, execution.cancelled_by, execution.worker, execution.details]), () => factsOf(execution));
+        setChildren(this.facts, JSON.stringify([execution.state, execution.started_at, execution.finished_at, execution.cancelled_by, execution.worker, execution.details]), () => factsOf(execution, this.zone));
         this.#awaitContainer();
         const group = groups(this.executions).find((candidate) => candidate.group === String(execution.group));
         const members = group?.members ?? [];
@@ -354,7 +356,7 @@ function retryFacts({ details = {} }) {
     ];
 }
 
-function factsOf(execution) {
+function factsOf(execution, zone) {
     const started = instant(execution.started_at);
     const ended = instant(execution.finished_at);
     const due = instant(execution.scheduled_at);
@@ -371,8 +373,8 @@ function factsOf(execution) {
         execution.started_by ? fact(say('run.startedBy'), bdi(execution.started_by)) : null,
         execution.queued_at ? fact(say('run.queuedAt'), timeNode(instant(execution.queued_at))) : null,
         execution.cancelled_by ? fact(say('run.cancelledBy'), bdi(execution.cancelled_by)) : null,
-        execution.at && instant(execution.at) !== due ? fact(say('run.at'), timeNode(instant(execution.at))) : null,
-        due === null ? null : fact(say('run.due'), timeNode(due)),
+        execution.at && instant(execution.at) !== due ? fact(say('run.at'), instantNode(instant(execution.at), zone)) : null,
+        due === null ? null : fact(say('run.due'), instantNode(due, zone)),
         fact(say(execution.state === 'waiting' ? 'run.recorded' : 'run.started'), timeNode(started),
             due === null ? null : el('span', { class: 'muted', title: say('run.delay') }, ` +${span(started - due)}`)),
         fact(say('run.ended'), ended === null ? say('run.notYet') : timeNode(ended)),

@@ -10,7 +10,7 @@ import { ownInstant } from './runs-rows.js';
 import { resumeLink } from './situation.js';
 import { chip } from './status.js';
 import { plain } from './text.js';
-import { instant, rangeWords, span } from './time.js';
+import { instant, instantRangeWords, span } from './time.js';
 import { number, say } from './words.js';
 
 /** @typedef {import('./runs-rows.js').Started} Started */
@@ -59,15 +59,20 @@ function startedCells(run) {
 
 /** @param {Unstarted} run */
 function unstartedCells(run) {
-    const { state, first, last } = run;
+    const { state, first } = run;
     return [
         chip(state),
         [el('a', { class: 'job-name', href: run.href }, bdi(run.job_name)), note(bdi(run.why))],
-        [state === 'queued' || first === last ? timeNode(first) : rangeWords(first, last, Date.now()), worksFor(run)],
+        run.due ? dueInstants(run) : [timeNode(first), worksFor(run)],
         state === 'queued' ? el('span', { class: 'muted', 'data-since': first }) : null,
         null,
         run.trigger ? triggerOf(run) : null,
     ];
+}
+
+/** @param {Unstarted} run */
+function dueInstants({ first, last, zone }) {
+    return first === last ? instantNode(first, zone) : instantRangeWords(first, last, Date.now(), zone);
 }
 
 /** @param {unknown[]} content */

@@ -19,7 +19,8 @@ import { number, say } from './words.js';
  * @property {number} last Infinity while it is queued
  * @property {string} [id]
  * @property {string} [at] the instant that it works for
- * @property {string} [zone] of that instant
+ * @property {boolean} [due] whether first and last are the instants that its runs work for
+ * @property {string} [zone] of these instants
  * @property {string} [trigger]
  * @property {string} [started_by]
  */
@@ -46,7 +47,7 @@ export function missedRun(miss, wholeRange) {
     const why = wholeRange && miss.count_in_period < miss.count ? say('runs.inPeriod', missedWords(miss), number(miss.count_in_period)) : missedWords(miss);
     return {
         job_name: miss.job_name, state: miss.made_up ? 'made_up' : miss.kind, why, href: jobPage(miss.job_name),
-        first: Number(instant(miss.first)), last: Number(instant(miss.last)),
+        first: Number(instant(miss.first)), last: Number(instant(miss.last)), due: true,
     };
 }
 

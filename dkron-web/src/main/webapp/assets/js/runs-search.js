@@ -35,10 +35,10 @@ const NONE = { rows: [], more: 0, missed: 0 };
  */
 export async function findRuns(filter, now, signal) {
     const found = await (UNSTARTED.includes(filter.state) ? findUnstarted : findAll)(filter, now, signal);
-    for (const row of filter.view === 'list' ? [...found.runs, ...found.unstarted] : []) {
-        if (ownInstant(row) !== null) {
-            row.zone = (await readZone(row.job_name, signal)).zone;
-        }
+    const dated = filter.view === 'list' ? [...found.runs, ...found.unstarted].filter((row) => 'due' in row || ownInstant(row) !== null) : [];
+    await Promise.all([...new Set(dated.map((row) => row.job_name))].map((name) => readZone(name, signal))); // an outage gives many jobs a row
+    for (const row of dated) {
+        row.zone = (await readZone(row.job_name, signal)).zone;
     }
     return found;
 }

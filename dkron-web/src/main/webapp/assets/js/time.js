@@ -91,8 +91,22 @@ export function stamp(at, now, zone) {
  * @param {string} [jobZone]
  */
 export function instantWords(at, now, jobZone) {
-    const other = jobZone && jobZone !== viewerZone() && knownZone(jobZone);
-    return other ? `${datedStamp(at, now, jobZone)} ${jobZone}` : stamp(at, now);
+    return isOtherZone(jobZone) ? `${datedStamp(at, now, jobZone)} ${jobZone}` : stamp(at, now);
+}
+
+/**
+ * The first and the last of several instants that runs work for.
+ * @param {number} first
+ * @param {number} last
+ * @param {number} now
+ * @param {string} [jobZone]
+ */
+export function instantRangeWords(first, last, now, jobZone) {
+    return isOtherZone(jobZone) ? `${datedStamp(first, now, jobZone)} \u2013 ${instantWords(last, now, jobZone)}` : rangeWords(first, last, now);
+}
+
+function isOtherZone(zone) {
+    return Boolean(zone) && zone !== viewerZone() && knownZone(zone);
 }
 
 /** A period in the viewer's zone. Its end has a date if that is another day than its start, even if it is today. */

@@ -174,13 +174,15 @@ class BackfillsTabIT {
                 .json()
                 .path("id")
                 .asText();
-        save(Api.shell("tab-missed", "@at " + Instant.now().plusSeconds(3).truncatedTo(ChronoUnit.SECONDS), "true"));
+        save(Api.shell("tab-missed", "@at " + Instant.now().plusSeconds(3).truncatedTo(ChronoUnit.SECONDS), "true")
+                .put("timezone", "Asia/Tokyo"));
         await("the miss")
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> !api.get("/v1/jobs/tab-missed/missed").json().isEmpty());
         api.delete("/v1/suspensions/" + suspension);
 
         visitor.open("/ui/jobs/tab-missed");
+        assertThat(visitor.at(".missed time")).containsText("Asia/Tokyo"); // the job's zone, and not the visitor's
         visitor.at(".missed button").click();
         assertThat(visitor.at("dialog")).containsText("This starts 1 run, for");
         visitor.photograph("missed-run");
@@ -194,6 +196,7 @@ class BackfillsTabIT {
 
         visitor.open("/ui/runs?job=tab-missed&state=suspended");
         assertThat(visitor.at("tbody .chip")).hasText("made up");
+        assertThat(visitor.at("tbody time")).containsText("Asia/Tokyo");
         visitor.photograph("made-up-list");
         visitor.open("/ui/runs?job=tab-missed&view=jobs");
         assertThat(visitor.at("a.lane-bar.is-never")).hasCount(1);

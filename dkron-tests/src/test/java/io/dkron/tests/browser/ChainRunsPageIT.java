@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +81,19 @@ class ChainRunsPageIT {
         assertThat(visitor.at("a.resume")).isHidden();
         visitor.open(resume);
         assertThat(visitor.at(".notes")).containsText("Nothing is left to resume.");
+        visitor.heardNoComplaint();
+    }
+
+    @Test
+    void anExecutionNamesTheDayOfItsJobToAViewerFurtherWest() {
+        jobs.save(Api.shell("zone-root", "0 0 2 15 1 *", "true").put("timezone", "Europe/Berlin"));
+        save("zone-load", "true", "[{'job':'zone-root'}]");
+        api.post("/v1/jobs/zone-root/run", "{\"at\":\"2026-01-15T01:00:00Z\"}");
+        for (String job : List.of("zone-root", "zone-load")) {
+            visitor.open("/ui/jobs/" + job).at(".output a[href*='/runs/']").click();
+            assertThat(visitor.at(".run-facts time[datetime^='2026-01-15']"))
+                    .hasText(Pattern.compile("Jan 15, .*02:00:00 Europe/Berlin"));
+        }
         visitor.heardNoComplaint();
     }
 

@@ -215,12 +215,17 @@ class SituationPagesIT {
         put("/v1/pools/held-full", "{\"slots\":1}");
         save("held-holder", "@manually", "while test -d " + folder + "; do sleep 0.2; done", "'pools':{'held-full':1}");
         Running.begin(api, "held-holder");
-        save("held-missed", "@every 3s", "true", "'pools':{'held-full':1},'queue_timeout':'1s'");
+        save(
+                "held-missed",
+                "@every 3s",
+                "true",
+                "'pools':{'held-full':1},'queue_timeout':'1s','timezone':'Asia/Tokyo'");
 
         start("held-holder");
         assertThat(visitor.open("/ui/jobs?q=held-holder").at("td.c-status p:visible"))
                 .containsText("Queued");
         visitor.open("/ui/");
+        assertThat(problem("missed", "held-missed").locator("time")).containsText("Asia/Tokyo");
         problem("missed", "held-missed").getByText("Explain").click();
 
         assertThat(visitor.at("dialog .reasons .is-missed")).containsText("queue");
