@@ -15,6 +15,7 @@ import { installed, masked, secretKeysOf } from './installed.js';
 import { aboutNodes, metadataLinks } from './job-about.js';
 import { ResumableSteps, historyRows, queuedRows } from './job-history.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
+import { ResumeOffer } from './job-resume.js';
 import { UPCOMING, effectiveSchedule, scheduleNodes } from './job-schedule.js';
 import { SituationPanel } from './job-situation.js';
 import { bind } from './keys.js';
@@ -44,6 +45,7 @@ const SHORTEST_LINE = 60 * 1000; // minimum length of the time line
 class Job extends Page {
     #log = null;
     #resumable = new ResumableSteps();
+    #resumeOffer = new ResumeOffer();
     #nextPoll = 0;
     #picked = null; // the execution whose output is shown
     #pinned = false; // selected by the user; otherwise the newest is shown
@@ -98,6 +100,7 @@ class Job extends Page {
             this.#readPending(signal),
             this.tab === 'definition' ? this.#loadDefinitionView(signal) : null,
         ]);
+        await this.#resumeOffer.refresh(job, executions); // before the first draw, so that the main button does not change under the pointer
         return { job, executions, schedule, missed, revisions, isSecret, loadedTab, pending };
     }
 
@@ -170,6 +173,9 @@ class Job extends Page {
                     this.#pollPending();
                 }
                 this.#resumable.refresh(this.name, this.executions).then((changed) => changed && this.#drawHistory());
+                if (!document.hidden) {
+                    this.#resumeOffer.refresh(this.job, this.executions).then((changed) => changed && this.#drawActions());
+                }
             });
             document.addEventListener('dk-suspensions', () => this.#drawPending());
             const at = instant(new URLSearchParams(location.search).get('at'));
@@ -225,7 +231,8 @@ class Job extends Page {
                 this.reloadSoon(0); // no event tells of a queued run
             }
         });
-        this.runButton.classList.add('primary');
+        this.resumeButton = actionButton('run', say('chain.resume'), (button) => this.#resume(button));
+        this.resumeButton.classList.add('primary');
         this.toggleButton = actionButton('disabled', say('action.disable'), async (button) => {
             const job = await toggleJob(this.name, button);
             if (job) {
@@ -247,7 +254,7 @@ class Job extends Page {
         bind('e', 'keys.edit', () => !this.editLink.hidden && this.editLink.click());
         const more = foldButton('button more-actions', say('job.actions'));
         this.head = el('div', { class: 'job-head' }, this.chip, this.off, this.readOnly,
-            el('div', { class: 'actions' }, this.runButton, this.cancelButton, more, this.editLink, this.toggleButton,
+            el('div', { class: 'actions' }, this.resumeButton, this.runButton, this.cancelButton, more, this.editLink, this.toggleButton,
                 may('edit') ? link('copy', say('action.duplicate'), newPage(this.name)) : null, save, this.deleteButton));
         this.querySelector('.page-head').append(this.head);
         this.tabs = el('nav', { class: 'tabs', 'aria-label': say('job.tabs') });
@@ -352,6 +359,12 @@ class Job extends Page {
         (await import(`./job-instant.js`)).askAboutInstant(this.name, this.#situation(), at); // backticks: not preloaded
     }
 
+    async #resume(button) {
+        const chainRun = this.#resumeOffer.chainRun(this.job, this.executions);
+        const { repeatStep } = await import(`./chain-resume.js`); // backticks: not preloaded
+        await repeatStep(chainRun, this.name, button, () => this.reloadSoon(0));
+    }
+
     /** The status leaves out the runs for older instants. Those of a running backfill count as that backfill. */
     #isRunning() {
         return this.job.status === 'running' || this.executions.some(({ state, backfill }) => unfinished(state) && !(backfill && this.pending.backfills > 0));
@@ -363,6 +376,9 @@ class Job extends Page {
         setRefusal(this.runButton, runRefusal(this.job));
         setRefusal(this.toggleButton, roleRefusal('run', this.job));
         this.runButton.hidden = this.toggleButton.hidden = !mayRun;
+        setRefusal(this.resumeButton, runRefusal(this.job));
+        this.resumeButton.hidden = !mayRun || !this.#resumeOffer.chainRun(this.job, this.executions);
+        this.runButton.classList.toggle('primary', this.resumeButton.hidden);
         this.cancelButton.hidden = !mayRun || (!this.#isRunning() && this.pending.queued + this.pending.backfills === 0);
         this.editLink.hidden = this.deleteButton.hidden = !mayEdit;
         this.readOnly.hidden = mayRun;

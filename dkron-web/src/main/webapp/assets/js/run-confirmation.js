@@ -2,6 +2,7 @@
 
 import { jobApi, runPage } from './address.js';
 import { ApiError, get } from './api.js';
+import { needsOf } from './chain-model.js';
 import { confirmAction } from './dialog.js';
 import { bdi, el } from './dom.js';
 import { HELD } from './situation.js';
@@ -10,7 +11,8 @@ import { instant, wholeSpan } from './time.js';
 import { say, sayCount } from './words.js';
 
 /**
- * @typedef {{name: string, displayname?: string, concurrency?: string, disabled?: boolean, dependent_jobs?: string[]|null}} Job
+ * @typedef {{name: string, displayname?: string, concurrency?: string, disabled?: boolean, dependent_jobs?: string[]|null,
+ *     parent_job?: string, needs?: unknown}} Job
  * @typedef {import('./runs-address.js').Run} Run
  * @typedef {import('./situation.js').Reason & {name?: string}} Hold
  */
@@ -46,6 +48,7 @@ export async function confirmRun(jobs, disabled = 0, form) {
             title: single ? [before, bdi(jobs[0].displayname || jobs[0].name), after] : sayCount('confirm.run.many', jobs.length),
             effect: el('div', { class: 'run-confirmation' },
                 single && !jobs[0].displayname ? null : list(jobs, (job) => bdi(job.name, { class: 'mono' }), 'names'),
+                followerWarning(jobs),
                 form?.node,
                 disabled > 0 ? el('p', {}, sayCount('confirm.run.disabled', disabled)) : null,
                 pending && started?.length === 0 ? null : activeRuns(started, single),
@@ -139,6 +142,12 @@ function activeRuns(runs, single) {
         el('a', { href: runPage(run.job_name, run.id) }, single ? null : [bdi(run.job_name), ' '], say('on'), ' ', bdi(run.node_name)),
         el('span', { class: 'muted' }, say('confirm.run.for', wholeSpan(Math.max(0, Date.now() - Number(instant(run.started_at)))))),
     ], 'active-runs'));
+}
+
+/** @param {Job[]} jobs */
+function followerWarning(jobs) {
+    const followers = jobs.filter((job) => needsOf(job).length > 0).length;
+    return followers === 0 ? null : el('p', { class: 'banner' }, jobs.length === 1 ? say('confirm.run.follower') : sayCount('confirm.run.followers', followers));
 }
 
 /**

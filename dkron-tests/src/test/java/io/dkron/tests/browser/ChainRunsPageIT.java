@@ -200,6 +200,31 @@ class ChainRunsPageIT {
     }
 
     @Test
+    void theMainButtonOfAFailedFollowerResumesIt(@TempDir Path files) throws IOException {
+        jobs.manual("main-root", "echo batch=7 >> $DKRON_RESULT");
+        save(
+                "main-load",
+                "echo batch $DKRON_FROM_MAIN_ROOT_BATCH >> " + files + "/loaded; test -e " + files + "/mended",
+                "[{'job':'main-root'}]");
+        jobs.run("main-root");
+        Locator main = visitor.open("/ui/jobs/main-load").at(".job-head .primary:visible");
+        assertThat(main).hasText("Resume");
+        visitor.at("button:has-text('Run now')").click();
+        assertThat(visitor.at("dialog")).containsText("their results will be missing");
+        visitor.page.keyboard().press("Escape");
+
+        Files.createFile(files.resolve("mended"));
+        main.click();
+        visitor.at("dialog[open] button[type=submit]").click();
+
+        assertThat(visitor.at(".job-head .chip:visible")).hasText("success");
+        assertThat(main).hasText("Run now");
+        Assertions.assertThat(files.resolve("loaded")).hasContent("batch 7\nbatch 7");
+        Assertions.assertThat(api.executions("main-root")).hasSize(1);
+        visitor.heardNoComplaint();
+    }
+
+    @Test
     void theResumeOfOneBranchSaysThatItStartsAtTheCommonRoot() {
         jobs.manual("branch-root", "true");
         save("branch-one", "true", "[{'job':'branch-root'}]");

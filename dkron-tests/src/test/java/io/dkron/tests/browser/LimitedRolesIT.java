@@ -66,6 +66,22 @@ class LimitedRolesIT {
     }
 
     @Test
+    void aFailedFollowerOffersNoRunToAReader() {
+        ObjectNode follower = Api.shell("offer-mine", "", "false").put("parent_job", "offer-theirs");
+        for (ObjectNode job : List.of(Api.shell("offer-theirs", "@manually", "true"), follower)) {
+            assertThat(LoginServer.dkron(job.toString(), "apply", "-f", "-").exit())
+                    .isZero();
+        }
+        LoginServer.dkron("", "job", "run", "offer-theirs", "--chain");
+        LoginServer.dkron("correct horse\n", "user", "add", "olga", "--role", "read", "--role", "run:*-theirs");
+        logInAt("/ui/jobs/offer-mine");
+
+        assertThat(visitor.at(".job-head .chip:visible")).hasText("failed");
+        assertThat(visitor.at(".job-head .actions > :visible")).hasText(new String[] {"Export"});
+        assertThat(visitor.at("a.resume")).hasCount(0);
+    }
+
+    @Test
     void onlyAnAdminMayDeleteEndedTasks() {
         ObjectNode job = Api.shell("offer-mine", "@manually", "true");
         job.putObject("tasks");

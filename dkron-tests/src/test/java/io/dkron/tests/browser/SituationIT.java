@@ -257,7 +257,7 @@ class SituationIT {
         PlaywrightAssertions.assertThat(visitor.at(".situation-message")).hasText(message);
         if (row.state().equals("retrying")) { // a retry in its pause does not count as running
             assertThat(dkron("status")).contains(", and 1 waiting");
-            visitor.at(".job-head .actions button").first().click();
+            visitor.at(".job-head button:has-text('Run now')").click();
             PlaywrightAssertions.assertThat(visitor.at("dialog .held-runs")).containsText(message);
             PlaywrightAssertions.assertThat(visitor.at("dialog .active-runs")).hasCount(0);
         }
