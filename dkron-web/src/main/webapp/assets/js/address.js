@@ -51,7 +51,7 @@ export function runPage(name, id) {
 
 /**
  * The page of a pipeline. Without a run, it shows the newest one of the job's pipeline.
- * @param {{job?: string|null, run?: string|null, step?: string|null, to?: string, last?: string}} place to and last are those of its grid
+ * @param {{job?: string|null, run?: string|null, step?: string|null, to?: string, last?: string, day?: string}} place to and last are those of its grid
  */
 export function pipelinePage(place) {
     return `/ui/pipelines?${new URLSearchParams(Object.entries(place).flatMap(([name, value]) => (value ? [[name, value]] : [])))}`;

@@ -2,12 +2,16 @@
 
 /**
  * @typedef {{at: string, day: string, state: string, reason?: string, chain_run?: string, execution?: string, started_at?: string,
- *     finished_at?: string, marked?: string}} Verdict
+ *     finished_at?: string, marked?: string, groups?: string[]}} Verdict
  * @typedef {{name: string, timezone: string, instants: Verdict[]}} Row
- * @typedef {{key: string, at: string, day: string, cells: Map<string, Verdict>}} Column
+ * @typedef {{key: string, at: string, day: string, cells: Map<string, Verdict[]>}} Column
  * @typedef {Verdict & {job: string, zone: string}} Undone
  */
 
+const MINUTE = 60_000;
+const DAY = 86_400_000;
+const MAX_PER_DAY = 288; // every five minutes; a response must hold a whole day
+const FORGOTTEN = ['expired', 'no-record'];
 const DONE = ['success', 'not_needed'];
 /** The worst comes last. Causes rank above their effects. */
 const SEVERITY = ['not_needed', 'success', 'waiting', 'running', 'unknown', 'stale', 'not_reached', 'cancelled', 'missed', 'failed'];
@@ -23,9 +27,62 @@ function worstOf(verdicts) {
     return [...verdicts].sort((a, b) => rank(b) - rank(a))[0];
 }
 
-/** A job's last verdict. While that waits, the one before it counts too. @param {Verdict[]} instants */
-function newestOf(instants) {
-    return instants.slice(instants.at(-1)?.state === 'waiting' ? -2 : -1);
+/** What a cell shows: the worst of its verdicts, and how many have that state. @param {Verdict[]} verdicts at least one */
+export function cellOf(verdicts) {
+    const verdict = /** @type {Verdict} */ (worstOf(verdicts));
+    return { verdict, count: verdicts.filter(({ state }) => state === verdict.state).length };
+}
+
+/**
+ * About how many instants a day has, if they are to be folded into days; otherwise 0. Runs by hand are not, since each is
+ * a piece of work of its own. Unlike those of a schedule, they are not whole minutes apart.
+ * @param {Row[]} rows
+ */
+export function perDay(rows) {
+    const rates = rows.map(({ instants }) => {
+        const gaps = instants.slice(1).map(({ at }, i) => Date.parse(at) - Date.parse(instants[i].at)).sort((a, b) => a - b);
+        const regular = gaps.filter((gap) => gap % MINUTE === 0);
+        const usual = regular[Math.floor(regular.length / 4)]; // neither a pause over night, nor a single run for an odd time
+        return regular.length > gaps.length / 2 ? Math.round(DAY / usual) : 0;
+    });
+    const most = Math.max(0, ...rates);
+    return most > 1 && most <= MAX_PER_DAY ? most : 0;
+}
+
+/**
+ * Leaves out the oldest day if it may have more instants than were read.
+ * @param {Row[]} rows
+ * @param {number} asked how many instants
+ * @returns {Row[]}
+ */
+export function wholeDays(rows, asked) {
+    const full = rows.find(({ instants }) => instants.length >= asked)?.instants;
+    return full && full[0].day !== full.at(-1)?.day ? rows.map((row) => ({ ...row, instants: row.instants.filter(({ day }) => day > full[0].day) })) : rows;
+}
+
+/**
+ * A verdict has the times of the processes, and a step those from its dispatch to its report. A page must show only one of them.
+ * @param {Row[]} rows
+ * @param {import('./pipeline-model.js').ChainRun[]} runs
+ * @returns {Row[]}
+ */
+export function withStepTimes(rows, runs) {
+    return rows.map((row) => ({ ...row, instants: row.instants.map((verdict) => {
+        const step = runs.find(({ id }) => id === verdict.chain_run)?.jobs.find(({ name }) => name === row.name);
+        return step && verdict.groups?.some((group) => String(group) === String(step.group))
+            ? { ...verdict, started_at: step.started_at, finished_at: step.finished_at ?? undefined } : verdict;
+    }) }));
+}
+
+/**
+ * A job's last verdict, or all of its day. While the last one waits, the one before it counts too.
+ * @param {Verdict[]} instants
+ * @param {boolean} folded
+ */
+function newestOf(instants, folded) {
+    const last = instants.slice(instants.at(-1)?.state === 'waiting' ? -2 : -1);
+    // A frequent job keeps less than a day of its successes.
+    return instants.filter((verdict) => last.includes(verdict) || (folded && verdict.day === instants.at(-1)?.day && !FORGOTTEN.includes(verdict.reason ?? '')));
 }
 
 /**
@@ -34,17 +91,20 @@ function newestOf(instants) {
  * @returns {Undone|undefined}
  */
 export function newestUndone(rows) {
-    return worstOf(rows.flatMap(({ name, timezone, instants }) => newestOf(instants)
+    const folded = perDay(rows) > 0;
+    return worstOf(rows.flatMap(({ name, timezone, instants }) => newestOf(instants, folded)
         .filter(({ state }) => !DONE.includes(state)).map((verdict) => ({ job: name, zone: timezone, ...verdict }))));
 }
 
 /**
- * A column for each day if no job has several instants in one, and otherwise for each instant. The days are the jobs' own.
+ * A column for each day if the instants are folded or no job has several in one, and otherwise for each instant. The days
+ * are the jobs' own.
  * @param {Row[]} rows
+ * @param {boolean} [opened] whether the rows are those of one day, whose instants are wanted
  * @returns {{byDay: boolean, columns: Column[]}} oldest first
  */
-export function columnsOf(rows) {
-    const byDay = rows.every(({ instants }) => new Set(instants.map(({ day }) => day)).size === instants.length);
+export function columnsOf(rows, opened = false) {
+    const byDay = !opened && (perDay(rows) > 0 || rows.every(({ instants }) => new Set(instants.map(({ day }) => day)).size === instants.length));
     /** @type {Map<string, Column>} */
     const columns = new Map();
     for (const { name, instants } of rows) {
@@ -52,7 +112,7 @@ export function columnsOf(rows) {
             const key = byDay ? verdict.day : verdict.at;
             const column = columns.get(key) ?? { key, at: verdict.at, day: verdict.day, cells: new Map() };
             columns.set(key, column);
-            column.cells.set(name, verdict);
+            column.cells.set(name, [...column.cells.get(name) ?? [], verdict]);
         }
     }
     return { byDay, columns: [...columns.values()].sort((a, b) => a.key.localeCompare(b.key)) };
@@ -63,6 +123,6 @@ export function columnsOf(rows) {
  * @param {Column[]} columns at least one
  */
 export function instantsOf(columns) {
-    const instants = [...new Set(columns.flatMap(({ cells }) => [...cells.values()].map(({ at }) => at)))].sort((a, b) => Date.parse(a) - Date.parse(b));
+    const instants = [...new Set(columns.flatMap(({ cells }) => [...cells.values()].flat().map(({ at }) => at)))].sort((a, b) => Date.parse(a) - Date.parse(b));
     return { from: instants[0], to: instants[instants.length - 1], instants };
 }

@@ -2,14 +2,14 @@
 
 import { may } from './account.js';
 import { actionButton } from './actions.js';
-import { jobApi, pipelinePage, runPage } from './address.js';
-import { get } from './api.js';
+import { pipelinePage, runPage } from './address.js';
 import { bdi, el, setChildren } from './dom.js';
-import { columnsOf, instantsOf } from './grid-model.js';
+import { cellOf, columnsOf, instantsOf, perDay } from './grid-model.js';
+import { readColumns, readDay } from './grid-reader.js';
 import { took } from './pipeline-runs.js';
 import { chip, lookOf, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
-import { dateWords, instant, knownZone, roundSpan, stamp } from './time.js';
+import { clock, dateWords, instant, stamp } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 /**
@@ -19,6 +19,7 @@ import { number, say, sayCount } from './words.js';
  */
 
 const MAX_ROWS = 200;
+const MAX_ROOMY_ROWS = 8; // with more, the cells are small and have no duration below them, so that all fit on the first screen
 const SIZES = ['30', '90'];
 const EXPLAINED = ['expired', 'no-record', 'parent-expired', 'lost', 'rollback', 'inactive', 'schedule'];
 /** @type {Record<string, [number, number]>} rows and columns to move by */
@@ -27,14 +28,14 @@ const MOVES = { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRi
 /** The parts of the address that belong to the grid. */
 export function gridPlace() {
     const given = new URLSearchParams(location.search);
-    const [to, last] = [given.get('to') ?? '', given.get('last') ?? ''];
-    return { to: Number.isNaN(Date.parse(to)) ? '' : to, last: last === SIZES[1] ? last : '' };
+    const [to, last, day] = ['to', 'last', 'day'].map((name) => given.get(name) ?? '');
+    return { to: Number.isNaN(Date.parse(to)) ? '' : to, last: last === SIZES[1] ? last : '', day: /^\d{4}-\d\d-\d\d$/.test(day) && !Number.isNaN(Date.parse(day)) ? day : '' };
 }
 
 /** @param {string} job any of the pipeline @param {AbortSignal} signal @returns {Promise<Row[]>} */
-export async function readGrid(job, signal) {
-    const query = new URLSearchParams(Object.entries(gridPlace()).filter(([, value]) => value));
-    return (await get(`${jobApi(job, 'grid')}?${query}`, { signal })).jobs;
+export function readGrid(job, signal) {
+    const { to, last, day } = gridPlace();
+    return day ? readDay(job, day, signal) : readColumns(job, Number(last || SIZES[0]), to, signal);
 }
 
 export class PipelineGrid {
@@ -44,10 +45,12 @@ export class PipelineGrid {
     #columns = [];
     /** @type {Set<string>} the keys of columns */
     #selected = new Set();
+    #day = ''; // that is opened
     #zone = el('span', { class: 'muted count' });
     #repair = actionButton('run', say('grid.repair'), (/** @type {HTMLElement} */ button) => this.#startRepair(button));
     #earlier = el('button', { type: 'button', class: 'button small', on: { click: () => this.#go({ to: this.#beforeFirst() }) } }, say('grid.earlier'));
     #newest = el('button', { type: 'button', class: 'button small', on: { click: () => this.#showNewest() } }, say('grid.newest'));
+    #allDays = el('button', { type: 'button', class: 'button small', on: { click: () => this.#go({ day: '' }) } }, say('grid.allDays'));
     #until = el('input', { type: 'date', 'aria-label': say('grid.until'), on: { change: () => /^([1-9]|$)/.test(this.#until.value) && this.#go({ to: this.#until.value }) } });
     #size = el('select', { 'aria-label': say('grid.size'), on: { change: () => this.#go({ last: this.#size.value }) } },
         SIZES.map((size) => el('option', { value: size }, say('grid.last', number(Number(size))))));
@@ -56,14 +59,14 @@ export class PipelineGrid {
     #note = el('p', { class: 'muted small-print' });
     node = el('section', { class: 'panel', 'aria-labelledby': 'h-chain-grid' },
         el('div', { class: 'panel-head grid-tools' }, el('h2', { id: 'h-chain-grid' }, say('grid.title')), this.#zone, el('span', { class: 'grow' }),
-            this.#earlier, this.#until, this.#newest, this.#size, this.#repair), this.#frame, this.#legend, this.#note);
+            this.#allDays, this.#earlier, this.#until, this.#newest, this.#size, this.#repair), this.#frame, this.#legend, this.#note);
 
     /** @param {() => void} reload */
     constructor(reload) {
         this.#reload = reload;
     }
 
-    /** @param {{to?: string, last?: string}} changed */
+    /** @param {{to?: string, last?: string, day?: string}} changed */
     #go(changed) {
         const address = new URL(location.href);
         Object.entries(changed).forEach(([name, value]) => (value ? address.searchParams.set(name, value) : address.searchParams.delete(name)));
@@ -72,7 +75,7 @@ export class PipelineGrid {
     }
 
     #showNewest() {
-        this.#size.focus(); // the button is about to be hidden
+        (this.#size.hidden ? this.#earlier : this.#size).focus(); // the button is about to be hidden
         this.#go({ to: '' });
     }
 
@@ -90,31 +93,48 @@ export class PipelineGrid {
         });
     }
 
-    /** @param {Row[]} rows @param {string} [shown] the id of the chain run that the page shows */
-    show(rows, shown) {
-        const { byDay, columns } = columnsOf(rows);
-        const { to, last } = gridPlace();
-        const zone = rows[0] && knownZone(rows[0].timezone) ? rows[0].timezone : 'UTC';
+    /** @param {Row[]} rows @param {string} zone of the page @param {string} [shown] the id of the chain run that the page shows */
+    show(rows, zone, shown) {
+        const { to, last, day } = gridPlace();
+        const { byDay, columns } = columnsOf(rows, Boolean(day));
+        const switched = day !== this.#day && this.node.contains(document.activeElement);
+        this.#day = day;
         const moved = columns.at(-1)?.key !== this.#columns.at(-1)?.key || columns.length !== this.#columns.length;
         const scrolled = moved ? Number.MAX_SAFE_INTEGER : this.#frame.scrollLeft;
         this.#job = new URLSearchParams(location.search).get('job') ?? rows[0]?.name ?? ''; // a repair needs the role run for it
         this.#columns = columns;
-        this.#zone.textContent = say('grid.zone', zone);
-        this.#repair.hidden = !may('run') || columns.length === 0;
-        this.#earlier.hidden = columns.length === 0;
-        this.#newest.hidden = !to;
-        this.#size.value = last || SIZES[0];
-        if (document.activeElement !== this.#until) {
-            this.#until.value = to && (columns.at(-1)?.day ?? to.slice(0, 'yyyy-mm-dd'.length));
-        }
+        const zoneWords = byDay && rows.some(({ timezone }) => timezone !== rows[0].timezone) ? say('grid.zones') : say('grid.zone', zone);
+        this.#zone.textContent = day ? `${dateWords(day)} ${zoneWords}` : zoneWords;
+        this.#showTools(perDay(rows) > 0);
+        this.#frame.classList.toggle('dense', rows.length > MAX_ROOMY_ROWS);
         this.#note.textContent = columns.length === 0 ? say('grid.none') : rows.length > MAX_ROWS ? sayCount('chain.more', rows.length - MAX_ROWS) : say('grid.help');
         const states = [...new Set(rows.flatMap(({ instants }) => instants.map(stateOf)))].sort();
         setChildren(this.#legend, String(states), () => states.map((state) => chip(state)));
-        const label = (/** @type {Column} */ column) => (byDay ? dateWords(column.day, { day: 'numeric', month: 'short' }) : stamp(instant(column.at), Date.now(), zone));
-        setChildren(this.#frame, JSON.stringify([rows, shown, to, last, [...this.#selected]]), () => (columns.length === 0 ? [] : this.#table(rows, label, shown)));
+        const time = (/** @type {number|null} */ at) => (day ? clock(at, zone).replace(/:00$/, '') : stamp(at, Date.now(), zone));
+        const label = (/** @type {Column} */ column) => (byDay ? dateWords(column.day, { day: 'numeric', month: 'short' }) : time(instant(column.at)));
+        setChildren(this.#frame, JSON.stringify([rows, shown, zone, to, last, day, [...this.#selected]]), () => (columns.length === 0 ? [] : this.#table(rows, label, shown)));
         this.#frame.scrollTo(Math.min(scrolled, this.#frame.scrollWidth), 0);
         if (!this.#frame.querySelector('[tabindex="0"]')) {
             this.#frame.querySelector('tbody tr > :last-child [data-focus], [data-focus]')?.setAttribute('tabindex', '0');
+        }
+        if (switched) { // the cell or button that was pressed is gone
+            (this.#frame.querySelector(day ? '.state-square.is-failed' : '[tabindex="0"]') ?? this.#frame.querySelector('[tabindex="0"]'))?.focus();
+        }
+    }
+
+    /** @param {boolean} folded the API then limits the number of days */
+    #showTools(folded) {
+        const { to, last, day } = gridPlace();
+        const empty = this.#columns.length === 0;
+        this.#repair.hidden = !may('run') || empty;
+        this.#allDays.hidden = !day;
+        this.#until.hidden = Boolean(day);
+        this.#size.hidden = folded || Boolean(day);
+        this.#earlier.hidden = empty || Boolean(day);
+        this.#newest.hidden = !to || Boolean(day);
+        this.#size.value = last || SIZES[0];
+        if (document.activeElement !== this.#until) {
+            this.#until.value = to && (this.#columns.at(-1)?.day ?? to.slice(0, 'yyyy-mm-dd'.length));
         }
     }
 
@@ -126,8 +146,9 @@ export class PipelineGrid {
                 this.#columns.map((column, i) => el('th', { scope: 'col' }, this.#heading(column, labels[i]))))),
             el('tbody', {}, rows.slice(0, MAX_ROWS).map(({ name }) => el('tr', {}, el('th', { scope: 'row' }, bdi(name)),
                 this.#columns.map(({ cells }, i) => {
-                    const verdict = cells.get(name);
-                    return el('td', { class: shown && verdict?.chain_run === shown ? 'chosen' : null }, verdict && cell(name, verdict, labels[i]));
+                    const verdicts = cells.get(name) ?? [];
+                    return el('td', { class: shown && verdicts.some(({ chain_run: run }) => run === shown) ? 'chosen' : null },
+                        verdicts.length > 1 ? foldedCell(name, verdicts, labels[i]) : verdicts.map((verdict) => cell(name, verdict, labels[i])));
                 })))));
     }
 
@@ -175,12 +196,20 @@ function stateOf({ state, marked }) {
 function cell(name, verdict, column) {
     const { at, reason = '', marked, chain_run: run, execution } = verdict;
     const state = stateOf(verdict);
-    const [start, end] = [instant(verdict.started_at), instant(verdict.finished_at)];
     const words = plain([`${name}, ${column}: ${statusWord(state)}`, marked, EXPLAINED.includes(reason) && say(`grid.reason.${reason}`), took(verdict)].filter(Boolean).join(', '));
     const href = run ? pipelinePage({ run, step: name, ...gridPlace() }) : execution && runPage(name, execution);
     return [
         el(href ? 'a' : 'span', { class: `state-square is-${lookOf(state)}`, href, role: href ? null : 'img', title: words, 'aria-label': words, tabindex: '-1',
             'data-state': state, 'data-focus': `cell ${at} ${name}` }, statusIcon(state)),
-        start !== null && end !== null ? el('span', { class: 'muted', 'aria-hidden': 'true' }, roundSpan(end - start)) : null,
+        took(verdict) ? el('span', { class: 'muted took', 'aria-hidden': 'true' }, took(verdict)) : null,
     ];
+}
+
+/** A link to the instants of its day. @param {string} name of the job @param {Verdict[]} verdicts @param {string} column its heading */
+function foldedCell(name, verdicts, column) {
+    const { verdict: { state, day }, count } = cellOf(verdicts);
+    const words = plain(`${name}, ${column}: ${say('grid.folded', number(count), number(verdicts.length), statusWord(state))}`);
+    const href = pipelinePage({ ...Object.fromEntries(new URLSearchParams(location.search)), day });
+    return el('a', { class: `state-square folded is-${lookOf(state)}`, href, title: words, 'aria-label': words, tabindex: '-1', 'data-state': state, 'data-focus': `day ${day} ${name}` },
+        statusIcon(state), count === verdicts.length ? number(count) : `${number(count)}/${number(verdicts.length)}`);
 }

@@ -1,9 +1,8 @@
 // What stands for a pipeline, on its page and in the list: a chain run, or the work that its newest day has left undone.
 
-import { jobApi } from './address.js';
-import { get } from './api.js';
 import { findChainRun, nullIfDeleted } from './chain-resume.js';
 import { newestUndone } from './grid-model.js';
+import { readColumns } from './grid-reader.js';
 import { headlineVerdict, notableRun } from './pipeline-model.js';
 
 /**
@@ -15,7 +14,7 @@ const NEWEST = 3; // more than one, since the last instant may still wait
 
 /** @param {string} job any of the pipeline @param {AbortSignal} signal */
 export async function readUndone(job, signal) {
-    return newestUndone((await get(`${jobApi(job, 'grid')}?last=${NEWEST}`, { signal }).catch(nullIfDeleted))?.jobs ?? []);
+    return newestUndone(await readColumns(job, NEWEST, '', signal).catch(nullIfDeleted) ?? []);
 }
 
 /**

@@ -1,4 +1,4 @@
-// One pipeline: a chain run as graph and timeline, the selected step, and the grid of its days.
+// One pipeline: the grid of its days, a chain run as graph and timeline, and the selected step.
 
 import { may } from './account.js';
 import { actionButton } from './actions.js';
@@ -7,7 +7,7 @@ import { get } from './api.js';
 import { confirmCancel, confirmResume, findChainRun, nullIfDeleted } from './chain-resume.js';
 import { bdi, el, instantNode, setChildren } from './dom.js';
 import { keepFocus } from './focus.js';
-import { newestUndone } from './grid-model.js';
+import { newestUndone, withStepTimes } from './grid-model.js';
 import { readZone } from './job-zones.js';
 import { emptyState } from './list-page.js';
 import { note } from './news.js';
@@ -41,10 +41,11 @@ export class PipelinePage extends Page {
     #names = new Set();
     #step = new StepPanel();
     #head = el('div', { class: 'chain-run' });
+    #recent = el('div', { class: 'chain-choice' });
     #split = el('div', { class: 'pipeline-split' });
     #timeline = el('div');
     #grid = new PipelineGrid(() => this.reload());
-    #view = el('div', { class: 'stack' }, this.#head, this.#split, this.#timeline, this.#grid.node);
+    #view = el('div', { class: 'stack' }, this.#head, this.#grid.node, this.#recent, this.#split, this.#timeline);
 
     prepare() {
         this.prepend(el('p', { class: 'crumbs' }, el('a', { href: '/ui/pipelines' }, say('pipelines.title'))));
@@ -57,9 +58,11 @@ export class PipelinePage extends Page {
         const link = /** @type {Element} */ (event.target).closest('a');
         if (link?.pathname === prefixed('/ui/pipelines') && link.dataset.focus && !event.ctrlKey && !event.metaKey && !event.shiftKey) {
             event.preventDefault();
-            history.pushState(null, '', prefixed(pipelinePage({ ...Object.fromEntries(new URLSearchParams(link.search)), ...gridPlace() })));
+            const { day, ...place } = Object.fromEntries(new URLSearchParams(link.search));
+            const shown = gridPlace();
+            history.pushState(null, '', prefixed(pipelinePage({ ...place, ...shown, day: day ?? shown.day })));
             await this.reload();
-            if (new URLSearchParams(link.search).has('step')) {
+            if (place.step && !link.classList.contains('folded')) {
                 this.#step.node.scrollIntoView({ block: 'nearest' });
             }
         }
@@ -79,7 +82,7 @@ export class PipelinePage extends Page {
             readGrid(job, signal).catch(nullIfDeleted), loadDagre()]);
         const pipeline = found?.[0] ?? { jobs: [] };
         const runs = recent ?? [];
-        const undone = gridPlace().to ? await readUndone(job, signal) : newestUndone(grid ?? []);
+        const undone = gridPlace().to || gridPlace().day ? await readUndone(job, signal) : newestUndone(grid ?? []);
         const run = named ?? runs.find(({ jobs }) => jobs.some(({ name, state }) => name === given.step && state !== 'deferred'))
             ?? await readHeadlineRun(pipeline, runs, undone, signal) ?? null;
         const steps = stepsOf(pipeline, run);
@@ -103,7 +106,7 @@ export class PipelinePage extends Page {
             this.body.replaceChildren(emptyState(say('pipelines.gone'), say('pipelines.gone.why')));
             return;
         }
-        const { roots, runs, run, steps, details } = data;
+        const { roots, runs, run, steps, details, zone } = data;
         const selected = details.step.name;
         const names = steps.map(({ name }) => name);
         this.#names = new Set(names);
@@ -114,11 +117,15 @@ export class PipelinePage extends Page {
         }
         keepFocus();
         setChildren(this.querySelector('h1'), String(roots), () => pipelineName(roots));
-        setChildren(this.#head, JSON.stringify([run, data.undone, runs.map(({ id, state }) => id + state)]), () => this.#headline(data));
+        setChildren(this.#head, JSON.stringify([run, data.undone]), () => this.#headline(data));
+        this.#recent.hidden = !run;
+        setChildren(this.#recent, JSON.stringify([run, data.undone, runs.map(({ id, state }) => id + state)]), () => (run ? [
+            headlineVerdict(run, data.undone) ? el('p', {}, say('pipelines.otherSuccess'), ' ', runWords(run, zone)) : [],
+            el('div', { class: 'recent-runs muted' }, say('chain.grid'), runStrip(runs, zone, run.id))] : []));
         this.#graph.show(steps, selected, (step) => prefixed(pipelinePage(run ? { run: run.id, step } : { job: step, step })));
-        this.#step.show(run, details, () => this.reload());
+        this.#step.show(run, details, zone, () => this.reload());
         setChildren(this.#timeline, JSON.stringify([run, selected, run?.state === 'running' && Date.now()]), () => (run ? timeline(run, steps, selected) : []));
-        this.#grid.show(data.grid, run?.id);
+        this.#grid.show(withStepTimes(data.grid, run ? [run, ...runs] : runs), zone, run?.id);
         if ([run, data.undone, ...runs].some((each) => each?.state === 'running')) {
             this.reloadSoon(); // no event tells of a job that is skipped or leaves the queue
         }
@@ -126,16 +133,16 @@ export class PipelinePage extends Page {
     }
 
     /** @param {Data} data */
-    #headline({ run, runs, steps, undone, zone }) {
+    #headline({ run, steps, undone, zone }) {
         const verdict = headlineVerdict(run, undone);
         if (verdict) {
-            return [undoneHead(verdict), run ? [recentRuns(runs, zone, run), el('p', { class: 'muted' }, say('pipelines.otherSuccess'), ' ', runWords(run, zone))] : []];
+            return undoneHead(verdict);
         }
-        return run ? this.#runHead(run, runs, zone) : el('p', { class: 'muted' }, say(steps.length > 1 ? 'pipelines.noRun' : 'pipelines.usage'));
+        return run ? this.#runHead(run, zone) : el('p', { class: 'muted' }, say(steps.length > 1 ? 'pipelines.noRun' : 'pipelines.usage'));
     }
 
-    /** @param {ChainRun} run @param {ChainRun[]} runs @param {string} zone */
-    #runHead(run, runs, zone) {
+    /** @param {ChainRun} run @param {string} zone */
+    #runHead(run, zone) {
         const resume = actionButton('run', say('chain.resume'), () => confirmResume(run, () => this.reload()));
         resume.classList.add('primary');
         resume.dataset.focus = 'resume';
@@ -144,7 +151,6 @@ export class PipelinePage extends Page {
         return [chip(run.state),
             el('span', {}, say('chain.run'), ' ', runWords(run, zone)),
             isResumable(run) ? resume : [], run.state === 'running' && may('run') ? cancel : [],
-            recentRuns(runs, zone, run),
             run.state === 'incomplete' ? el('p', { class: 'muted' }, say('pipelines.incomplete')) : [],
             run.repeated ? el('p', { class: 'muted' }, say('chain.repeated')) : []];
     }
@@ -175,9 +181,4 @@ function runWords(run, zone) {
     const notes = [took(run), run.resumes > 0 && sayCount('chain.run.resumes', run.resumes),
         run.backfill && el('a', { href: `${jobPage(run.root)}?backfill=${encodeURIComponent(run.backfill)}` }, say('trigger.backfill'))];
     return [say('chain.run.for'), ' ', instantNode(Number(instant(run.at)), zone), el('span', { class: 'muted' }, notes.filter(Boolean).map((each) => [' \u00b7 ', each]))];
-}
-
-/** @param {ChainRun[]} runs @param {string} zone @param {ChainRun} shown */
-function recentRuns(runs, zone, shown) {
-    return el('div', { class: 'recent-runs muted' }, say('chain.grid'), runStrip(runs, zone, shown.id));
 }

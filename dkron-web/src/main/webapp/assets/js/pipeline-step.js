@@ -4,7 +4,7 @@ import { actionButton, doing, runJob } from './actions.js';
 import { jobApi, jobPage, pipelinePage, runPage } from './address.js';
 import { get } from './api.js';
 import { confirmMark, mayRun, readStep, repeatStep } from './chain-resume.js';
-import { bdi, el, longText, setChildren, timeNode } from './dom.js';
+import { bdi, el, instantNode, longText, setChildren } from './dom.js';
 import { LogView } from './log-view.js';
 import { wasReached } from './pipeline-model.js';
 import { took } from './pipeline-runs.js';
@@ -41,8 +41,8 @@ export class StepPanel {
     #chosen = ''; // the id of an execution
     node = el('section', { class: 'panel pipeline-step', 'aria-labelledby': 'h-step' }, this.#facts, this.#output);
 
-    /** @param {ChainRun|null} run @param {Details} details @param {() => void} changed */
-    show(run, details, changed) {
+    /** @param {ChainRun|null} run @param {Details} details @param {string} zone of the page @param {() => void} changed */
+    show(run, details, zone, changed) {
         const { step, executions, inputs, repeatable, startable, maySettle } = details;
         const execution = executions.find(({ id }) => id === this.#chosen) ?? executions.findLast(({ state }) => state === step.state) ?? executions.at(-1);
         const choose = (/** @type {string} */ id) => {
@@ -51,7 +51,7 @@ export class StepPanel {
         };
         setChildren(this.#facts, JSON.stringify([run?.id, details, execution?.id]), () => [
             el('div', { class: 'panel-head' }, el('h2', { id: 'h-step' }, el('a', { href: jobPage(step.name, step.group) }, bdi(step.name))), step.state && chip(step.state)),
-            el('div', { class: 'step-facts' }, summary(run, step, execution),
+            el('div', { class: 'step-facts' }, summary(run, step, zone, execution),
                 el('div', { class: 'step-actions' },
                     run && repeatable && actionButton('run', say('chain.again'), (/** @type {HTMLElement} */ button) => repeatStep(run.id, step.name, button, changed)),
                     run && repeatable && step.state === 'failed' && actionButton('success', say('chain.mark'), () => confirmMark(run, step.name, changed)),
@@ -78,14 +78,14 @@ async function runForDate(name, run, button) {
     }
 }
 
-/** @param {ChainRun|null} run @param {Step} step @param {Execution} [execution] */
-function summary(run, step, execution) {
+/** @param {ChainRun|null} run @param {Step} step @param {string} zone @param {Execution} [execution] */
+function summary(run, step, zone, execution) {
     const parents = step.needs.map(({ job, on = 'success' }) => (on === 'success' ? job : `${job} (${on})`));
     return [
         step.message && el('p', { class: 'step-message' }, bdi(step.message)),
         step.suspended && el('p', {}, say('pipelines.step.suspended')),
         run && !step.state && el('p', {}, say('pipelines.noPart.why')),
-        step.started_at && el('p', {}, say('run.started'), ' ', timeNode(instant(step.started_at)),
+        step.started_at && el('p', {}, say('run.started'), ' ', instantNode(Number(instant(step.started_at)), zone),
             execution && [' ', say('on'), ' ', bdi(execution.node_name)], step.finished_at && ` \u00b7 ${took(step)}`),
         parents.length > 0 && el('p', { class: 'muted' }, say('pipelines.after'), ' ', bdi(parents.join(step.join === 'any' ? ` ${say('chain.or')} ` : ', '))),
         step.finished_at && !execution && el('p', { class: 'muted' }, say('pipelines.notKept')),

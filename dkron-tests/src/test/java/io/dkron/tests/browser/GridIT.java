@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.assertions.LocatorAssertions.IsInViewportOptions;
 import io.dkron.tests.support.Api;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -238,7 +239,7 @@ class GridIT {
         headlinesSayFailed(3);
 
         visitor.at(".run-strip a").last().click();
-        assertThat(visitor.at(".chain-run")).containsText("The chain run shown below succeeded");
+        assertThat(visitor.at(".chain-choice")).containsText("The chain run shown below succeeded");
         assertThat(visitor.at(".chain-run .chip")).hasText("failed");
         visitor.at(".chain-run a:has-text('day-orders')").click();
         visitor.at(".chain-run button:has-text('Resume')").click();
@@ -261,6 +262,52 @@ class GridIT {
         visitor.at("td.c-name a").click();
         assertThat(visitor.at(".chain-run .chip")).hasText("failed");
         assertThat(visitor.at("#h-step")).hasText("day-orders");
+    }
+
+    @Test
+    void theGridOfFifteenJobsIsOnTheFirstScreenAndAgreesWithTheStep() {
+        jobs.save(step("day-extract", "0 0 2 * * *", "true"));
+        for (int i = 2; i <= 15; i++) {
+            jobs.save(Api.shell("day-" + i, "", "true").put("parent_job", "day-extract"));
+        }
+        backfill("day-extract", 0, 0);
+        visitor.page.setViewportSize(1280, 720);
+        visitor.open("/ui/pipelines?job=day-extract");
+
+        assertThat(cells("success")).hasCount(15);
+        assertThat(cells("success").last()).isInViewport(new IsInViewportOptions().setRatio(1));
+        assertThat(visitor.at(".step-facts time")).containsText(zone.getId());
+        String took = visitor.at(".flow-node[data-job=day-extract] .muted").textContent();
+        Assertions.assertThat(cells("success").first().getAttribute("title")).endsWith(", " + took);
+        visitor.heardNoComplaint();
+    }
+
+    @Test
+    void theHoursOfADayShareACellThatOpensThem() {
+        // Three hours that are over, so that none is due during the test.
+        jobs.save(step("day-extract", "0 0 1-3 * * *", "test -e hour-ran || { touch hour-ran; exit 1; }"));
+        jobs.save(
+                step("day-orders", "", "true").put("parent_job", "day-extract").put("join_period", "day"));
+        for (int hour = 1; hour <= 3; hour++) {
+            api.post(
+                    "/v1/jobs/day-extract/run",
+                    "{\"at\":\"%s\"}"
+                            .formatted(today.atTime(hour, 0).atZone(zone).toInstant()));
+        }
+        awaitVerdict("day-orders", 0, "success");
+        visitor.open("/ui/pipelines?job=day-orders");
+
+        assertThat(visitor.at(".chain-grid td:has([data-state=failed])")).hasText("1/3");
+        assertThat(visitor.at(".chain-run .chip")).hasText("failed");
+        visitor.findsItAccessible();
+        cells("failed").press("Enter");
+        assertThat(cells("success")).hasCount(3);
+        assertThat(cells("failed")).isFocused();
+        cells("failed").click();
+        assertThat(visitor.at(".pipeline-step .chip").first()).hasText("failed");
+        visitor.at(".grid-tools button:text-is('All days')").click();
+        assertThat(cells("success")).hasCount(1);
+        visitor.heardNoComplaint();
     }
 
     @Test
