@@ -6,25 +6,27 @@ import { request } from './api.js';
 import { bdi, el } from './dom.js';
 import { formDialog } from './form-dialog.js';
 import { note } from './news.js';
+import { planLines } from './repair-plan.js';
 import { chip } from './status.js';
-import { dateWords } from './time.js';
 import { say, sayCount } from './words.js';
 
 /**
- * @typedef {{job: string, at: string, day: string, state: string, message?: string}} Item
+ * @typedef {import('./repair-plan.js').Item} Item
+ * @typedef {Map<string, string>} Zones of the jobs that have several instants a day
  * @typedef {{starts: Item[], follows: Item[], left: Item[], refused: Item[], warnings: string[]}} Plan
  */
 
-const MAX_LISTED = 12;
+const MAX_OTHERS = 5; // lines, and days in a line, of what does not run
 const OPTIONAL = ['unknown', 'cancelled'];
 
 /**
  * @param {string} job any of the pipeline
  * @param {{from: string, to: string, instants: string[]}} selection
+ * @param {Zones} zones
  * @param {HTMLElement} button
  * @param {() => void} started
  */
-export async function confirmRepair(job, selection, button, started) {
+export async function confirmRepair(job, selection, zones, button, started) {
     /** @type {(query: string, include: string[]) => Promise<Plan>} */
     const send = async (query, include) => (await request(jobApi(job, 'repairs') + query, { method: 'POST', body: JSON.stringify({ ...selection, include }) })).data;
     /** @type {Plan|null} */
@@ -41,9 +43,9 @@ export async function confirmRepair(job, selection, button, started) {
     let shown = plan;
     const show = (/** @type {Plan} */ newer) => {
         shown = newer;
-        return planNodes(newer);
+        return planNodes(newer, zones);
     };
-    const preview = el('div', { class: 'repair-plan', role: 'status' }, planNodes(plan));
+    const preview = el('div', { class: 'repair-plan', role: 'status' }, planNodes(plan, zones));
     const dialog = formDialog(say('repair.title'), [preview, ...boxes.map((box) => el('label', { class: 'choice' }, box, el('span', {}, say(`repair.include.${box.value}`))))],
         say('grid.repair'), async () => {
             const current = await send('?dry_run', included());
@@ -53,9 +55,10 @@ export async function confirmRepair(job, selection, button, started) {
                 throw new Error(say('repair.changed'));
             }
             const { starts, refused } = await send('', included());
-            note(refused.length > 0 ? 'failed' : 'done', el('p', {}, sayCount('repair.started', starts.length)), section('repair.refused', refused));
+            note(refused.length > 0 ? 'failed' : 'done', el('p', {}, sayCount('repair.started', starts.length)), section('repair.refused', refused, zones, MAX_OTHERS));
             started();
         });
+    dialog.scrollTop = 0; // the focus on a box below a long plan has scrolled its start away
     dialog.addEventListener('change', async () => {
         const asked = included();
         const nodes = await send('?dry_run', asked).then((changed) => () => show(changed), (failure) => () => [el('p', { class: 'fault' }, bdi(failure.message))]);
@@ -70,16 +73,18 @@ function runsOf({ starts, follows }) {
     return [...starts, ...follows].map(({ job, at }) => `${at} ${job}`);
 }
 
-/** @param {Plan} plan @returns {Node[]} */
-function planNodes({ starts, follows, left, warnings }) {
+/** @param {Plan} plan @param {Zones} zones @returns {Node[]} */
+function planNodes({ starts, follows, left, warnings }, zones) {
     return [...warnings.map((text) => el('p', { class: 'banner' }, bdi(text))), ...(starts.length === 0 ? [el('p', {}, say('repair.noStart'))] : []),
-        ...section('repair.starts', starts), ...section('repair.follows', follows), ...section('repair.left', left)];
+        ...section('repair.starts', starts, zones), ...section('repair.follows', follows, zones), ...section('repair.left', left, zones, MAX_OTHERS)];
 }
 
-/** @param {string} title a key of the words @param {Item[]} items @returns {Node[]} */
-function section(title, items) {
-    const line = (/** @type {Item} */ { job, day, state, message }) => el('li', {}, chip(state), ' ', bdi(job, { class: 'mono' }), ' ', dateWords(day),
+/** @param {string} title a key of the words @param {Item[]} items @param {Zones} zones @param {number} [limit] @returns {Node[]} */
+function section(title, items, zones, limit = Infinity) {
+    const lines = planLines(items, zones);
+    const line = (/** @type {import('./repair-plan.js').Line} */ { job, days, state, message }) => el('li', {}, chip(state), ' ', bdi(job, { class: 'mono' }), ' ',
+        days.slice(0, limit).join(', '), days.length > limit ? ` ${sayCount('names.more', days.length - limit)}` : null,
         message ? el('span', { class: 'muted below' }, bdi(message)) : null);
     return items.length === 0 ? [] : [el('p', { class: 'strong' }, sayCount(title, items.length)),
-        el('ul', {}, items.slice(0, MAX_LISTED).map(line), items.length > MAX_LISTED ? el('li', { class: 'muted' }, sayCount('names.more', items.length - MAX_LISTED)) : null)];
+        el('ul', {}, lines.slice(0, limit).map(line), lines.length > limit ? el('li', { class: 'muted' }, sayCount('names.more', lines.length - limit)) : null)];
 }

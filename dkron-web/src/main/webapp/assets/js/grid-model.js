@@ -96,6 +96,11 @@ export function newestUndone(rows) {
         .filter(({ state }) => !DONE.includes(state)).map((verdict) => ({ job: name, zone: timezone, ...verdict }))));
 }
 
+/** @param {Row} row */
+export function hasSeveralADay({ instants }) {
+    return new Set(instants.map(({ day }) => day)).size < instants.length;
+}
+
 /**
  * A column for each day if the instants are folded or no job has several in one, and otherwise for each instant. The days
  * are the jobs' own.
@@ -104,7 +109,7 @@ export function newestUndone(rows) {
  * @returns {{byDay: boolean, columns: Column[]}} oldest first
  */
 export function columnsOf(rows, opened = false) {
-    const byDay = !opened && (perDay(rows) > 0 || rows.every(({ instants }) => new Set(instants.map(({ day }) => day)).size === instants.length));
+    const byDay = !opened && (perDay(rows) > 0 || !rows.some(hasSeveralADay));
     /** @type {Map<string, Column>} */
     const columns = new Map();
     for (const { name, instants } of rows) {

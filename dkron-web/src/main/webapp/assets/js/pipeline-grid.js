@@ -4,12 +4,12 @@ import { may } from './account.js';
 import { actionButton } from './actions.js';
 import { pipelinePage, runPage } from './address.js';
 import { bdi, el, setChildren } from './dom.js';
-import { cellOf, columnsOf, instantsOf, perDay } from './grid-model.js';
+import { cellOf, columnsOf, hasSeveralADay, instantsOf, perDay } from './grid-model.js';
 import { readColumns, readDay } from './grid-reader.js';
 import { took } from './pipeline-runs.js';
 import { chip, lookOf, statusIcon, statusWord } from './status.js';
 import { plain } from './text.js';
-import { clock, dateWords, instant, stamp } from './time.js';
+import { clock, dateWords, instant, knownZone, stamp } from './time.js';
 import { number, say, sayCount } from './words.js';
 
 /**
@@ -45,6 +45,8 @@ export class PipelineGrid {
     #columns = [];
     /** @type {Set<string>} the keys of columns */
     #selected = new Set();
+    /** @type {Map<string, string>} */
+    #zones = new Map();
     #day = ''; // that is opened
     #zone = el('span', { class: 'muted count' });
     #repair = actionButton('run', say('grid.repair'), (/** @type {HTMLElement} */ button) => this.#startRepair(button));
@@ -87,7 +89,7 @@ export class PipelineGrid {
     async #startRepair(button) {
         const chosen = this.#columns.filter(({ key }) => this.#selected.has(key));
         const { confirmRepair } = await import(`./chain-repair.js`); // backticks: not preloaded
-        await confirmRepair(this.#job, instantsOf(chosen.length > 0 ? chosen : this.#columns), button, () => {
+        await confirmRepair(this.#job, instantsOf(chosen.length > 0 ? chosen : this.#columns), this.#zones, button, () => {
             this.#selected.clear();
             this.#reload();
         });
@@ -103,6 +105,7 @@ export class PipelineGrid {
         const scrolled = moved ? Number.MAX_SAFE_INTEGER : this.#frame.scrollLeft;
         this.#job = new URLSearchParams(location.search).get('job') ?? rows[0]?.name ?? ''; // a repair needs the role run for it
         this.#columns = columns;
+        this.#zones = new Map(rows.filter(hasSeveralADay).map(({ name, timezone }) => [name, knownZone(timezone) ? timezone : 'UTC']));
         const zoneWords = byDay && rows.some(({ timezone }) => timezone !== rows[0].timezone) ? say('grid.zones') : say('grid.zone', zone);
         this.#zone.textContent = day ? `${dateWords(day)} ${zoneWords}` : zoneWords;
         this.#showTools(perDay(rows) > 0);

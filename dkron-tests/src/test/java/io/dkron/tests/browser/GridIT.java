@@ -265,14 +265,22 @@ class GridIT {
     }
 
     @Test
-    void theGridOfFifteenJobsIsOnTheFirstScreenAndAgreesWithTheStep() {
+    void fifteenJobsAreAllInTheRepairPlanAndOnTheFirstScreen() throws IOException {
         jobs.save(step("day-extract", "0 0 2 * * *", "true"));
         for (int i = 2; i <= 15; i++) {
             jobs.save(Api.shell("day-" + i, "", "true").put("parent_job", "day-extract"));
         }
+        breakOn("day-extract", 0);
         backfill("day-extract", 0, 0);
+        mendAll();
         visitor.page.setViewportSize(1280, 720);
         visitor.open("/ui/pipelines?job=day-extract");
+
+        visitor.at(".grid-tools button:has-text('Repair')").click();
+        assertThat(visitor.at(".repair-plan p:has-text('14 runs follow') + ul .mono"))
+                .hasCount(14);
+        visitor.at("dialog button[type=submit]").click();
+        assertThat(visitor.at(".chain-run .chip")).hasText("success");
 
         assertThat(cells("success")).hasCount(15);
         assertThat(cells("success").last()).isInViewport(new IsInViewportOptions().setRatio(1));
