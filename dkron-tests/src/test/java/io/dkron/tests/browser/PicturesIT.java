@@ -127,7 +127,8 @@ class PicturesIT {
     void thePageShowsThePicturesThatAreTaken() throws IOException {
         Map<String, Long> kept = new TreeMap<>();
         try (var files = Files.list(KEPT)) {
-            for (Path file : files.toList()) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".png")).toList()) {
                 kept.put(file.getFileName().toString(), Files.size(file));
             }
         }
