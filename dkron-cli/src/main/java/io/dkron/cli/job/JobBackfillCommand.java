@@ -178,6 +178,12 @@ final class JobBackfillCommand extends ApiCommand {
             out().println(Safe.text(
                     "  repeat with: dkron job backfill " + name + " --retry " + Fields.text(backfill, "id")));
         }
+        if (!failed.isEmpty()
+                && Fields.flag(backfill, "chain")
+                && Fields.object(backfill, "params").isEmpty()) { // a retry cannot repair the other parent of a join
+            out().println(Safe.text("  or run only what is missing, in all branches: dkron chain repair " + name
+                    + " --from " + Fields.text(backfill, "from") + " --to " + Fields.text(backfill, "to")));
+        }
         boolean othersDone = reportTakenOver(backfill);
         return failed.isEmpty() && othersDone && Fields.text(backfill, "state").equals("finished") ? OK : FAILED;
     }
