@@ -108,6 +108,9 @@ final class ChainRepairCommand extends ApiCommand {
         }
         boolean refused = false;
         List<Deque<String>> running = new ArrayList<>();
+        if (parallel.isPresent()) { // an interrupted repair may have left some days running
+            grid(api).underWay().forEach(paths -> running.add(new ArrayDeque<>(paths)));
+        }
         for (Map<String, Object> part : parallel.isPresent() ? byDay(api, body) : List.of(body)) {
             await(api, running, parallel.orElse(1) - 1);
             Map<String, Object> repair = send(api, "/repairs", part);
@@ -220,10 +223,14 @@ final class ChainRepairCommand extends ApiCommand {
         return paths.isEmpty();
     }
 
-    private int result(ApiClient api) {
-        RepairResult result = new RepairResult(
+    private RepairResult grid(ApiClient api) {
+        return new RepairResult(
                 ChainGridCommand.jobs(api.ask(ChainGridCommand.request(job, Optional.of(from), Optional.of(to)))),
                 include);
+    }
+
+    private int result(ApiClient api) {
+        RepairResult result = grid(api);
         List<String> open = result.open();
         open.forEach(line -> out().println(surroundings().terminal().red("not done: " + Safe.text(line))));
         out().println(result.summary());

@@ -1,11 +1,15 @@
 package io.dkron.cli.job;
 
+import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,6 +19,7 @@ final class RepairResult {
     private static final List<String> REASONS =
             List.of("failed", "missed", "cancelled", "unknown", "running", "waiting", "not_reached", "stale");
 
+    private static final Set<String> UNDER_WAY = Set.of("running", "waiting");
     private static final Set<String> ON_REQUEST = Set.of("unknown", "cancelled");
 
     private final List<Map<String, Object>> jobs;
@@ -44,6 +49,29 @@ final class RepairResult {
                         .filter(verdict -> isLeft(verdict) && !needsRequest(verdict))
                         .map(verdict -> describe(Fields.text(job, "name"), verdict)))
                 .toList();
+    }
+
+    /** For each day that is under way, the paths of its chain runs, or of its executions without one. */
+    Collection<Set<String>> underWay() {
+        Map<String, Set<String>> byDay = new TreeMap<>();
+        for (Map<String, Object> job : jobs) {
+            ChainGridCommand.instants(job).stream()
+                    .filter(verdict -> isLeft(verdict) && UNDER_WAY.contains(Fields.text(verdict, "state")))
+                    .forEach(verdict -> pathOf(Fields.text(job, "name"), verdict)
+                            .ifPresent(
+                                    path -> byDay.computeIfAbsent(Fields.text(verdict, "day"), day -> new TreeSet<>())
+                                            .add(path)));
+        }
+        return byDay.values();
+    }
+
+    private static Optional<String> pathOf(String job, Map<String, Object> verdict) {
+        if (verdict.containsKey("chain_run")) {
+            return Optional.of(ChainRunFollower.path(Fields.text(verdict, "chain_run")));
+        }
+        return verdict.containsKey("execution")
+                ? Optional.of(Call.job(job, "/executions/" + Call.encoded(Fields.text(verdict, "execution"))))
+                : Optional.empty();
     }
 
     /** Such as {@code not repaired: 3 days (2 failed, 1 unknown); see --include}. */

@@ -103,6 +103,7 @@ class PipelineCommandsTest extends CommandTest {
         String running = "{'state':'running'}";
         String ended = "{'state':'success'}";
         answer(
+                "{'jobs':[]}",
                 "{'starts':[" + start.formatted(3) + "," + start.formatted(1) + "," + start.formatted(2) + "],"
                         + "'left':[{'job':'load','at':'t0','day':'0','message':'why'}]}",
                 "{'starts':[" + start.formatted(1) + "]}",
@@ -124,11 +125,40 @@ class PipelineCommandsTest extends CommandTest {
         String repair = "POST /v1/jobs/load/repairs";
         assertThat(server.asked())
                 .map(call -> call.replace("GET /v1/chain-runs/", ""))
-                .startsWith(repair + "?dry_run", repair, repair, "c1", "c2", "c1", "c2", repair, "c1", "c3");
+                .containsSequence(repair + "?dry_run", repair, repair, "c1", "c2", "c1", "c2", repair, "c1", "c3");
         assertThat(server.bodies())
                 .filteredOn(body -> body.contains("instants"))
                 .map(body -> body.replaceAll(".*\"instants\":\\[\"(\\w+)\"].*", "$1"))
                 .containsExactly("t1", "t2", "t3");
+    }
+
+    @Test
+    void aParallelRepairCountsTheDaysThatAreRunningAlready() {
+        String start = "{'starts':[{'job':'load','at':'t2','day':'2','chain_run':'c2'}]}";
+        answer(
+                "{'jobs':[{'name':'load','instants':[{'day':'1','state':'running','chain_run':'c1'}]}]}",
+                start,
+                "{'state':'running'}",
+                "{'state':'success'}",
+                start,
+                "{'state':'success'}",
+                "{'jobs':[]}");
+
+        dkron("chain", "repair", "load", "--from=a", "--to=b", "--parallel=1").ends(0);
+
+        assertThat(server.asked())
+                .containsSequence("GET /v1/chain-runs/c1", "GET /v1/chain-runs/c1", "POST /v1/jobs/load/repairs");
+    }
+
+    @Test
+    void aFailedBackfillWithFollowersNamesTheRepair() {
+        answer(
+                "{'id':'b','state':'finished','chain':true,'from':'a','to':'b','total':1,'succeeded':0,'failed':['t']}",
+                "[]");
+        assertThat(dkron("job", "backfill", "orders", "--from=a", "--to=b", "--chain")
+                        .ends(1)
+                        .out())
+                .contains("dkron chain repair orders --from a --to b");
     }
 
     @Test
