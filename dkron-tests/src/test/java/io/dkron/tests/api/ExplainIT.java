@@ -328,5 +328,13 @@ class ExplainIT {
         assertThat(saved.status()).isEqualTo(201);
         assertThat(saved.header("Warning").orElseThrow()).contains("is skipped", "dkron job run why-moved --at");
         assertThat(as(admin, "PUT", "jobs/why-moved", moved).header("Warning")).isEmpty();
+
+        String at = saved.header("Warning").orElseThrow().replaceAll(".* --at ([0-9TZ:-]+).*", "$1");
+        send("POST", "jobs/why-moved/run", "{'at':'" + at + "'}");
+        await().atMost(TIMEOUT).until(() -> state("why-moved").equals("success"));
+        assertThat(as(admin, "PUT", "jobs/why-moved", moved.replace("0 0 6", "0 0 20"))
+                        .header("Warning")
+                        .orElseThrow())
+                .contains("runs for that day again");
     }
 }

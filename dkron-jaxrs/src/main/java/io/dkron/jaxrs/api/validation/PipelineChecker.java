@@ -8,6 +8,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.store.StoreException;
+import io.dkron.core.verdict.VerdictState;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.server.service.job.JobService;
@@ -15,6 +16,7 @@ import io.dkron.server.service.job.RecordService;
 import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.model.NotLoadedException;
 import io.dkron.server.service.pipeline.BackfillService;
+import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
@@ -40,6 +42,9 @@ public class PipelineChecker {
 
     @Inject
     private BackfillService backfills;
+
+    @Inject
+    private SituationService situations;
 
     /** @param job as it was saved, or would be */
     public List<Problem> ofSave(Call call, Job job) {
@@ -68,7 +73,23 @@ public class PipelineChecker {
 
     /** @param before from {@link #beforeSave} */
     public Optional<Problem> ofEdit(Optional<Job> before, Job after) {
-        return before.flatMap(old -> new ScheduleEditWarnings(graph(this::find).timetables()).of(old, after));
+        return before.flatMap(old ->
+                new ScheduleEditWarnings(graph(this::find).timetables(), at -> isDone(after, at)).of(old, after));
+    }
+
+    private boolean isDone(Job job, Instant at) {
+        try {
+            return job.state().lastNumber() > 0
+                    && Set.of(VerdictState.SUCCESS, VerdictState.RUNNING)
+                            .contains(situations
+                                    .verdicts()
+                                    .forDefaults()
+                                    .of(job, at)
+                                    .state());
+        } catch (NotLoadedException | StoreException e) { // the leader has saved it all the same
+            LOG.log(Level.WARNING, "runs of an edited job not checked", e);
+            return false;
+        }
     }
 
     /** For a backfill with {@code chain}. */

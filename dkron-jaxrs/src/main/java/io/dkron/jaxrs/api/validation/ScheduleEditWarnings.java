@@ -8,9 +8,14 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
-/** Warns if an edit of a schedule or time zone leaves a day without its run, or gives a day a second one. Pure. */
-record ScheduleEditWarnings(Function<Job, Timetable> timetables) {
+/**
+ * Warns if an edit of a schedule or time zone leaves a day without its run, or gives a day a second one.
+ *
+ * @param isDone whether the job has run for the day of that instant, however that was started
+ */
+record ScheduleEditWarnings(Function<Job, Timetable> timetables, Predicate<Instant> isDone) {
     Optional<Problem> of(Job before, Job after) {
         Optional<Instant> oldNext = before.state().next();
         Optional<Instant> newNext = after.state().next();
@@ -30,14 +35,16 @@ record ScheduleEditWarnings(Function<Job, Timetable> timetables) {
         }
         if (next.isAfter(expected)) {
             return firstOn(expected, edited)
-                    .filter(at -> after.definition().isActiveAt(at))
+                    .filter(at -> after.definition().isActiveAt(at) && !isDone.test(at))
                     .map(at -> warning("the run for " + expected + " is skipped, since its new time has passed."
                             + " To make it up: dkron job run " + after.name() + " --at " + Rfc3339.format(at)));
         }
-        boolean repeats = last.filter(day -> !next.isAfter(day)).isPresent() && isOnlyOneThatDay(newNext.get(), edited);
+        boolean repeats = isOnlyOneThatDay(newNext.get(), edited)
+                && (last.filter(day -> !next.isAfter(day)).isPresent() || isDone.test(newNext.get()));
         return repeats
-                ? Optional.of(warning("the job was due for " + next + " already, and runs for that day again at "
-                        + Rfc3339.format(newNext.get()) + ". To avoid that, suspend it until that has passed"))
+                ? Optional.of(
+                        warning("the job was due or has run for " + next + " already, and runs for that day again at "
+                                + Rfc3339.format(newNext.get()) + ". To avoid that, suspend it until that has passed"))
                 : Optional.empty();
     }
 

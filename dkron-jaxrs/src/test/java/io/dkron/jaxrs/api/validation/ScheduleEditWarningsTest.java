@@ -7,6 +7,7 @@ import io.dkron.core.job.JobState;
 import io.dkron.core.problem.Problem;
 import java.time.Instant;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,8 +28,8 @@ class ScheduleEditWarningsTest extends PipelineFixture {
             0 0 18 * * *   | 0 0 6 * * *     | UTC                 | 2026-03-10 is skipped.*job run load --at 2026-03-10T06:00:00Z
             0 0 18 * * TUE | 0 0 6 * * TUE   | UTC                 | 2026-03-10 is skipped.*
             0 0 18 * * *   | 0 0 18 * * *    | Asia/Tokyo          | 2026-03-10 is skipped.*--at 2026-03-10T09:00:00Z
-            0 0 6 * * *    | 0 0 18 * * *    | UTC                 | due for 2026-03-10 already.*again at 2026-03-10T18:00:00Z.*
-            0 0 6 * * *    | 0 0 6 * * *     | America/Los_Angeles | due for 2026-03-10 already.*again at 2026-03-10T13:00:00Z.*
+            0 0 6 * * *    | 0 0 18 * * *    | UTC                 | run for 2026-03-10 already.*again at 2026-03-10T18:00:00Z.*
+            0 0 6 * * *    | 0 0 6 * * *     | America/Los_Angeles | run for 2026-03-10 already.*again at 2026-03-10T13:00:00Z.*
             0 0 18 * * *   | 0 0 20 * * *    | UTC                 |
             0 0 6 * * *    | 0 0 8 * * *     | UTC                 |
             0 0 18 * * *   | 0 0 6 * * FRI   | UTC                 |
@@ -37,11 +38,23 @@ class ScheduleEditWarningsTest extends PipelineFixture {
             0 0 18 * * *   | @manually       | UTC                 |
             """)
     void anEditWarnsIfADayLosesItsRunOrGetsASecond(String before, String after, String zone, String warning) {
-        String text = new ScheduleEditWarnings(graph.timetables())
+        String text = new ScheduleEditWarnings(graph.timetables(), at -> false)
                 .of(atNoon(before, "UTC"), atNoon(after, zone))
                 .map(Problem::message)
                 .orElse("");
 
         assertThat(text).matches(warning == null ? "" : "schedule: .*" + warning);
+    }
+
+    @Test
+    void aDayThatWasRunByHandIsNotSkippedButRepeated() {
+        ScheduleEditWarnings warnings = new ScheduleEditWarnings(graph.timetables(), at -> true);
+        Job before = atNoon("0 0 18 * * *", "UTC");
+
+        assertThat(warnings.of(before, atNoon("0 0 6 * * *", "UTC"))).isEmpty();
+        assertThat(warnings.of(before, atNoon("0 0 20 * * *", "UTC"))
+                        .orElseThrow()
+                        .message())
+                .contains("again at");
     }
 }
