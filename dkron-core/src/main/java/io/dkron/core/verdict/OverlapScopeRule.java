@@ -136,7 +136,9 @@ final class OverlapScopeRule {
         if (!caller.may(Role.READ, jobOf(first).definition())) {
             return "";
         }
-        return "; to run it all again: "
+        return (caller.may(Role.RUN, jobOf(first).definition())
+                        ? "; to run it all again: "
+                        : "; somebody with the role run for " + first.job() + " can run it all again: ")
                 + first.chainRun()
                         .map(id -> "dkron chain resume " + id + " --from " + first.job())
                         .orElse("dkron job run " + first.job() + " --at " + first.at());
