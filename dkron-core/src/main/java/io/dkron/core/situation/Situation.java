@@ -6,6 +6,7 @@ import io.dkron.core.job.RecentGroup;
 import io.dkron.core.json.JsonOut;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,7 +32,7 @@ public record Situation(
     /** Writes into an open object. */
     public JsonOut writeFields(JsonOut json) {
         SituationReason.write(json.text("job", job.value()), reasons)
-                .text("timezone", zone.getId())
+                .text("timezone", zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId()) // browsers do not know "Z"
                 .timeOrNull("next_run", nextRun)
                 .text("next_message", nextMessage)
                 .timeOrNull("next_retry", nextRetry)

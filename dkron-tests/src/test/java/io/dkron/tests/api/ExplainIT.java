@@ -305,6 +305,7 @@ class ExplainIT {
         save("why-alarm", "true", "'needs':[{'job':'why-rates','on':'failure'}]");
         String range = "{'from':'2024-02-29','to':'2024-02-29','chain':true}";
         backfill("why-secret", range);
+        assertThat(explain("why-mail", "").path("timezone").asText()).isEqualTo("UTC");
 
         JsonNode second = backfill("why-rates", range);
 
