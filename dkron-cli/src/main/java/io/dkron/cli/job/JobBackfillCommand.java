@@ -166,13 +166,18 @@ final class JobBackfillCommand extends ApiCommand {
                 out().flush();
             }
         }
+        List<Map<String, Object>> runs = chainRuns(api, backfill);
         String omitted =
-                omitted(api, backfill, !Fields.list(created, "warnings").isEmpty());
+                omitted(runs, backfill, !Fields.list(created, "warnings").isEmpty());
         if (backfill != created || !omitted.isEmpty()) {
             out().println((terminal ? "\n" : "") + summary(backfill) + omitted);
         }
         List<String> failed = new ArrayList<>(Fields.strings(backfill, "failed"));
-        failed.removeAll(Fields.strings(backfill, "made_up"));
+        runs.stream()
+                .filter(OmittedSteps::lacksOnlyJoins)
+                .map(run -> Fields.text(run, "at"))
+                .filter(Fields.strings(backfill, "made_up")::contains) // the join has run since, or was not needed
+                .forEach(failed::remove);
         failed.forEach(at -> out().println(surroundings().terminal().red("failed: " + Safe.text(at))));
         if (!failed.isEmpty()) {
             out().println(Safe.text(
@@ -204,16 +209,20 @@ final class JobBackfillCommand extends ApiCommand {
         return false;
     }
 
-    /** What its newest chain runs left out. For the older ones, only the warnings can tell. */
-    private String omitted(ApiClient api, Map<String, Object> backfill, boolean warned) {
+    private List<Map<String, Object>> chainRuns(ApiClient api, Map<String, Object> backfill) {
         if (!Fields.flag(backfill, "chain")) {
-            return "";
+            return List.of();
         }
         Call list = Call.get("/v1/chain-runs?limit=" + MAX_CHAIN_RUNS + "&job=" + Call.encoded(name));
-        List<Map<String, Object>> runs = api.find(list).map(Answer::objects).orElse(List.of()).stream()
+        return api.find(list).map(Answer::objects).orElse(List.of()).stream()
                 .filter(run -> Fields.text(run, "backfill").equals(Fields.text(backfill, "id")))
                 .toList();
-        boolean partial = runs.size() < Integer.parseInt(Fields.number(backfill, "succeeded"));
+    }
+
+    /** What its newest chain runs left out. For the older ones, only the warnings can tell. */
+    private static String omitted(List<Map<String, Object>> runs, Map<String, Object> backfill, boolean warned) {
+        boolean partial =
+                Fields.flag(backfill, "chain") && runs.size() < Integer.parseInt(Fields.number(backfill, "succeeded"));
         return OmittedSteps.describe(runs) + (warned && partial ? "; see the warnings above" : "");
     }
 

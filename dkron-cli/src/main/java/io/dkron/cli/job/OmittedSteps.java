@@ -23,6 +23,13 @@ final class OmittedSteps {
                 + part(runs, "not reached", OmittedSteps::isBlockedElsewhere);
     }
 
+    /** Whether the chain run succeeded and left out no job that is switched off. Only a join can be missing then. */
+    static boolean lacksOnlyJoins(Map<String, Object> run) {
+        return Fields.text(run, "state").equals("success")
+                && ChainRunFollower.jobs(run).stream()
+                        .noneMatch(job -> Fields.text(job, "reason").equals(StepReason.INACTIVE));
+    }
+
     /** The chain run shows no failure for an independent parent. */
     private static boolean isBlockedElsewhere(Map<String, Object> run, Map<String, Object> job) {
         String reason = Fields.text(job, "reason");

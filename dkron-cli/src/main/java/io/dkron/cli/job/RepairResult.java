@@ -24,8 +24,9 @@ final class RepairResult {
 
     private final List<Map<String, Object>> jobs;
     private final List<String> included;
-    private final Set<String>
-            notDue; // the days on which a first job is yet to be due, so that its followers wait as they should
+
+    /** The days on which a first job is yet to be due, so that its followers wait as they should. */
+    private final Set<String> notDue;
 
     /** @param included the states that the repair was told to run too */
     RepairResult(List<Map<String, Object>> jobs, List<String> included) {

@@ -3,6 +3,7 @@ package io.dkron.cli.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class PipelineCommandsTest extends CommandTest {
@@ -197,12 +198,16 @@ class PipelineCommandsTest extends CommandTest {
     }
 
     @Test
-    void aBackfillSucceedsIfItsFailuresAreMadeUp() {
-        answer("{'id':'b','state':'finished','total':1,'succeeded':0,'failed':['t'],'made_up':['t']}");
-        assertThat(dkron("job", "backfill", "orders", "--from=a", "--to=b")
-                        .ends(0)
-                        .out())
-                .doesNotContain("--retry");
+    void anOlderSuccessExcusesOnlyAnInstantThatLackedAJoin() {
+        String backfill =
+                "{'id':'b','state':'finished','chain':true,'total':1,'succeeded':0,'failed':['t'],'made_up':['t']}";
+        String run = "[{'backfill':'b','at':'t','state':'success','jobs':[{'name':'join','reason':'%s'}]}]";
+        Map.of(run.formatted("condition"), 0, run.formatted("inactive"), 1, "[]", 1)
+                .forEach((runs, code) -> {
+                    answer(backfill, runs);
+                    dkron("job", "backfill", "orders", "--from=a", "--to=b", "--chain")
+                            .ends(code);
+                });
     }
 
     @Test
