@@ -5,6 +5,7 @@ import { actionButton, cancelRuns, deleteJob, runJob, toggleJob } from './action
 import { editPage, jobApi, jobPage, newPage, pipelinePage, readPath, runPage } from './address.js';
 import { ApiError, get, request } from './api.js';
 import { Cells } from './cells.js';
+import { needsOf } from './chain-model.js';
 import { setRefusal } from './cluster.js';
 import { agoNode, countIn } from './counting.js';
 import { bdi, el, foldButton, instantNode, setChildren, setText } from './dom.js';
@@ -15,7 +16,6 @@ import { installed, masked, secretKeysOf } from './installed.js';
 import { aboutNodes, metadataLinks } from './job-about.js';
 import { ResumableSteps, historyRows, queuedRows } from './job-history.js';
 import { roleRefusal, runRefusal } from './job-permissions.js';
-import { ResumeOffer } from './job-resume.js';
 import { UPCOMING, effectiveSchedule, scheduleNodes } from './job-schedule.js';
 import { SituationPanel } from './job-situation.js';
 import { bind } from './keys.js';
@@ -45,7 +45,7 @@ const SHORTEST_LINE = 60 * 1000; // minimum length of the time line
 class Job extends Page {
     #log = null;
     #resumable = new ResumableSteps();
-    #resumeOffer = new ResumeOffer();
+    #resumeOffer = null; // only a follower's page has one
     #nextPoll = 0;
     #picked = null; // the execution whose output is shown
     #pinned = false; // selected by the user; otherwise the newest is shown
@@ -100,7 +100,11 @@ class Job extends Page {
             this.#readPending(signal),
             this.tab === 'definition' ? this.#loadDefinitionView(signal) : null,
         ]);
-        await this.#resumeOffer.refresh(job, executions); // before the first draw, so that the main button does not change under the pointer
+        if (needsOf(job).length > 0) {
+            const { ResumeOffer } = await import(`./job-resume.js`); // backticks: not preloaded
+            this.#resumeOffer ??= new ResumeOffer();
+        }
+        await this.#resumeOffer?.refresh(job, executions); // before the first draw, so that the main button does not change under the pointer
         return { job, executions, schedule, missed, revisions, isSecret, loadedTab, pending };
     }
 
@@ -174,7 +178,7 @@ class Job extends Page {
                 }
                 this.#resumable.refresh(this.name, this.executions).then((changed) => changed && this.#drawHistory());
                 if (!document.hidden) {
-                    this.#resumeOffer.refresh(this.job, this.executions).then((changed) => changed && this.#drawActions());
+                    this.#resumeOffer?.refresh(this.job, this.executions).then((changed) => changed && this.#drawActions());
                 }
             });
             document.addEventListener('dk-suspensions', () => this.#drawPending());
@@ -377,7 +381,7 @@ class Job extends Page {
         setRefusal(this.toggleButton, roleRefusal('run', this.job));
         this.runButton.hidden = this.toggleButton.hidden = !mayRun;
         setRefusal(this.resumeButton, runRefusal(this.job));
-        this.resumeButton.hidden = !mayRun || !this.#resumeOffer.chainRun(this.job, this.executions);
+        this.resumeButton.hidden = !mayRun || !this.#resumeOffer?.chainRun(this.job, this.executions);
         this.runButton.classList.toggle('primary', this.resumeButton.hidden);
         this.cancelButton.hidden = !mayRun || (!this.#isRunning() && this.pending.queued + this.pending.backfills === 0);
         this.editLink.hidden = this.deleteButton.hidden = !mayEdit;
