@@ -4,7 +4,7 @@ import io.dkron.cli.client.ApiClient;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.client.Fields;
 import io.dkron.cli.file.JobParents;
-import io.dkron.core.engine.PipelineGraph;
+import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;

@@ -8,6 +8,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.ParameterValues;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.time.InputLimits;

@@ -1,6 +1,7 @@
 package io.dkron.core.engine;
 
 import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.schedule.BoundSchedule;
 import io.dkron.core.schedule.CalendarSchedule;
 import io.dkron.core.schedule.Cron;

@@ -1,10 +1,10 @@
 package io.dkron.core.situation;
 
-import io.dkron.core.engine.Timetable;
 import io.dkron.core.job.Jitter;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.schedule.Manual;

@@ -2,8 +2,8 @@ package io.dkron.core.situation;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.engine.ChainRunRepository;
-import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.Job;

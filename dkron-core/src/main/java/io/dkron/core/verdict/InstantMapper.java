@@ -1,6 +1,6 @@
 package io.dkron.core.verdict;
 
-import io.dkron.core.engine.InstantAxis;
+import io.dkron.core.chain.InstantAxis;
 import io.dkron.core.execution.Trigger;
 import java.time.Instant;
 import java.util.HashMap;

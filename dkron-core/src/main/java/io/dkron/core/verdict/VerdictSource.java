@@ -1,7 +1,7 @@
 package io.dkron.core.verdict;
 
 import io.dkron.core.backfill.BackfillHistory;
-import io.dkron.core.engine.PipelineGraph;
+import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;

@@ -18,6 +18,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonNumber;
 import io.dkron.core.problem.Problem;

@@ -20,6 +20,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.Layout;

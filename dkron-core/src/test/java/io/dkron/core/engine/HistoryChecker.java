@@ -20,6 +20,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.notification.Notice;

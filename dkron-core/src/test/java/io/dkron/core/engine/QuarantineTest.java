@@ -18,6 +18,7 @@ import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.Codec;

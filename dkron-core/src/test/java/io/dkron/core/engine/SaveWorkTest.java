@@ -3,6 +3,7 @@ package io.dkron.core.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Timetable;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;

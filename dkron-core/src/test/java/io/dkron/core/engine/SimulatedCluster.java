@@ -10,6 +10,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Limits;
 import io.dkron.core.store.MemoryStore;

@@ -14,6 +14,7 @@ import io.dkron.core.execution.RunOrder;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.RepairPlanner;

@@ -5,6 +5,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.GroupResult;
 import io.dkron.core.job.ExecutionId;

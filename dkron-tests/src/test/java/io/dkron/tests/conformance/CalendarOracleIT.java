@@ -3,9 +3,9 @@ package io.dkron.tests.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.engine.ScheduleTimetables;
-import io.dkron.core.engine.Timetable;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.Profile;
 import io.dkron.core.schedule.WorkCalendar;

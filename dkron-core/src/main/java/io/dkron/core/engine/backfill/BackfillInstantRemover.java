@@ -3,7 +3,7 @@ package io.dkron.core.engine.backfill;
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRun;
-import io.dkron.core.engine.InstantAxis;
+import io.dkron.core.chain.InstantAxis;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.state.JobEntry;

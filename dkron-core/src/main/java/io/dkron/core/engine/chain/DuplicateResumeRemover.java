@@ -2,9 +2,9 @@ package io.dkron.core.engine.chain;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.InstantAxis;
+import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.StepState;
-import io.dkron.core.engine.InstantAxis;
-import io.dkron.core.engine.PipelineGraph;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.state.JobEntry;

@@ -3,7 +3,7 @@ package io.dkron.core.engine.chain;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.PeriodJoin;
-import io.dkron.core.engine.RoundRule;
+import io.dkron.core.chain.RoundRule;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.Job;

@@ -1,8 +1,6 @@
 package io.dkron.core.engine.firing;
 
 import io.dkron.core.engine.TimeKeeper;
-import io.dkron.core.engine.Timetable;
-import io.dkron.core.engine.Timetable.Kind;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.Execution;
@@ -10,6 +8,8 @@ import io.dkron.core.job.ClockReset;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobWatch;
+import io.dkron.core.job.Timetable;
+import io.dkron.core.job.Timetable.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

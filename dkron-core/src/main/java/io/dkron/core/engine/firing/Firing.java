@@ -1,6 +1,5 @@
 package io.dkron.core.engine.firing;
 
-import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.AdmissionDecision;
 import io.dkron.core.engine.admission.PendingRuns;
@@ -21,6 +20,7 @@ import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.Misfire;
 import io.dkron.core.job.MisfirePolicy;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Timetable.Span;
 import io.dkron.core.queue.RunKind;
 import io.dkron.core.queue.WaitPolicy;
 import io.dkron.core.queue.WaitReason;

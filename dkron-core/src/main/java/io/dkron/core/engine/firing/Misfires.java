@@ -1,8 +1,8 @@
 package io.dkron.core.engine.firing;
 
-import io.dkron.core.engine.Timetable;
-import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.job.Misfire;
+import io.dkron.core.job.Timetable;
+import io.dkron.core.job.Timetable.Span;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

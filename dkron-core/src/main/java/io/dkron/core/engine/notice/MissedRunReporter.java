@@ -1,6 +1,5 @@
 package io.dkron.core.engine.notice;
 
-import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -14,6 +13,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobWatch;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.MissedFirings.Reason;
+import io.dkron.core.job.Timetable.Span;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.time.Nanos;
 import java.time.Duration;

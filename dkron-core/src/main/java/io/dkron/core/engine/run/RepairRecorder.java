@@ -1,6 +1,6 @@
 package io.dkron.core.engine.run;
 
-import io.dkron.core.engine.InstantAxis;
+import io.dkron.core.chain.InstantAxis;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;

@@ -1,6 +1,6 @@
 package io.dkron.core.engine.state;
 
-import io.dkron.core.engine.Timetable;
+import io.dkron.core.job.Timetable;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,7 +1,5 @@
 package io.dkron.core.engine.state;
 
-import io.dkron.core.engine.Timetable;
-import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionSummary;
 import io.dkron.core.execution.RunClass;
@@ -16,6 +14,8 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.MissedFirings.Reason;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.job.Tally;
+import io.dkron.core.job.Timetable;
+import io.dkron.core.job.Timetable.Span;
 import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.ArrayList;

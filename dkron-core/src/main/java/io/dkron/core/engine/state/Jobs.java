@@ -1,15 +1,15 @@
 package io.dkron.core.engine.state;
 
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.engine.Outcome;
-import io.dkron.core.engine.PipelineGraph;
-import io.dkron.core.engine.Timetable;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.job.WorkerTarget;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.schedule.WorkCalendar;

@@ -1,8 +1,8 @@
 package io.dkron.core.engine.state;
 
-import io.dkron.core.engine.Timetable;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.engine.Bench;
 import io.dkron.core.engine.ScheduleTimetables;
-import io.dkron.core.engine.Timetable;
-import io.dkron.core.engine.Timetable.Span;
 import io.dkron.core.job.Misfire;
+import io.dkron.core.job.Timetable;
+import io.dkron.core.job.Timetable.Span;
 import io.dkron.core.testing.Seeds;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.dkron.jaxrs.api.validation;
 
 import io.dkron.core.chain.PeriodJoin;
-import io.dkron.core.engine.PipelineGraph;
-import io.dkron.core.engine.RoundRule;
+import io.dkron.core.chain.PipelineGraph;
+import io.dkron.core.chain.RoundRule;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;

@@ -1,7 +1,7 @@
 package io.dkron.jaxrs.api.validation;
 
-import io.dkron.core.engine.PipelineGraph;
-import io.dkron.core.engine.RoundRule;
+import io.dkron.core.chain.PipelineGraph;
+import io.dkron.core.chain.RoundRule;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;

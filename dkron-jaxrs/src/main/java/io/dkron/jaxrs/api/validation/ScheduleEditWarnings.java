@@ -1,7 +1,7 @@
 package io.dkron.jaxrs.api.validation;
 
-import io.dkron.core.engine.Timetable;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.Timetable;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.time.Rfc3339;
 import java.time.Instant;

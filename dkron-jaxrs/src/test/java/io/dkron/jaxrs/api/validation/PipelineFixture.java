@@ -1,6 +1,6 @@
 package io.dkron.jaxrs.api.validation;
 
-import io.dkron.core.engine.PipelineGraph;
+import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.engine.ScheduleTimetables;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobJson;

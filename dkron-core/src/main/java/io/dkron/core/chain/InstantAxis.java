@@ -1,4 +1,4 @@
-package io.dkron.core.engine;
+package io.dkron.core.chain;
 
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;

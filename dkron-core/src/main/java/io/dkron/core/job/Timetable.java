@@ -1,6 +1,5 @@
-package io.dkron.core.engine;
+package io.dkron.core.job;
 
-import io.dkron.core.job.JobDefinition;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
 import java.time.ZoneId;

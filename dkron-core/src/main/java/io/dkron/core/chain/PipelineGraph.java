@@ -1,6 +1,5 @@
-package io.dkron.core.engine;
+package io.dkron.core.chain;
 
-import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.Job;
@@ -10,6 +9,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobParameter;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.job.Timetable;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
