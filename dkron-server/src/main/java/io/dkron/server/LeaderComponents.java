@@ -13,20 +13,25 @@ import io.dkron.core.config.Setting;
 import io.dkron.core.config.Settings;
 import io.dkron.core.engine.Effect;
 import io.dkron.core.engine.Event;
+import io.dkron.core.engine.OutcomeRepository;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.history.ChangeRepository;
 import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.store.ExecutionRepository;
 import io.dkron.core.store.Layout;
 import io.dkron.core.store.Store;
+import io.dkron.core.verdict.OutcomeMaintainer;
+import io.dkron.core.verdict.VerdictReader;
 import io.dkron.server.leader.ChainRunCleanup;
 import io.dkron.server.leader.Dispatcher;
 import io.dkron.server.leader.Election;
 import io.dkron.server.leader.EngineClock;
 import io.dkron.server.leader.EngineLoop;
+import io.dkron.server.leader.Engines;
 import io.dkron.server.leader.ExecutionLists;
 import io.dkron.server.leader.HistoryCleanup;
 import io.dkron.server.leader.LeaderAuthority;
+import io.dkron.server.leader.OutcomeCleanup;
 import io.dkron.server.leader.Performers;
 import io.dkron.server.leader.Processing;
 import io.dkron.server.leader.StoreWriter;
@@ -36,6 +41,7 @@ import io.dkron.server.metrics.ServerMetrics;
 import io.dkron.server.notify.ChannelTester;
 import io.dkron.server.notify.Notifier;
 import io.dkron.server.secret.SecretDirectory;
+import io.dkron.server.service.model.CatalogJob;
 import io.dkron.server.service.model.ReadModel;
 import io.dkron.server.service.output.NodeOutputs;
 import io.dkron.server.store.StoreGuard;
@@ -46,6 +52,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * The parts with which this server leads: the engine, the writer of its commits, and those that perform its decisions.
@@ -197,6 +204,21 @@ final class LeaderComponents {
         life.start("engine", () -> loops.begin("engine", loop), () -> loop.stop(STOP_WITHIN));
         life.repeat("chain runs", parts.later(), ChainRunCleanup.INTERVAL, chainRuns, () -> {});
         life.repeat("history", parts.later(), HistoryCleanup.EACH, history, () -> {});
+    }
+
+    /** @param verdicts gives a new reader for each call */
+    OutcomeCleanup outcomeCleanup(Layout layout, Supplier<VerdictReader> verdicts) {
+        OutcomeMaintainer.Source source = new OutcomeMaintainer.Source(
+                new OutcomeRepository(guard, layout.keys()),
+                () -> model.jobs().unordered().stream().map(CatalogJob::job).toList(),
+                name -> model.jobs().find(name).map(CatalogJob::job),
+                (name, wanted) -> OutcomeCleanup.isStored(layout.jobs(guard), name, wanted),
+                verdicts);
+        return new OutcomeCleanup(
+                new OutcomeMaintainer(source, Engines.outcomeLimit(parts.settings()), loop::tell),
+                () -> leads() && model.loaded(),
+                parts.workers(),
+                clock);
     }
 
     EngineLoop loop() {

@@ -28,6 +28,7 @@ import io.dkron.server.cluster.Membership;
 import io.dkron.server.hook.HookReceiver;
 import io.dkron.server.leader.AgentReports;
 import io.dkron.server.leader.Election;
+import io.dkron.server.leader.OutcomeCleanup;
 import io.dkron.server.leader.OutputCleanup;
 import io.dkron.server.live.LiveHub;
 import io.dkron.server.metrics.JobMetrics;
@@ -112,6 +113,7 @@ public final class Server {
     private final Optional<PeerChannels> channels;
     private final ReadSide copy;
     private final LeaderComponents leading;
+    private final OutcomeCleanup outcomes;
     private final Membership membership;
     private final FeatureGate features;
     private final VitalLoops loops;
@@ -291,6 +293,7 @@ public final class Server {
                 backlogs,
                 copy.chainRuns(),
                 settings.integer(Setting.EXECUTIONS_KEPT));
+        outcomes = leading.outcomeCleanup(layout, () -> situations.verdicts().reader());
     }
 
     /**
@@ -339,6 +342,7 @@ public final class Server {
                 new RepeatedTask("pace", () -> pauseOfChecks = nextPauseOfChecks()));
         PacedTask paced = new PacedTask(parts.later(), () -> checks.forEach(Runnable::run), () -> pauseOfChecks);
         life.start("checks", paced::start, paced::stop);
+        every("outcomes", OutcomeCleanup.INTERVAL, outcomes, () -> {});
         every(
                 "kept logs",
                 OutputCleanup.EACH,

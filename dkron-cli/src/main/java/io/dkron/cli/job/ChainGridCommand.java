@@ -95,14 +95,9 @@ final class ChainGridCommand extends ApiCommand {
         for (int i = 0; i < jobs.size(); i++) {
             for (Map<String, Object> verdict : instants(jobs.get(i))) {
                 lines.computeIfAbsent(
-                                Fields.text(verdict, byDay ? "day" : "at"),
+                                byDay ? Fields.text(verdict, "day") : lineOf(verdict),
                                 any -> new ArrayList<>(Collections.nCopies(jobs.size(), "-")))
-                        .set(
-                                i,
-                                verdict.containsKey("marked")
-                                                && Fields.text(verdict, "state").equals("success")
-                                        ? "marked"
-                                        : Fields.text(verdict, "state"));
+                        .set(i, cellOf(verdict));
             }
         }
         if (lines.isEmpty()) {
@@ -115,6 +110,20 @@ final class ChainGridCommand extends ApiCommand {
                 jobs.stream().map(each -> Fields.text(each, "name")).toList()));
         lines.forEach((label, states) -> rows.add(row(label, states)));
         out().println(TextTable.of(rows));
+    }
+
+    /** Requests of the same second differ in their units, which begin with their instant. */
+    private static String lineOf(Map<String, Object> verdict) {
+        String unit = Fields.text(verdict, "unit");
+        return unit.contains("#") ? unit : Fields.text(verdict, "at");
+    }
+
+    private static String cellOf(Map<String, Object> verdict) {
+        String state = Fields.text(verdict, "state");
+        if (state.equals("success") && verdict.containsKey("marked")) {
+            return "marked";
+        }
+        return state.equals("not_needed") && Fields.text(verdict, "reason").equals("added") ? "added" : state;
     }
 
     private static List<String> row(String first, List<String> others) {

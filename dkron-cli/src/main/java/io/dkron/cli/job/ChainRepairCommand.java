@@ -52,8 +52,8 @@ final class ChainRepairCommand extends ApiCommand {
     @Option(
             names = "--include",
             split = ",",
-            paramLabel = "unknown|cancelled",
-            description = "run these instants too, although their work may be done or unwanted")
+            paramLabel = "unknown|cancelled|added",
+            description = "run these instants too, although their work may be done, unwanted, or older than a step")
     private List<String> include = new ArrayList<>();
 
     @Option(

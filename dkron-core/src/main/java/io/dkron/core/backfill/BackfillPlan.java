@@ -1,12 +1,19 @@
 package io.dkron.core.backfill;
 
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.json.Json;
+import io.dkron.core.json.JsonFields;
+import io.dkron.core.problem.Problems;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -21,14 +28,37 @@ public final class BackfillPlan {
 
     private final long[] seconds;
 
-    private BackfillPlan(long[] seconds) {
+    /** The unit that its first instant had when it was accepted; empty in a draft, and if an older version stored it. */
+    private final Optional<WorkUnit> first;
+
+    private BackfillPlan(long[] seconds, Optional<WorkUnit> first) {
+        this.first = first;
         this.seconds = seconds;
     }
 
     /** @param instants ascending whole seconds, as schedules give them */
     public static BackfillPlan of(Collection<Instant> instants) {
         return new BackfillPlan(
-                instants.stream().mapToLong(Instant::getEpochSecond).toArray());
+                instants.stream().mapToLong(Instant::getEpochSecond).toArray(), Optional.empty());
+    }
+
+    /** With the zone, the form of name and the parameters of this unit for all its instants. */
+    public BackfillPlan namedLike(WorkUnit unit) {
+        return new BackfillPlan(seconds, Optional.of(unit));
+    }
+
+    /** The unit of an instant by the definition that the job had when the backfill was accepted. */
+    public Optional<WorkUnit> unitOf(Instant at) {
+        int index = indexOf(at);
+        return first.map(like -> {
+            LocalDate day = LocalDate.ofInstant(at, like.zone());
+            boolean dated = like.isDated()
+                    && IntStream.of(index - 1, index + 1)
+                            .filter(other -> index >= 0 && other >= 0 && other < size())
+                            .noneMatch(other ->
+                                    LocalDate.ofInstant(get(other), like.zone()).equals(day));
+            return WorkUnit.of(at, like.zone(), dated).withVariant(like.variant());
+        });
     }
 
     public int size() {
@@ -44,6 +74,14 @@ public final class BackfillPlan {
         return at.getNano() == 0 ? Arrays.binarySearch(seconds, at.getEpochSecond()) : -1;
     }
 
+    /** Both ends are included. */
+    public Stream<Instant> between(Instant from, Instant to) {
+        int found = Arrays.binarySearch(seconds, from.getEpochSecond());
+        return IntStream.range(found < 0 ? -found - 1 : found, size())
+                .mapToObj(this::get)
+                .takeWhile(at -> !at.isAfter(to));
+    }
+
     public List<Instant> instants() {
         return LongStream.of(seconds).mapToObj(Instant::ofEpochSecond).toList();
     }
@@ -52,16 +90,22 @@ public final class BackfillPlan {
     public BackfillPlan without(Stream<Instant> covered) {
         Set<Instant> left = new LinkedHashSet<>(instants());
         covered.forEach(left::remove);
-        return of(left);
+        return new BackfillPlan(of(left).seconds, first);
     }
 
     /** Each instant as the seconds since the one before it, and the first as those since 1970. */
     public Map<String, Object> json() {
-        return Map.of(
+        Map<String, Object> json = new TreeMap<>();
+        first.ifPresent(unit -> json.putAll(Json.readObject(Json.render(out -> {
+            unit.write(out.startObject());
+            out.endObject();
+        }))));
+        json.put(
                 "steps",
                 IntStream.range(0, seconds.length)
                         .mapToObj(i -> seconds[i] - (i == 0 ? 0 : seconds[i - 1]))
                         .toList());
+        return json;
     }
 
     /** Reads {@link #json}, and throws if it is damaged. */
@@ -71,7 +115,7 @@ public final class BackfillPlan {
         for (int i = 0; i < seconds.length; i++) {
             seconds[i] = Long.parseLong(steps.get(i).toString()) + (i == 0 ? 0 : seconds[i - 1]);
         }
-        return new BackfillPlan(seconds);
+        return new BackfillPlan(seconds, WorkUnit.read(new JsonFields(json, json.keySet(), "", new Problems())));
     }
 
     @Override

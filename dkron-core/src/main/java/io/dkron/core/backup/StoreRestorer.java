@@ -47,6 +47,7 @@ public final class StoreRestorer {
             StoredKinds.HOURLY_TOTALS,
             StoredKinds.TALLIES,
             StoredKinds.QUEUED_RUNS,
+            StoredKinds.OUTCOMES,
             StoredKinds.EXECUTIONS);
 
     private final Store store;

@@ -2,6 +2,7 @@ package io.dkron.core.chain;
 
 import io.dkron.core.execution.RunClass;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
 import java.time.Instant;
 import java.util.Collection;
@@ -35,9 +36,11 @@ public record ChainRun(
      * @param resetting it is decided, but not all steps are reset yet (protocol P5)
      * @param from the job that it starts; empty for all that did not succeed
      * @param waiting none of its runs has started yet
+     * @param rootNumber a repair relies on the files of the root's run, so it must start before the root's last number exceeds this;
+     *     0 for other resumes
      */
-    public record Resume(int count, boolean resetting, Optional<JobName> from, boolean waiting) {
-        public static final Resume NEVER = new Resume(0, false, Optional.empty(), false);
+    public record Resume(int count, boolean resetting, Optional<JobName> from, boolean waiting, long rootNumber) {
+        public static final Resume NEVER = new Resume(0, false, Optional.empty(), false, 0);
     }
 
     /**
@@ -47,6 +50,7 @@ public record ChainRun(
      * @param at the instant that all runs work for
      * @param params of the root
      * @param rerun the caller chose the instant
+     * @param unit of the root; empty if an older version wrote the record
      */
     public record Origin(
             Trigger trigger,
@@ -54,7 +58,8 @@ public record ChainRun(
             Instant at,
             SortedMap<String, String> params,
             Optional<String> backfill,
-            boolean rerun) {
+            boolean rerun,
+            Optional<WorkUnit> unit) {
         public Origin {
             params = Collections.unmodifiableSortedMap(new TreeMap<>(params));
         }
@@ -152,7 +157,7 @@ public record ChainRun(
                 startedAt,
                 Optional.of(now),
                 State.of(all),
-                new Resume(resumes(), false, Optional.empty(), false),
+                new Resume(resumes(), false, Optional.empty(), false, 0),
                 all.size());
     }
 
@@ -165,7 +170,7 @@ public record ChainRun(
                 startedAt,
                 Optional.empty(),
                 State.RUNNING,
-                new Resume(resumes() + 1, true, from, true),
+                new Resume(resumes() + 1, true, from, true, resume.rootNumber()),
                 0);
     }
 
@@ -175,12 +180,33 @@ public record ChainRun(
     }
 
     public ChainRun afterReset() {
-        return withResume(new Resume(resumes(), false, resume.from(), resume.waiting()));
+        return withResume(new Resume(resumes(), false, resume.from(), resume.waiting(), resume.rootNumber()));
     }
 
     /** A run of its resume has started. */
     public ChainRun underWay() {
-        return withResume(new Resume(resumes(), resetting(), resume.from(), false));
+        return withResume(new Resume(resumes(), resetting(), resume.from(), false, 0));
+    }
+
+    /** See {@link Resume#rootNumber}. */
+    public ChainRun relyingOnFiles(long rootNumber) {
+        return withResume(new Resume(resumes(), resetting(), resume.from(), resume.waiting(), rootNumber));
+    }
+
+    public Optional<WorkUnit> unit() {
+        return origin.unit();
+    }
+
+    public ChainRun withUnit(WorkUnit unit) {
+        Origin named = new Origin(
+                origin.trigger(),
+                origin.startedBy(),
+                at(),
+                origin.params(),
+                backfill(),
+                origin.rerun(),
+                Optional.of(unit));
+        return new ChainRun(id, root, named, startedAt, finishedAt, state, resume, steps);
     }
 
     private ChainRun withResume(Resume changed) {

@@ -1,6 +1,7 @@
 package io.dkron.core.chain;
 
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.Need;
@@ -48,6 +49,10 @@ public final class ChainRunJson {
                 json.bool("rerun", true);
             }
             run.finishedAt().ifPresent(at -> json.time("finished_at", at));
+            origin.unit().ifPresent(unit -> unit.write(json));
+            if (run.resume().rootNumber() != 0) {
+                json.number("root_number", run.resume().rootNumber());
+            }
         });
     }
 
@@ -63,7 +68,8 @@ public final class ChainRunJson {
                                 required(in, "at"),
                                 in.texts("params"),
                                 Optional.of(in.text("backfill", "")).filter(id -> !id.isEmpty()),
-                                in.bool("rerun", false)),
+                                in.bool("rerun", false),
+                                WorkUnit.read(in)),
                         required(in, "started_at"),
                         in.time("finished_at"),
                         ChainRun.State.valueOf(constant(in)),
@@ -71,7 +77,8 @@ public final class ChainRunJson {
                                 count(in, "resumes"),
                                 in.bool("resetting", false),
                                 job(in, "from"),
-                                in.bool("waiting", false)),
+                                in.bool("waiting", false),
+                                in.integer("root_number", 0, Long.MAX_VALUE, 0)),
                         count(in, "steps")));
     }
 
@@ -99,6 +106,7 @@ public final class ChainRunJson {
             if (step.followersDue()) {
                 json.bool("followers_due", true);
             }
+            step.unit().ifPresent(unit -> unit.write(json));
         });
     }
 
@@ -122,7 +130,8 @@ public final class ChainRunJson {
                                         start,
                                         in.time("finished_at"))),
                         ends(in, "joined"),
-                        in.bool("followers_due", false)));
+                        in.bool("followers_due", false),
+                        WorkUnit.read(in)));
     }
 
     private static List<Need> needs(JsonFields in) {
@@ -201,7 +210,8 @@ public final class ChainRunJson {
         return ends;
     }
 
-    private static void end(JsonOut json, ParentEnd end) {
+    /** Writes its fields into an open object. */
+    public static void end(JsonOut json, ParentEnd end) {
         json.text("state", end.state().text());
         if (!end.exitCodes().isEmpty()) {
             json.name("exit_codes").startArray();
@@ -223,7 +233,7 @@ public final class ChainRunJson {
         }
     }
 
-    private static ParentEnd end(JsonFields in) {
+    public static ParentEnd end(JsonFields in) {
         return new ParentEnd(
                 StepState.valueOf(constant(in)),
                 in.list("exit_codes").stream()
@@ -248,14 +258,15 @@ public final class ChainRunJson {
         return in.time(field).orElseThrow(() -> new IllegalArgumentException(field + " is missing"));
     }
 
-    private static byte[] object(Consumer<JsonOut> fields) {
+    public static byte[] object(Consumer<JsonOut> fields) {
         return Json.render(json -> {
             fields.accept(json.startObject());
             json.endObject();
         });
     }
 
-    private static <T> T read(Map<String, Object> object, Function<JsonFields, T> reader) {
+    /** @throws MalformedInputException if the reader meets a field of the wrong type */
+    public static <T> T read(Map<String, Object> object, Function<JsonFields, T> reader) {
         Problems problems = new Problems();
         T value = reader.apply(new JsonFields(object, object.keySet(), "", problems));
         if (!problems.isEmpty()) {

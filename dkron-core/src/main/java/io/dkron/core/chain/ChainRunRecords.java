@@ -14,16 +14,18 @@ import java.util.stream.Collectors;
  *
  * @param updated the jobs whose steps differ from the stored ones, since the reader has taken later runs into account, or
  *     whose results are to replace those in a period or round
+ * @param seen the version of each job's newest outcome that the reader saw for its step, or 0
  */
-public record ChainRunRecords(ChainRun run, List<ChainStep> steps, Set<JobName> updated) {
+public record ChainRunRecords(ChainRun run, List<ChainStep> steps, Set<JobName> updated, Map<JobName, Long> seen) {
     public ChainRunRecords {
         Objects.requireNonNull(run, "run");
         steps = List.copyOf(steps);
         updated = Set.copyOf(updated);
+        seen = Map.copyOf(seen);
     }
 
     public ChainRunRecords(ChainRun run, List<ChainStep> steps) {
-        this(run, steps, Set.of());
+        this(run, steps, Set.of(), Map.of());
     }
 
     public Optional<ChainStep> step(JobName job) {
@@ -46,7 +48,10 @@ public record ChainRunRecords(ChainRun run, List<ChainStep> steps, Set<JobName> 
                 "steps",
                 steps.stream().map(step -> Json.read(ChainRunJson.write(step))).toList(),
                 "updated",
-                updated.stream().map(JobName::value).sorted().toList());
+                updated.stream().map(JobName::value).sorted().toList(),
+                "seen",
+                seen.entrySet().stream()
+                        .collect(Collectors.toMap(each -> each.getKey().value(), Map.Entry::getValue)));
     }
 
     /** Reads what {@link #fields} wrote. */
@@ -58,6 +63,10 @@ public record ChainRunRecords(ChainRun run, List<ChainStep> steps, Set<JobName> 
                                 .map(step -> ChainRunJson.readStep(Json.write(step)))
                                 .toList(),
                 ((List<?>) fields.getOrDefault("updated", List.of()))
-                        .stream().map(job -> new JobName(job.toString())).collect(Collectors.toSet()));
+                        .stream().map(job -> new JobName(job.toString())).collect(Collectors.toSet()),
+                Json.object(fields.getOrDefault("seen", Map.of())).entrySet().stream()
+                        .collect(Collectors.toMap(
+                                each -> new JobName(each.getKey()),
+                                each -> Long.valueOf(each.getValue().toString()))));
     }
 }

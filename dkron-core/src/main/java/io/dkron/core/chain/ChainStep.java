@@ -1,5 +1,6 @@
 package io.dkron.core.chain;
 
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
@@ -20,6 +21,7 @@ import java.util.TreeMap;
  * @param run empty unless the job started
  * @param joined the ends from other chain runs that it started with, for a resume
  * @param followersDue it has ended, but not all of its followers have been judged yet (protocol P31)
+ * @param unit the job's work; empty until it is stored, and if an older version stored it
  */
 public record ChainStep(
         JobName job,
@@ -29,7 +31,8 @@ public record ChainStep(
         StepReason reason,
         Optional<Run> run,
         SortedMap<JobName, ParentEnd> joined,
-        boolean followersDue) {
+        boolean followersDue,
+        Optional<WorkUnit> unit) {
     /** The run group of a step. */
     public record Run(long group, Instant startedAt, Optional<Instant> finishedAt) {}
 
@@ -50,7 +53,8 @@ public record ChainStep(
                 reason,
                 Optional.empty(),
                 Collections.emptySortedMap(),
-                false);
+                false,
+                Optional.empty());
     }
 
     public StepState state() {
@@ -86,6 +90,11 @@ public record ChainStep(
                 || (state() == StepState.SKIPPED && !reason.code().equals(StepReason.INACTIVE));
     }
 
+    /** Whether the job became a follower after the chain run's first end. */
+    public boolean wasAddedSince(ChainRun chain) {
+        return reason.code().equals(StepReason.ADDED) && chain.resumes() > 0;
+    }
+
     /** Whether it was left out since parents with a common root took no part. */
     public boolean lacksParents() {
         return reason.code().equals(StepReason.NOT_IN_CHAIN_RUN)
@@ -101,30 +110,31 @@ public record ChainStep(
 
     /** In that state, without a run. */
     public ChainStep become(StepState next, StepReason why) {
-        return new ChainStep(job, uid, needs, ParentEnd.of(next), why, Optional.empty(), joined, false);
+        return new ChainStep(job, uid, needs, ParentEnd.of(next), why, Optional.empty(), joined, false, unit);
     }
 
     public ChainStep running(long group, Instant now) {
         Optional<Run> started = Optional.of(new Run(group, now, Optional.empty()));
-        return new ChainStep(job, uid, needs, ParentEnd.of(StepState.RUNNING), StepReason.NONE, started, joined, false);
+        return new ChainStep(
+                job, uid, needs, ParentEnd.of(StepState.RUNNING), StepReason.NONE, started, joined, false, unit);
     }
 
     public ChainStep ended(ParentEnd end, StepReason why, Instant now) {
         Optional<Run> ended = run.map(own -> new Run(own.group(), own.startedAt(), Optional.of(now)));
-        return new ChainStep(job, uid, needs, end, why, ended, joined, false);
+        return new ChainStep(job, uid, needs, end, why, ended, joined, false, unit);
     }
 
     /** Its failure as a success, with the results that the run has left. */
     public ChainStep marked(String note) {
         ParentEnd done = new ParentEnd(StepState.SUCCESS, List.of(), status.result(), false);
         return new ChainStep(
-                job, uid, needs, done, new StepReason(StepReason.MARKED, List.of(), note), run, joined, false);
+                job, uid, needs, done, new StepReason(StepReason.MARKED, List.of(), note), run, joined, false, unit);
     }
 
     /** With the success of a run outside its chain run in place of its own outcome. */
     public ChainStep adopting(Run other, ParentEnd end) {
         return new ChainStep(
-                job, uid, needs, end, StepReason.of(StepReason.RAN_ELSEWHERE), Optional.of(other), joined, false);
+                job, uid, needs, end, StepReason.of(StepReason.RAN_ELSEWHERE), Optional.of(other), joined, false, unit);
     }
 
     /** For display and verdicts, which keep many steps in memory. Of the joined ends, only those of variants stay. */
@@ -132,14 +142,23 @@ public record ChainStep(
         SortedMap<JobName, ParentEnd> variants = new TreeMap<>(joined);
         variants.values().removeIf(end -> end.variant().isEmpty());
         variants.replaceAll((parent, end) -> end.summary());
-        return new ChainStep(job, uid, needs, status.summary(), reason, run, variants, followersDue);
+        return new ChainStep(job, uid, needs, status.summary(), reason, run, variants, followersDue, unit);
     }
 
     public ChainStep withJoined(Map<JobName, ParentEnd> ends) {
-        return new ChainStep(job, uid, needs, status, reason, run, new TreeMap<>(ends), followersDue);
+        return new ChainStep(job, uid, needs, status, reason, run, new TreeMap<>(ends), followersDue, unit);
+    }
+
+    public ChainStep withUnit(WorkUnit work) {
+        return new ChainStep(job, uid, needs, status, reason, run, joined, followersDue, Optional.of(work));
+    }
+
+    /** With a later failure of the same work in place of its own. */
+    public ChainStep failedIn(Run other, ParentEnd end) {
+        return new ChainStep(job, uid, needs, end, StepReason.NONE, Optional.of(other), joined, false, unit);
     }
 
     public ChainStep withFollowersDue(boolean due) {
-        return new ChainStep(job, uid, needs, status, reason, run, joined, due);
+        return new ChainStep(job, uid, needs, status, reason, run, joined, due, unit);
     }
 }

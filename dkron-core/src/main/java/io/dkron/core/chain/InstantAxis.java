@@ -52,13 +52,12 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
                         .anyMatch(parent -> graph.roots(parent).size() < roots);
     }
 
-    /** Whether a run for a given time stands for the same instant on both axes. */
-    public boolean isLike(InstantAxis other) {
-        return names().equals(other.names()) && rounds.isPresent() == other.rounds.isPresent();
-    }
-
-    private List<JobName> names() {
-        return Stream.concat(periodic.stream(), roots.stream()).map(Job::name).toList();
+    /** Equal for two axes on which a time stands for the same instant. */
+    public List<JobName> names() {
+        return Stream.of(periodic.stream(), roots.stream(), rounds.stream().map(Rounds::opener))
+                .flatMap(Function.identity())
+                .map(Job::name)
+                .toList();
     }
 
     /** Whether a root has a recurring schedule. */
@@ -87,7 +86,7 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
     /** The instant of a run that was scheduled for this time, or that a caller asked for with it. */
     public Instant instantOf(Instant worksFor) {
         if (periodic.isPresent()) {
-            JoinPeriod.Range period = rangeOf(worksFor);
+            JoinPeriod.Range period = graph.period(periodic.get(), worksFor).orElseThrow();
             return last(period).orElse(period.from());
         }
         Instant due = isDue(worksFor) ? worksFor : graph.scheduledFor(roots, worksFor);
@@ -96,42 +95,39 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
     }
 
     /**
-     * The instant of any run. Empty for one beside the schedule, which neither does nor spoils the work of a scheduled instant.
+     * Whether a run of a scheduled pipeline stands for an instant, and is not beside the schedule.
      *
      * @param wasChosen a caller named the time, by {@code at} or in a backfill
      */
-    public Optional<Instant> instantOf(Instant worksFor, Trigger trigger, boolean wasChosen) {
-        if (wasChosen
+    boolean standsForInstant(Instant worksFor, Trigger trigger, boolean wasChosen) {
+        boolean byHand = trigger == Trigger.MANUAL || trigger == Trigger.DEPENDENT;
+        return wasChosen
                 || trigger == Trigger.SCHEDULE
                 || (trigger == Trigger.DEPENDENT && isDue(worksFor))
-                || !isScheduled()) {
-            return Optional.of(instantOf(worksFor));
-        }
-        boolean byHand = trigger == Trigger.MANUAL || trigger == Trigger.DEPENDENT;
-        return byHand || periodic.isPresent() ? instantOfPlainRun(worksFor) : Optional.empty();
+                || (byHand && isAfterDailyInstant(worksFor));
     }
 
-    /**
-     * The instant of a run that was started without one. That of a daily job's day if it is already due, and otherwise none,
-     * except that a period takes all runs in it.
-     */
-    public Optional<Instant> instantOfPlainRun(Instant startedAt) {
-        Instant due = graph.scheduledFor(roots, startedAt);
-        return periodic.isPresent() || (isDue(due) && due.isBefore(startedAt))
-                ? Optional.of(instantOf(startedAt))
-                : Optional.empty();
+    private boolean isAfterDailyInstant(Instant time) {
+        Instant due = graph.scheduledFor(roots, time);
+        return isDue(due) && due.isBefore(time);
     }
 
-    /** The time that contains all instants of the parents that belong to this one, and perhaps others. */
-    public JoinPeriod.Range rangeOf(Instant instant) {
-        return periodic.flatMap(join -> graph.period(join, instant))
-                .orElseGet(() -> new JoinPeriod.Range(
-                        instant.minus(rounds.map(its -> its.rule().interval()).orElse(Duration.ZERO)),
-                        instant.plusNanos(1)));
+    /** From the opener's instant to this last one of its round. */
+    JoinPeriod.Range roundOf(Instant last) {
+        Rounds own = rounds.orElseThrow();
+        Instant earliest = last.minus(own.rule().interval());
+        Instant from = Stream.iterate(
+                        graph.next(own.opener(), earliest),
+                        at -> at.filter(due -> !due.isAfter(last)).isPresent(),
+                        at -> graph.next(own.opener(), at.orElseThrow()))
+                .map(Optional::orElseThrow)
+                .reduce((earlier, later) -> later)
+                .orElse(earliest.plusSeconds(1));
+        return new JoinPeriod.Range(from, last.plusSeconds(1));
     }
 
     /** Searches from the end, in windows that grow, since a month can have millions of instants. */
-    private Optional<Instant> last(JoinPeriod.Range range) {
+    Optional<Instant> last(JoinPeriod.Range range) {
         if (next(range.from().minusNanos(1)).filter(range::contains).isEmpty()) {
             return Optional.empty();
         }

@@ -2,6 +2,7 @@ package io.dkron.core.chain;
 
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobFields;
@@ -15,6 +16,8 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -106,21 +109,32 @@ public record PipelineGraph(Function<JobName, Optional<Job>> jobs, Function<Job,
      * @param wanted values in place of the defaults, which the job's scheduled runs get
      */
     public boolean hasParams(Job job, Map<String, String> values, Map<String, String> wanted) {
-        return job.definition().get(JobFields.PARAMS).stream()
-                .filter(parameter -> values.containsKey(parameter.name()))
-                .allMatch(parameter -> valueOf(job, parameter, wanted)
-                        .filter(value -> !value.equals(values.get(parameter.name())))
-                        .isEmpty());
+        return differing(job, values, wanted).isEmpty();
     }
 
-    /**
-     * Whether the chain run does the work that is wanted. That holds for all its steps, since they work on the results of its
-     * first job. A scheduled run had the defaults of its time.
-     */
-    public boolean hasParams(ChainRun chain, Map<String, String> wanted) {
-        return (chain.origin().trigger() == Trigger.SCHEDULE && wanted.isEmpty())
+    /** Those of the values that are not the wanted ones. */
+    SortedMap<String, String> differing(Job job, Map<String, String> values, Map<String, String> wanted) {
+        SortedMap<String, String> differing = new TreeMap<>();
+        for (JobParameter parameter : job.definition().get(JobFields.PARAMS)) {
+            String given = values.get(parameter.name());
+            if (given != null && !valueOf(job, parameter, wanted).orElse(given).equals(given)) {
+                differing.put(parameter.name(), given);
+            }
+        }
+        return differing;
+    }
+
+    /** Whether the run has the job's default parameters, or had those of the time when its work was accepted. */
+    public boolean hasDefaults(Job job, RunInput input) {
+        return input.unit().filter(WorkUnit::hasDefaults).isPresent() || hasParams(job, input.params(), Map.of());
+    }
+
+    /** The same for a chain run. That holds for all its steps, since they work on the results of its first job. */
+    public boolean hasDefaults(ChainRun chain) {
+        return chain.origin().trigger() == Trigger.SCHEDULE
+                || chain.unit().filter(WorkUnit::hasDefaults).isPresent()
                 || jobs.apply(chain.root())
-                        .map(root -> hasParams(root, chain.origin().params(), wanted))
+                        .map(root -> hasParams(root, chain.origin().params(), Map.of()))
                         .orElse(true);
     }
 
@@ -208,6 +222,11 @@ public record PipelineGraph(Function<JobName, Optional<Job>> jobs, Function<Job,
                         .flatMap(found -> period(found, other))
                         .filter(period -> period.contains(at))
                         .isEmpty();
+    }
+
+    /** Whether the root's schedule has this instant, and no other on its day. */
+    public boolean isOnlyOfDay(Job root, Instant at) {
+        return onlyInstant(root, JoinPeriod.DAY.around(at, zoneOf(root))).equals(Optional.of(at));
     }
 
     private Optional<Instant> onlyInstant(Job root, JoinPeriod.Range period) {

@@ -27,6 +27,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.kind.RecordChange;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.notification.DeliveryFailure;
+import io.dkron.core.outcome.OutcomeEntry;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.store.Entry;
 import io.dkron.core.store.Page;
@@ -132,6 +133,17 @@ public sealed interface Event {
             keys = List.copyOf(keys);
         }
     }
+
+    /**
+     * The importer or the cleanup of outcomes has these changes, which are stored in order.
+     *
+     * @param term of the leadership that it works for
+     * @param puts by the names of their records
+     * @param imported the import is complete
+     */
+    record MaintainOutcomes(
+            Instant now, long term, Map<String, OutcomeEntry> puts, List<String> deletes, boolean imported)
+            implements Event {}
 
     // ------------------------------------------------------------------ results of effects
 

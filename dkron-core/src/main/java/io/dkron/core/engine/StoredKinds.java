@@ -41,6 +41,9 @@ import io.dkron.core.maintenance.Cordon;
 import io.dkron.core.maintenance.Suspension;
 import io.dkron.core.notification.Notice;
 import io.dkron.core.notification.NoticeJson;
+import io.dkron.core.outcome.OutcomeEntry;
+import io.dkron.core.outcome.OutcomeJson;
+import io.dkron.core.outcome.OutcomeMarker;
 import io.dkron.core.queue.OrphanedRun;
 import io.dkron.core.queue.Pool;
 import io.dkron.core.queue.QueuedRun;
@@ -235,6 +238,22 @@ public final class StoredKinds {
             "_dkron/chain-steps/",
             LEADER_STATE,
             Codec.<ChainStep>of(ChainRunJson::write, ChainRunJson::readStep)));
+
+    /** By {@link OutcomeEntry#prefixOf} and the entry's key. An older leader ignores these, and the marker shows that it has led. */
+    public static final StoredKind<OutcomeEntry> OUTCOMES = register(StoredKind.of(
+                    "outcome",
+                    "_dkron/outcomes/",
+                    USER_DATA,
+                    Codec.<OutcomeEntry>of(OutcomeJson::write, OutcomeJson::read))
+            .ifDamaged("counts for no verdict"));
+
+    public static final StoredKind<OutcomeMarker> OUTCOME_MARKER = register(StoredKind.of(
+                    "outcome-marker",
+                    "_dkron/outcome-marker",
+                    LEADER_STATE,
+                    Codec.<OutcomeMarker>of(OutcomeJson::write, OutcomeJson::readMarker))
+            .ifDamaged("the retained runs are imported again")
+            .readAtTakeover());
 
     public static final StoredKind<PendingJoin> PENDING_JOINS = register(StoredKind.of(
                     "pending-join",

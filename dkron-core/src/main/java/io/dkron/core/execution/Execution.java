@@ -275,7 +275,8 @@ public record Execution(
 
     /** The date that it works for, given the zone of its job. */
     public LocalDate dateIn(ZoneId jobZone) {
-        return LocalDate.ofInstant(worksFor(), input.zone().orElse(jobZone));
+        return LocalDate.ofInstant(
+                worksFor(), input.unit().map(WorkUnit::zone).or(input::zone).orElse(jobZone));
     }
 
     /** This execution with its result, and the reason that the state implies. */

@@ -3,6 +3,7 @@ package io.dkron.core.execution;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -21,6 +22,8 @@ import java.util.TreeMap;
  * @param zone of its date; empty if that is the zone of its job
  * @param rerun a caller chose its instant, by {@code at} or by a resume, so it may work for the past
  * @param task the task that it is an attempt of
+ * @param unit the work that it does; empty for a task, and if an older version accepted it
+ * @param used what it has of its parents
  */
 public record RunInput(
         Optional<Instant> at,
@@ -32,7 +35,9 @@ public record RunInput(
         RunTicket ticket,
         Optional<ZoneId> zone,
         boolean rerun,
-        Optional<TaskInput> task) {
+        Optional<TaskInput> task,
+        Optional<WorkUnit> unit,
+        List<UsedRun> used) {
     public static final RunInput NONE = new RunInput(
             Optional.empty(),
             new TreeMap<>(),
@@ -43,7 +48,9 @@ public record RunInput(
             RunTicket.NONE,
             Optional.empty(),
             false,
-            Optional.empty());
+            Optional.empty(),
+            Optional.empty(),
+            List.of());
 
     public RunInput {
         Objects.requireNonNull(at, "at");
@@ -51,6 +58,7 @@ public record RunInput(
         Objects.requireNonNull(backfill, "backfill");
         Objects.requireNonNull(ticket, "ticket");
         params = copyOf(params);
+        used = List.copyOf(used);
         SortedMap<String, SortedMap<String, String>> results = new TreeMap<>();
         upstream.forEach((job, result) -> results.put(job, copyOf(result)));
         upstream = copyOf(results);
@@ -60,40 +68,44 @@ public record RunInput(
         return map.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
     }
 
+    /** Whether nothing was given to it. Every run but a task's has a unit. */
     public boolean isNone() {
-        return equals(NONE);
+        return withWork(Optional.empty(), List.of()).equals(NONE);
     }
 
     public RunInput withAt(Instant value) {
-        return new RunInput(Optional.of(value), params, chain, alone, backfill, upstream, ticket, zone, rerun, task);
+        return new RunInput(
+                Optional.of(value), params, chain, alone, backfill, upstream, ticket, zone, rerun, task, unit, used);
     }
 
     public RunInput withParams(SortedMap<String, String> value) {
-        return new RunInput(at, value, chain, alone, backfill, upstream, ticket, zone, rerun, task);
+        return new RunInput(at, value, chain, alone, backfill, upstream, ticket, zone, rerun, task, unit, used);
     }
 
     public RunInput withChain(String value) {
-        return new RunInput(at, params, value, alone, backfill, upstream, ticket, zone, rerun, task);
+        return new RunInput(at, params, value, alone, backfill, upstream, ticket, zone, rerun, task, unit, used);
     }
 
     public RunInput withAlone(boolean value) {
-        return new RunInput(at, params, chain, value, backfill, upstream, ticket, zone, rerun, task);
+        return new RunInput(at, params, chain, value, backfill, upstream, ticket, zone, rerun, task, unit, used);
     }
 
     public RunInput withBackfill(String value) {
-        return new RunInput(at, params, chain, alone, Optional.of(value), upstream, ticket, zone, rerun, task);
+        return new RunInput(
+                at, params, chain, alone, Optional.of(value), upstream, ticket, zone, rerun, task, unit, used);
     }
 
     public RunInput withUpstream(SortedMap<String, SortedMap<String, String>> value) {
-        return new RunInput(at, params, chain, alone, backfill, value, ticket, zone, rerun, task);
+        return new RunInput(at, params, chain, alone, backfill, value, ticket, zone, rerun, task, unit, used);
     }
 
     public RunInput withTicket(RunTicket value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, value, zone, rerun, task);
+        return new RunInput(at, params, chain, alone, backfill, upstream, value, zone, rerun, task, unit, used);
     }
 
     public RunInput withZone(ZoneId value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, Optional.of(value), rerun, task);
+        return new RunInput(
+                at, params, chain, alone, backfill, upstream, ticket, Optional.of(value), rerun, task, unit, used);
     }
 
     public RunClass runClass() {
@@ -104,11 +116,24 @@ public record RunInput(
     }
 
     public RunInput withRerun(boolean value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, value, task);
+        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, value, task, unit, used);
     }
 
     public RunInput withTask(TaskInput value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, rerun, Optional.of(value));
+        return new RunInput(
+                at, params, chain, alone, backfill, upstream, ticket, zone, rerun, Optional.of(value), unit, used);
+    }
+
+    public RunInput withUnit(WorkUnit value) {
+        return withWork(Optional.of(value), used);
+    }
+
+    public RunInput withUsed(List<UsedRun> value) {
+        return withWork(unit, value);
+    }
+
+    private RunInput withWork(Optional<WorkUnit> work, List<UsedRun> runs) {
+        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, rerun, task, work, runs);
     }
 
     @Override

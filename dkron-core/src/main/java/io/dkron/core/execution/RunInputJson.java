@@ -31,6 +31,8 @@ public final class RunInputJson {
             "zone",
             "rerun",
             "task",
+            "unit",
+            "used",
             "repeats");
     private static final Set<String> TASK_FIELDS = Set.of("key", "sequence", "attempt", "payload");
 
@@ -54,7 +56,7 @@ public final class RunInputJson {
 
     /** Writes the field into an open object, unless the input is empty. */
     public static void write(JsonOut json, RunInput input) {
-        if (input.isNone()) {
+        if (input.equals(RunInput.NONE)) {
             return;
         }
         json.name(FIELD).startObject();
@@ -93,6 +95,8 @@ public final class RunInputJson {
                         .number("attempt", task.attempt())
                         .text("payload", task.payload())
                         .endObject());
+        input.unit().ifPresent(unit -> unit.write(json));
+        UsedRun.write(json, input.used());
         json.endObject();
     }
 
@@ -127,7 +131,9 @@ public final class RunInputJson {
                                 in.integer("repeats", 0, Integer.MAX_VALUE, 0)),
                         zone(in),
                         in.bool("rerun", false),
-                        task(in, problems)))
+                        task(in, problems),
+                        WorkUnit.read(in),
+                        UsedRun.read(in)))
                 .orElse(RunInput.NONE);
     }
 

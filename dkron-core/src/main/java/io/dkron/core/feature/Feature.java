@@ -42,7 +42,8 @@ public enum Feature {
     TASK_CONTROLS("running a task now, deleting ended tasks, and successors that move to another partition"),
     REPAIRS("repairs, continuing a backfill, and resumes that take over later runs"),
     COMPACT_RECORDS("packed lists of recent runs, and small payloads inside their tasks"),
-    RUN_TRANSFERS("Kubernetes Jobs that another agent takes over");
+    RUN_TRANSFERS("Kubernetes Jobs that another agent takes over"),
+    OUTCOMES("repairs that keep the dates of an earlier time zone");
 
     private final String description;
 

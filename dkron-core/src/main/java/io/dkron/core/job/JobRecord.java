@@ -38,6 +38,7 @@ final class JobRecord {
             "last_group",
             "last_number",
             "last_alone",
+            "last_outcome",
             "live",
             "last_nodes",
             "reruns",
@@ -71,6 +72,7 @@ final class JobRecord {
         if (s.lastAlone() != 0) {
             json.number("last_alone", s.lastAlone());
         }
+        s.lastOutcome().ifPresent(t -> json.number("last_outcome", t.getEpochSecond()));
         if (!s.live().isEmpty()) {
             json.textsOrNull("live", s.live());
         }
@@ -153,6 +155,9 @@ final class JobRecord {
                 in.integer("last_group", 0, Long.MAX_VALUE, 0),
                 in.integer("last_number", 0, Long.MAX_VALUE, 0),
                 in.integer("last_alone", 0, Long.MAX_VALUE, 0),
+                in.raw("last_outcome")
+                        .map(any -> Instant.ofEpochSecond(in.integer(
+                                "last_outcome", Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond(), 0))),
                 live(in),
                 in.list("last_nodes").stream().map(Object::toString).toList(),
                 status == JobStatus.RUNNING && !ours ? JobStatus.NONE : status,

@@ -26,6 +26,7 @@ import java.util.stream.Stream;
  * @param lastGroup the number of the newest group, 0 if there was none; the next one is greater
  * @param lastNumber the highest number of any execution or group of this name; new numbers are greater
  * @param lastAlone the newest group that started no followers, and so is in no chain run; 0 for none
+ * @param lastOutcome the latest instant with a stored outcome
  * @param live the executions of all unfinished groups, which are the only ones that a new leader needs to read
  * @param lastNodes where the newest group ran; kept only for a job with {@code place: same}
  * @param recent up to 20 groups, newest last
@@ -46,6 +47,7 @@ public record JobState(
         long lastGroup,
         long lastNumber,
         long lastAlone,
+        Optional<Instant> lastOutcome,
         List<ExecutionId> live,
         List<String> lastNodes,
         JobStatus status,
@@ -100,6 +102,7 @@ public record JobState(
                 0,
                 0,
                 0,
+                Optional.empty(),
                 List.of(),
                 List.of(),
                 JobStatus.NONE,
@@ -156,6 +159,7 @@ public record JobState(
         private long lastGroup;
         private long lastNumber;
         private long lastAlone;
+        private Optional<Instant> lastOutcome;
         private List<ExecutionId> live;
         private List<String> lastNodes;
         private JobStatus status;
@@ -183,6 +187,7 @@ public record JobState(
             lastGroup = from.lastGroup;
             lastNumber = from.lastNumber;
             lastAlone = from.lastAlone;
+            lastOutcome = from.lastOutcome;
             live = from.live;
             lastNodes = from.lastNodes;
             status = from.status;
@@ -247,6 +252,11 @@ public record JobState(
 
         public Builder lastAlone(long group) {
             lastAlone = group;
+            return this;
+        }
+
+        public Builder lastOutcome(Instant value) {
+            lastOutcome = Optional.of(value);
             return this;
         }
 
@@ -345,6 +355,7 @@ public record JobState(
                     lastGroup,
                     lastNumber,
                     lastAlone,
+                    lastOutcome,
                     live,
                     lastNodes,
                     status,

@@ -11,8 +11,8 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Lineage;
+import io.dkron.core.problem.Validated;
 import io.dkron.core.verdict.ResumePreparer;
-import io.dkron.core.verdict.VerdictProvider;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
 import java.util.Collection;
@@ -27,14 +27,14 @@ import java.util.stream.Stream;
 /** Says whether a chain run should be resumed, and what that would start. For one request. */
 public final class ChainRunExplainer {
     private final JobFacts facts;
-    private final VerdictProvider verdicts;
+    private final VerdictReader verdicts;
     private final ResumePlan.JobLookup jobs;
     private final Map<ChainRun, ResumePlan> plans = new HashMap<>();
     private final Map<ChainRun, Boolean> repeated = new HashMap<>();
 
     public ChainRunExplainer(JobFacts facts, JobArchive archive) {
         this.facts = facts;
-        verdicts = facts.verdicts(archive, List.of());
+        verdicts = facts.verdicts(archive, List.of()).reader();
         jobs = new ResumePlan.JobLookup(
                 facts.jobs(),
                 facts.dependents()::apply,
@@ -57,7 +57,12 @@ public final class ChainRunExplainer {
 
     /** The records with the later runs for the same instant. */
     public ChainRunRecords forResume(ChainRunRecords stored) {
-        return new ResumePreparer(verdicts.forChain(stored.run())).prepare(stored);
+        return new ResumePreparer(verdicts).prepare(stored);
+    }
+
+    /** The records for marking this job as done, or why that is refused. */
+    public Validated<ChainRunRecords> forMark(ChainRunRecords stored, JobName job) {
+        return new ResumePreparer(verdicts).prepareMark(stored, job);
     }
 
     /** Why this caller's resume must name a job: it would repeat what later runs have done or are doing. */
@@ -67,10 +72,7 @@ public final class ChainRunExplainer {
         }
         Set<JobName> running = steps.stream()
                 .flatMap(step -> jobs.of(step).stream())
-                .filter(job -> verdicts.forChain(run)
-                        .of(job, run)
-                        .filter(verdict -> verdict.state() == VerdictState.RUNNING)
-                        .isPresent())
+                .filter(job -> verdicts.of(job, run).state() == VerdictState.RUNNING)
                 .map(Job::name)
                 .collect(Collectors.toSet());
         return plannedRestarts(run, steps).stream()
@@ -82,8 +84,7 @@ public final class ChainRunExplainer {
 
     /** Whether it did not succeed, and all that it left undone has succeeded for its instant since. */
     private boolean isRepaired(ChainRun run, Collection<ChainStep> steps) {
-        return isBroken(run)
-                && new ResumePreparer(verdicts.forChain(run)).isRepaired(new ChainRunRecords(run, List.copyOf(steps)));
+        return isBroken(run) && new ResumePreparer(verdicts).isRepaired(new ChainRunRecords(run, List.copyOf(steps)));
     }
 
     /** Whether this caller's resume would get to the step. It reads no store, and so ignores whether the work was repeated. */
@@ -120,14 +121,13 @@ public final class ChainRunExplainer {
     /** Whether it did not succeed, and later runs have taken up all of its work for the same instant and values. */
     public boolean isRepeated(ChainRun run, Collection<ChainStep> steps) {
         return isBroken(run)
-                && repeated.computeIfAbsent(run, any -> {
-                    VerdictReader reader = verdicts.forChain(run);
-                    return facts.jobs()
-                                    .apply(run.root())
-                                    .filter(root -> reader.hasSuccessor(root, run) || isMadeUp(root, run))
-                                    .isPresent()
-                            || isRepaired(run, steps);
-                });
+                && repeated.computeIfAbsent(
+                        run,
+                        any -> facts.jobs()
+                                        .apply(run.root())
+                                        .filter(root -> verdicts.hasSuccessor(root, run) || isMadeUp(root, run))
+                                        .isPresent()
+                                || isRepaired(run, steps));
     }
 
     private static boolean isBroken(ChainRun run) {

@@ -24,8 +24,8 @@ import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.outcome.OutcomeRecord;
 import io.dkron.core.time.Rfc3339;
-import io.dkron.core.verdict.InstantRun;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
@@ -129,10 +129,7 @@ final class InstantExplainer {
                 .toList()));
         // The runs that stand for a scheduled instant may have worked for another time of its day or period.
         Optional<Verdict> verdict = Optional.of(at).filter(any -> isDue).map(due -> verdicts.of(job, due));
-        List<Long> groups = verdict.stream()
-                .flatMap(its -> its.runs().stream())
-                .map(InstantRun::group)
-                .toList();
+        List<Long> groups = verdict.map(Verdict::groups).orElse(List.of());
         verdict.flatMap(its -> ofVerdict(job, its)).ifPresent(reasons::add);
         // A task that was due at the same time is not the scheduled run.
         reasons.addAll(runs(
@@ -175,7 +172,7 @@ final class InstantExplainer {
     private Optional<SituationReason> ofVerdict(Job job, Verdict verdict) {
         String subject = "The run for " + times.format(job, verdict.at());
         Optional<String> mark =
-                verdict.run().flatMap(InstantRun::mark).filter(any -> verdict.state() == VerdictState.SUCCESS);
+                verdict.run().flatMap(OutcomeRecord::mark).filter(any -> verdict.state() == VerdictState.SUCCESS);
         if (verdict.state() == VerdictState.STALE) {
             return Optional.of(new SituationReason(
                             SituationState.STALE, subject + " succeeded, but a job above it has run again since.")

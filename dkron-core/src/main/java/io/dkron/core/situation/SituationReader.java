@@ -210,7 +210,7 @@ public final class SituationReader {
                         waits,
                         steps,
                         archive,
-                        facts.verdicts(archive, waits.queued(job)).forDefaults())
+                        facts.verdicts(archive, waits.queued(job)).reader())
                 .explain(job, at);
         return new KubernetesExplainer(archive).addCauses(job, reasons);
     }

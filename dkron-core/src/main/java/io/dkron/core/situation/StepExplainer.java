@@ -121,11 +121,7 @@ final class StepExplainer {
         return chain.finishedAt()
                         .filter(Nanos.instant(job.state().lastNumber())::isAfter)
                         .isPresent()
-                && facts.verdicts(archive, List.of())
-                        .forRun(chain.root(), chain.origin().params())
-                        .of(job, chain)
-                        .filter(verdict -> verdict.state() == VerdictState.SUCCESS)
-                        .isPresent();
+                && facts.verdicts(archive, List.of()).reader().of(job, chain).state() == VerdictState.SUCCESS;
     }
 
     /** A rerun for an old instant can be the job's last run. It says nothing about a newer instant that failed above. */

@@ -59,6 +59,11 @@ final class OverlapScopeRule {
         planned = Stream.concat(plan.starts(), plan.follows().stream()).collect(Collectors.toSet());
     }
 
+    static boolean sharesFiles(Job root) {
+        return root.definition().isSet(JobFields.OVERLAP_SCOPE)
+                && root.definition().startsByItself();
+    }
+
     Decision decide() {
         Map<Verdict, List<Verdict>> resumed = resumedByFirstJob();
         Set<Verdict> overwritten = resumed.keySet().stream()
@@ -90,10 +95,8 @@ final class OverlapScopeRule {
         Map<Verdict, List<Verdict>> resumed = new LinkedHashMap<>();
         plan.starts()
                 .forEach(step -> verdicts.source().graph().roots(step.job()).stream()
-                        .filter(root -> !root.name().equals(step.job())
-                                && root.definition().isSet(JobFields.OVERLAP_SCOPE)
-                                && root.definition().startsByItself())
-                        .flatMap(root -> verdicts.lastOfAncestor(root, jobOf(step), step.at()).stream())
+                        .filter(root -> !root.name().equals(step.job()) && sharesFiles(root))
+                        .flatMap(root -> verdicts.lastOfAncestor(root, jobOf(step), step.unit()).stream())
                         .filter(first -> !planned.contains(first))
                         .forEach(first -> resumed.computeIfAbsent(first, any -> new ArrayList<>())
                                 .add(step)));
@@ -106,7 +109,7 @@ final class OverlapScopeRule {
         return steps.stream()
                 .anyMatch(step -> above(step).stream()
                         .filter(job -> inScope.contains(job.name()))
-                        .anyMatch(job -> verdicts.lastOfAncestor(job, jobOf(step), step.at())
+                        .anyMatch(job -> verdicts.lastOfAncestor(job, jobOf(step), step.unit())
                                 .filter(own -> own.state() != VerdictState.NOT_NEEDED && !verdicts.isLastRun(job, own))
                                 .isPresent()));
     }
@@ -122,7 +125,7 @@ final class OverlapScopeRule {
         Set<JobName> needed = names(between);
         boolean repeatsOtherWork = verdicts.source().withDescendants(first.job()).stream()
                 .filter(job -> !needed.contains(job.name()))
-                .map(job -> verdicts.of(job, first.at()))
+                .map(job -> verdicts.below(job, jobOf(first), first.unit()))
                 .anyMatch(other -> !planned.contains(other)
                         && !other.state().needsRepair()
                         && other.state() != VerdictState.NOT_NEEDED
@@ -149,7 +152,7 @@ final class OverlapScopeRule {
     }
 
     private Job jobOf(Verdict verdict) {
-        return verdicts.source().graph().jobs().apply(verdict.job()).orElseThrow();
+        return verdicts.jobOf(verdict);
     }
 
     private static Set<JobName> names(List<Job> jobs) {

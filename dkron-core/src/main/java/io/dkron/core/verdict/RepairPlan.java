@@ -33,7 +33,7 @@ public record RepairPlan(List<Resume> resumes, List<Range> backfills, List<Verdi
     /**
      * Restarts the jobs of these verdicts in their chain run.
      *
-     * @param isNew the resume creates it, since the jobs above ran without one
+     * @param isNew the resume creates it, since none is kept that fits the pipeline
      */
     public record Resume(ChainRunSteps chain, boolean isNew, List<Verdict> verdicts) {
         public Set<JobName> jobs() {

@@ -3,17 +3,13 @@ package io.dkron.core.verdict;
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Role;
 import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.chain.StepReason;
-import io.dkron.core.chain.StepState;
-import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
-import io.dkron.core.job.ParameterValues;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -22,13 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Plans the repair of a pipeline's instants: it starts the topmost jobs whose work is missing, and the others follow. For one use. */
 public final class RepairPlanner {
-    private static final int MAX_SALT = 1_000_000; // in nanoseconds of a group number
     private static final String BLOCKED = "a job above it is disabled or not done, and is not repaired";
 
     private final VerdictReader verdicts;
@@ -36,15 +29,20 @@ public final class RepairPlanner {
     private final Set<VerdictState> included;
     private final Predicate<Job> suspended;
     private final OverlapScopeRule.Decision scopes;
+    private final ChainRunChooser chains;
+
+    /** The added jobs that have to run, since work below them does. Shared by the drafts of one plan. */
+    private final Set<Verdict> required;
+
     private final Set<Verdict> reached = new HashSet<>();
     private final Map<String, RepairPlan.Resume> resumes = new LinkedHashMap<>();
     private final Map<JobName, RepairPlan.Range> backfills = new LinkedHashMap<>();
     private final List<Verdict> follows = new ArrayList<>();
     private final List<RepairPlan.Left> left = new ArrayList<>();
 
-    /** @param included those of {@code UNKNOWN} and {@code CANCELLED} that the caller wants run too */
+    /** @param included those of {@code UNKNOWN} and {@code CANCELLED} that the caller wants run too, and {@code NOT_NEEDED} for added jobs */
     public RepairPlanner(VerdictReader verdicts, Caller caller, Set<VerdictState> included, Predicate<Job> suspended) {
-        this(verdicts, caller, included, suspended, OverlapScopeRule.Decision.NONE);
+        this(verdicts, caller, included, suspended, OverlapScopeRule.Decision.NONE, new HashSet<>());
     }
 
     private RepairPlanner(
@@ -52,7 +50,10 @@ public final class RepairPlanner {
             Caller caller,
             Set<VerdictState> included,
             Predicate<Job> suspended,
-            OverlapScopeRule.Decision scopes) {
+            OverlapScopeRule.Decision scopes,
+            Set<Verdict> required) {
+        this.required = required;
+        chains = new ChainRunChooser(verdicts);
         this.scopes = scopes;
         this.verdicts = verdicts;
         this.caller = caller;
@@ -60,9 +61,9 @@ public final class RepairPlanner {
         this.suspended = suspended;
     }
 
-    /** @param selected the instants to repair, in order, for each job after those of its parents */
-    public RepairPlan plan(Map<Job, List<Instant>> selected) {
-        RepairPlan plan = draft(selected);
+    /** @param selected the units to repair, in order, for each job after those of its parents */
+    public RepairPlan plan(Map<Job, List<WorkUnit>> selected) {
+        RepairPlan plan = draft(selected, OverlapScopeRule.Decision.NONE);
         OverlapScopeRule.Decision decision = new OverlapScopeRule(
                         verdicts,
                         caller,
@@ -70,21 +71,30 @@ public final class RepairPlanner {
                         first -> canRestart(first, selected),
                         job -> whySkipped(job).isPresent())
                 .decide();
-        return decision.equals(OverlapScopeRule.Decision.NONE)
-                ? plan
-                : new RepairPlanner(verdicts, caller, included, suspended, decision).draft(selected);
+        return decision.equals(OverlapScopeRule.Decision.NONE) ? plan : draft(selected, decision);
     }
 
-    private boolean canRestart(Verdict first, Map<Job, List<Instant>> selected) {
+    private boolean canRestart(Verdict first, Map<Job, List<WorkUnit>> selected) {
         return first.state() == VerdictState.SUCCESS
                 && selected.entrySet().stream()
                         .anyMatch(each -> each.getKey().name().equals(first.job())
-                                && each.getValue().contains(first.at())
+                                && each.getValue().contains(first.unit())
                                 && whyNotStartable(each.getKey()).isEmpty());
     }
 
-    private RepairPlan draft(Map<Job, List<Instant>> selected) {
-        selected.forEach((job, instants) -> instants.forEach(at -> add(job, verdicts.ofInstant(job, at))));
+    /** A draft can find that jobs further up have to run, so it is repeated until it finds no more. */
+    private RepairPlan draft(Map<Job, List<WorkUnit>> selected, OverlapScopeRule.Decision decision) {
+        RepairPlan plan;
+        int known;
+        do {
+            known = required.size();
+            plan = new RepairPlanner(verdicts, caller, included, suspended, decision, required).draft(selected);
+        } while (required.size() > known);
+        return plan;
+    }
+
+    private RepairPlan draft(Map<Job, List<WorkUnit>> selected) {
+        selected.forEach((job, units) -> units.forEach(unit -> add(job, verdicts.of(job, unit))));
         List<RepairPlan.Resume> oldestFirst = resumes.values().stream()
                 .sorted(Comparator.comparing(resume -> resume.verdicts().get(0).at()))
                 .toList();
@@ -93,20 +103,25 @@ public final class RepairPlanner {
 
     private boolean isWanted(Verdict verdict) {
         return verdict.state().needsRepair()
-                || included.contains(verdict.state())
+                || required.contains(verdict)
+                || (included.contains(verdict.state())
+                        && (verdict.isAdded() || !verdict.state().isDone()))
                 || scopes.restarted().contains(verdict);
     }
 
     private void add(Job job, Verdict verdict) {
-        if (verdict.state().isUnderWay() || verdict.state() == VerdictState.NOT_NEEDED) {
+        if (verdict.state().isUnderWay() || (verdict.state() == VerdictState.NOT_NEEDED && !verdict.isAdded())) {
             return;
         }
-        ParentVerdicts parents = verdicts.parentsOf(job, verdict.at());
-        boolean isSuccess =
-                verdict.state() == VerdictState.SUCCESS && !scopes.restarted().contains(verdict);
+        ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
+        boolean isSuccess = verdict.state().isDone() && !isWanted(verdict);
         // A run above it starts it whatever its state, so a success is repeated too.
         boolean isFollowing =
                 parents.all().anyMatch(reached::contains) && (!isSuccess || parents.restartsJobOnSuccess());
+        if ((isWanted(verdict) || (isFollowing && !verdict.isAdded()))
+                && whySkipped(job).isEmpty()) {
+            require(parents);
+        }
         boolean lacksParent = isFollowing && parents.staysBrokenWithout(reached);
         if (isSuccess && (!isFollowing || lacksParent)) {
             return;
@@ -125,6 +140,12 @@ public final class RepairPlanner {
         }
     }
 
+    private void require(ParentVerdicts parents) {
+        parents.added()
+                .filter(parent -> !reached.contains(parent) && required.add(parent))
+                .forEach(parent -> require(verdicts.parentsOf(verdicts.jobOf(parent), parent.unit())));
+    }
+
     /** Returns why it is left as it is. */
     private Optional<String> plan(Job job, Verdict verdict, ParentVerdicts parents) {
         if (verdict.reason().equals(StepReason.LOST) && !isWanted(verdict)) {
@@ -140,7 +161,7 @@ public final class RepairPlanner {
         }
         return whyNotStartable(job)
                 .or(() -> Optional.ofNullable(scopes.withheld().get(verdict)))
-                .or(() -> start(job, verdict));
+                .or(() -> start(job, verdict, parents));
     }
 
     /** A job that has run before can run again although its parents' records have expired. */
@@ -155,7 +176,9 @@ public final class RepairPlanner {
         // A join of the newest runs has no verdict of each parent for its instant.
         boolean joinedBefore = fulfilment == ParentVerdicts.Fulfilment.NOT_NEEDED
                 && !verdict.runs().isEmpty();
-        return parents.hasStale() || !(fulfilment == ParentVerdicts.Fulfilment.MET || forgotten || joinedBefore);
+        return parents.hasStale()
+                || parents.added().findAny().isPresent()
+                || !(fulfilment == ParentVerdicts.Fulfilment.MET || forgotten || joinedBefore);
     }
 
     private Optional<String> whyNotStartable(Job job) {
@@ -169,35 +192,49 @@ public final class RepairPlanner {
         return Optional.of("the job is suspended").filter(any -> suspended.test(job));
     }
 
-    private Optional<String> start(Job job, Verdict verdict) {
-        Optional<ChainRunSteps> chain = chainOf(job, verdict);
-        if (chain.isPresent()) {
-            return resume(chain.get(), verdict);
-        } else if (job.definition().hasParents()) {
-            Optional<ChainRunSteps> created = newChain(job, verdict.at());
-            created.ifPresent(its -> add(its, true, verdict));
-            return Optional.of("the results of the jobs above it are not kept; run the first job for that instant")
-                    .filter(any -> created.isEmpty());
-        } else if (!verdicts.isScheduled(job, verdict.at())) {
-            return Optional.of("the schedule does not have this instant; run the job with at");
+    private Optional<String> start(Job job, Verdict verdict, ParentVerdicts parents) {
+        Optional<ChainRunSteps> kept = chains.kept(job, verdict, resumes::containsKey);
+        if (kept.isEmpty() && !job.definition().hasParents() && chains.suitsBackfill(job, verdict)) {
+            backfills
+                    .computeIfAbsent(job.name(), name -> new RepairPlan.Range(name, new ArrayList<>()))
+                    .verdicts()
+                    .add(verdict);
+            return Optional.empty();
         }
-        backfills
-                .computeIfAbsent(job.name(), name -> new RepairPlan.Range(name, new ArrayList<>()))
-                .verdicts()
-                .add(verdict);
+        Optional<ChainRunSteps> chain = kept.or(() -> chains.created(job, verdict));
+        if (chain.isEmpty()
+                || (kept.isEmpty()
+                        && job.definition().hasParents()
+                        && parents.fulfilment() == ParentVerdicts.Fulfilment.UNKNOWN)) {
+            return Optional.of(
+                    job.definition().hasParents()
+                            ? "the results of the jobs above it are not kept; run the first job for that instant"
+                            : "its parameters are not kept; run the job with them for that instant");
+        }
+        Optional<Verdict> lacking = chains.parentWithoutResult(chain.get(), job, parents);
+        if (lacking.isPresent()) {
+            return Optional.of(whereToBegin(lacking.get()));
+        } else if (kept.isPresent()) {
+            return resume(kept.get(), verdict);
+        }
+        add(chain.get(), true, verdict);
         return Optional.empty();
     }
 
-    /** One that began at a first job has all branches. A chain run that deferred the job for an earlier instant has old results. */
-    private Optional<ChainRunSteps> chainOf(Job job, Verdict verdict) {
-        return verdicts.chainsOf(job, verdict.at()).stream()
-                .filter(chain -> chain.stepOf(job).isPresent())
-                .max(Comparator.comparing((ChainRunSteps chain) ->
-                                resumes.containsKey(chain.run().id()))
-                        .thenComparing(chain -> chain.steps().values().stream().anyMatch(ChainStep::isEntryPoint))
-                        .thenComparing(chain ->
-                                !chain.stepOf(job).orElseThrow().reason().code().equals(StepReason.LATER_INSTANT))
-                        .thenComparing(chain -> chain.run().startedAt()));
+    private String whereToBegin(Verdict parent) {
+        if (!caller.may(Role.READ, verdicts.jobOf(parent).definition())) {
+            return "the result of a job above it is not kept; that job has to run again";
+        }
+        return "the result of " + parent.job() + " is not kept; to run that again: "
+                + parent.chainRun()
+                        .map(id -> "dkron chain resume " + id + " --from " + parent.job())
+                        .orElse("dkron job run "
+                                + verdicts.source().graph().roots(parent.job()).stream()
+                                        .filter(root -> caller.may(Role.READ, root.definition()))
+                                        .map(Job::name)
+                                        .findFirst()
+                                        .orElse(parent.job())
+                                + " --at " + parent.at());
     }
 
     private Optional<String> resume(ChainRunSteps chain, Verdict verdict) {
@@ -217,43 +254,6 @@ public final class RepairPlanner {
                 .add(verdict);
     }
 
-    /** A chain run for a first job's success that did not start this job, as if it had not reached any follower. */
-    private Optional<ChainRunSteps> newChain(Job job, Instant at) {
-        VerdictSource source = verdicts.source();
-        // After a restore, the nodes would refuse the run keys of a chain run that the store has forgotten.
-        long salt = source.archive()
-                .restoredAt()
-                .map(time -> time.getEpochSecond() % MAX_SALT + 1)
-                .orElse(0L);
-        Set<String> taken = verdicts.chainsOf(job, at).stream()
-                .map(chain -> chain.run().id())
-                .collect(Collectors.toSet());
-        return source.graph().roots(job.name()).stream()
-                .flatMap(root -> verdicts
-                        .lastOfAncestor(root, job, at)
-                        .flatMap(verdict -> ResumePreparer.success(verdict)
-                                .map(run -> ChainRunIds.late(root.state().uid(), run.group() + salt))
-                                .map(id -> unreached(id, root, verdict.at(), source)))
-                        .stream())
-                .filter(chain -> !taken.contains(chain.run().id()))
-                .findFirst();
-    }
-
-    private static ChainRunSteps unreached(String id, Job root, Instant at, VerdictSource source) {
-        Map<JobName, ChainStep> steps = source.withDescendants(root.name()).stream()
-                .collect(Collectors.toMap(
-                        Job::name, each -> ChainStep.of(each, StepState.NOT_REACHED, StepReason.NONE)));
-        ChainRun.Origin origin = new ChainRun.Origin(
-                Trigger.MANUAL,
-                "",
-                at,
-                ParameterValues.withDefaults(root.definition(), new TreeMap<>()),
-                Optional.empty(),
-                true);
-        return new ChainRunSteps(
-                ChainRun.opened(id, root.name(), origin, source.now()).ended(steps.values(), source.now()), steps);
-    }
-
     /** A resume starts all steps that did not succeed, unless a later run has. */
     private boolean isUnwanted(ChainStep step, ChainRun chain) {
         return ResumePlan.isResumable(step)
@@ -261,7 +261,7 @@ public final class RepairPlanner {
                         .graph()
                         .jobs()
                         .apply(step.job())
-                        .flatMap(job -> verdicts.of(job, chain))
+                        .map(job -> verdicts.of(job, chain))
                         .filter(verdict -> !verdict.state().isDone() && !isWanted(verdict))
                         .isPresent();
     }

@@ -2,7 +2,6 @@ package io.dkron.core.verdict;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
-import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PipelineGraph;
@@ -12,8 +11,12 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Need;
 import io.dkron.core.job.ParameterValues;
+import io.dkron.core.outcome.OutcomeRecord;
+import io.dkron.core.problem.Problems;
+import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,8 +31,6 @@ import java.util.stream.Stream;
 /**
  * Updates the steps of a chain run for a resume, with what has happened for its instant outside of it. So the resume repeats
  * no work that is done, and its jobs get the newest results.
- *
- * @param verdicts for the parameters of the chain run
  */
 public record ResumePreparer(VerdictReader verdicts) {
     /** Whether the jobs that the chain run left undone have all been done for its instant since. */
@@ -49,17 +50,68 @@ public record ResumePreparer(VerdictReader verdicts) {
                 : prepare(chain, Set.of(), step -> verdictOf(step, chain.run()));
     }
 
+    /**
+     * For a mark, which is about the job's newest failure for that work, through whichever chain run it comes.
+     *
+     * @return or why it cannot be marked
+     */
+    public Validated<ChainRunRecords> prepareMark(ChainRunRecords stored, JobName job) {
+        ChainRunRecords chain = prepare(stored);
+        Optional<ChainStep> step = chain.step(job).filter(own -> own.state() == StepState.FAILED);
+        Optional<Verdict> verdict = step.flatMap(own -> verdictOf(own, chain.run()));
+        Optional<OutcomeRecord> later = verdict.flatMap(Verdict::run)
+                .filter(run -> step.get()
+                        .run()
+                        .filter(own -> own.group() >= run.version())
+                        .isEmpty());
+        Problems problems = new Problems();
+        problems.unless(
+                verdict.filter(its -> its.state().isUnderWay()).isEmpty()
+                        || chain.run().finishedAt().isEmpty(),
+                "",
+                "Another run of " + job + " is under way for the same instant. Wait for its end.");
+        later.filter(run -> run.state().ended() && (run.state() != StepState.FAILED || run.isLost()))
+                .ifPresent(run -> problems.add(
+                        "",
+                        "A later run of " + job + " for the same instant is "
+                                + verdict.get().state().text() + ", and only a failure can be marked as done."));
+        return problems.orValue(() -> new ChainRunRecords(
+                chain.run(),
+                chain.steps().stream()
+                        .map(each -> each.job().equals(job)
+                                        && later.flatMap(OutcomeRecord::run).isPresent()
+                                ? each.failedIn(
+                                        later.get().run().orElseThrow().times(),
+                                        later.get().end())
+                                : each)
+                        .toList(),
+                chain.updated(),
+                chain.seen()));
+    }
+
     /** @param stored reads the steps of a chain run with their results */
     public ChainRunRecords prepare(RepairPlan.Resume resume, Function<ChainRun, ChainRunRecords> stored) {
         ChainRun run = resume.chain().run();
-        if (!resume.isNew()) {
-            return prepare(stored.apply(run), resume.jobs(), step -> verdictOf(step, run));
-        }
-        ChainRunRecords created = prepare(
-                new ChainRunRecords(run, List.copyOf(resume.chain().steps().values())),
-                resume.jobs(),
-                step -> jobOf(step).map(job -> verdicts.of(job, run.at())));
-        return new ChainRunRecords(run, created.steps(), resume.chain().steps().keySet());
+        ChainRunRecords prepared = resume.isNew()
+                ? prepare(
+                        new ChainRunRecords(
+                                run, List.copyOf(resume.chain().steps().values())),
+                        resume.jobs(),
+                        step -> jobOf(step)
+                                .map(job -> verdicts.of(job, step.unit().orElseThrow())))
+                : prepare(stored.apply(run), resume.jobs(), step -> verdictOf(step, run));
+        Optional<Job> scoped = verdicts.source()
+                .graph()
+                .jobs()
+                .apply(run.root())
+                .filter(root ->
+                        OverlapScopeRule.sharesFiles(root) && !resume.jobs().contains(root.name()));
+        return new ChainRunRecords(
+                scoped.map(root -> prepared.run().relyingOnFiles(root.state().lastNumber()))
+                        .orElse(prepared.run()),
+                prepared.steps(),
+                resume.isNew() ? resume.chain().steps().keySet() : prepared.updated(),
+                prepared.seen());
     }
 
     /** @param outdated jobs that the resume is to start even though their steps did not fail */
@@ -69,6 +121,7 @@ public record ResumePreparer(VerdictReader verdicts) {
         chain.steps().forEach(step -> steps.put(step.job(), adopted(step, verdictOf.apply(step))));
         List<ChainStep> prepared = new ArrayList<>();
         Set<JobName> updated = new HashSet<>();
+        Map<JobName, Long> seen = new HashMap<>();
         for (ChainStep stored : chain.steps()) {
             ChainStep step = steps.get(stored.job());
             boolean restarts = outdated.contains(step.job())
@@ -77,10 +130,17 @@ public record ResumePreparer(VerdictReader verdicts) {
             if (restarts && step.state() != StepState.FAILED) {
                 step = step.become(StepState.SKIPPED, StepReason.of(StepReason.OUTDATED));
             }
-            prepared.add(step);
             if (!step.equals(stored)) {
                 updated.add(step.job());
             }
+            Optional<Verdict> verdict = verdictOf.apply(step);
+            verdict.ifPresent(its ->
+                    seen.put(stored.job(), its.run().map(OutcomeRecord::version).orElse(0L)));
+            // The records of an older version have no units.
+            prepared.add(
+                    step.unit().isEmpty() && verdict.isPresent()
+                            ? step.withUnit(verdict.get().unit())
+                            : step);
             if (restarts) { // its period or round has the result that came last, which may be an older run's
                 step.needs().stream()
                         .flatMap(need -> Stream.ofNullable(steps.get(need.job())))
@@ -88,7 +148,14 @@ public record ResumePreparer(VerdictReader verdicts) {
                         .forEach(parent -> updated.add(parent.job()));
             }
         }
-        return new ChainRunRecords(chain.run(), prepared, updated);
+        ChainRun run = prepared.stream()
+                .filter(step -> chain.run().unit().isEmpty()
+                        && step.job().equals(chain.run().root()))
+                .flatMap(step -> step.unit().stream())
+                .findFirst()
+                .map(chain.run()::withUnit)
+                .orElse(chain.run());
+        return new ChainRunRecords(run, prepared, updated, seen);
     }
 
     private Optional<Job> jobOf(ChainStep step) {
@@ -100,16 +167,19 @@ public record ResumePreparer(VerdictReader verdicts) {
     }
 
     private Optional<Verdict> verdictOf(ChainStep step, ChainRun chain) {
-        return jobOf(step).flatMap(job -> verdicts.of(job, chain));
+        return jobOf(step)
+                .map(job -> step.unit().map(unit -> verdicts.of(job, unit)).orElseGet(() -> verdicts.of(job, chain)));
     }
 
     /** The step with a later success in place of its own outcome. */
     private static ChainStep adopted(ChainStep step, Optional<Verdict> verdict) {
         return verdict.filter(any -> step.state() != StepState.DEFERRED)
                 .flatMap(ResumePreparer::success)
-                .filter(run ->
-                        step.run().filter(own -> own.group() >= run.group()).isEmpty())
-                .map(run -> step.adopting(run.times(), run.end()))
+                .filter(run -> step.run()
+                        .filter(own -> own.group() > run.version()
+                                || (own.group() == run.group() && step.state() == StepState.SUCCESS))
+                        .isEmpty())
+                .map(run -> step.adopting(run.run().orElseThrow().times(), run.end()))
                 .orElse(step);
     }
 
@@ -120,12 +190,12 @@ public record ResumePreparer(VerdictReader verdicts) {
                 .isPresent();
     }
 
-    /** Only executions have the results. */
-    static Optional<InstantRun> success(Verdict verdict) {
+    /** Empty also if its result is not kept. */
+    private static Optional<OutcomeRecord> success(Verdict verdict) {
         return verdict.run()
                 .filter(run -> verdict.state() == VerdictState.SUCCESS
-                        && run.execution().isPresent()
-                        && run.mark().isEmpty());
+                        && run.run().isPresent()
+                        && !run.end().oversized());
     }
 
     /** The step with the newest successes of those parents that have not ended in the chain run. */
@@ -152,7 +222,7 @@ public record ResumePreparer(VerdictReader verdicts) {
     }
 
     /** A run that replaces one with other parameters must not hand those on. */
-    private SortedMap<String, String> paramsInPlaceOf(ParentEnd replaced, Verdict parent, InstantRun run) {
+    private SortedMap<String, String> paramsInPlaceOf(ParentEnd replaced, Verdict parent, OutcomeRecord run) {
         if (replaced.variant().isEmpty() || parent.runs().stream().anyMatch(each -> each.group() == replaced.group())) {
             return replaced.params();
         }
@@ -160,11 +230,9 @@ public record ResumePreparer(VerdictReader verdicts) {
         SortedMap<String, String> values = new TreeMap<>();
         graph.roots(parent.job())
                 .forEach(root -> values.putAll(ParameterValues.withDefaults(root.definition(), new TreeMap<>())));
-        graph.jobs().apply(parent.job()).stream()
-                .flatMap(job -> verdicts.chainsOf(job, parent.at()).stream())
-                .map(ChainRunSteps::run)
-                .filter(chain -> chain.id().equals(run.chain()))
-                .forEach(chain -> values.putAll(chain.origin().params()));
+        verdicts.index()
+                .chainRun(run.chain())
+                .ifPresent(chain -> values.putAll(chain.origin().params()));
         values.keySet().retainAll(replaced.params().keySet());
         return values;
     }
@@ -173,8 +241,8 @@ public record ResumePreparer(VerdictReader verdicts) {
     private Optional<Verdict> parentVerdict(
             ChainStep step, Optional<Verdict> verdict, JobName parent, Optional<Instant> joinedAt) {
         return jobOf(step)
-                .flatMap(job ->
-                        verdict.flatMap(own -> verdicts.parentsOf(job, own.at()).last(parent)))
+                .flatMap(job -> verdict.flatMap(
+                        own -> verdicts.parentsOf(job, own.unit()).last(parent)))
                 .or(() -> joinedAt.flatMap(
                         at -> verdicts.source().graph().jobs().apply(parent).map(job -> verdicts.of(job, at))));
     }
@@ -190,8 +258,10 @@ public record ResumePreparer(VerdictReader verdicts) {
     /** Whether its work is missing although all that it needs is there. */
     private boolean isOverdue(ChainStep step, Optional<Verdict> own) {
         return own.filter(verdict -> verdict.state().needsRepair())
-                .flatMap(verdict -> jobOf(step).map(job -> verdicts.parentsOf(job, verdict.at())))
-                .filter(parents -> parents.fulfilment() == ParentVerdicts.Fulfilment.MET && !parents.hasStale())
+                .flatMap(verdict -> jobOf(step).map(job -> verdicts.parentsOf(job, verdict.unit())))
+                .filter(parents -> parents.fulfilment() == ParentVerdicts.Fulfilment.MET
+                        && !parents.hasStale()
+                        && parents.added().findAny().isEmpty())
                 .isPresent();
     }
 }

@@ -1,26 +1,38 @@
 package io.dkron.core.verdict;
 
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
+import io.dkron.core.outcome.OutcomeRecord;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /**
- * What became of a job for an instant, however it was started or repaired.
+ * What became of one unit of a job's work, however it was started or repaired.
  *
  * @param reason a code that says more about the state; may be empty
- * @param runs those that are kept, newest first
- * @param chainRun the id of the chain run that tells most about it
+ * @param runs the runs and marks that are known, newest first
+ * @param chainRun the id of the chain run that tells most about it, if that is kept
  */
 public record Verdict(
-        JobName job, Instant at, VerdictState state, String reason, List<InstantRun> runs, Optional<String> chainRun) {
-    /** No record tells of the instant. */
+        JobName job,
+        WorkUnit unit,
+        VerdictState state,
+        String reason,
+        List<OutcomeRecord> runs,
+        Optional<String> chainRun) {
+    /** No record tells of the unit. */
     public static final String NO_RECORD = "no-record";
-    /** It did not succeed, but a later success may be forgotten. */
+
+    /** A later run may be forgotten, since the store went back in time or an older version did not keep it. */
     public static final String EXPIRED = "expired";
-    /** It succeeded, but a parent has run again since, for an instant that is no longer known. */
+
+    /** It succeeded, but it is no longer known whether that was after the last run of a parent. */
     public static final String PARENT_EXPIRED = "parent-expired";
+
     /** What is under way starts no followers. */
     public static final String ALONE = "alone";
 
@@ -28,14 +40,41 @@ public record Verdict(
         runs = List.copyOf(runs);
     }
 
+    public Instant at() {
+        return unit.at();
+    }
+
+    public LocalDate day() {
+        return unit.day();
+    }
+
     /** The newest run, which decides. */
-    public Optional<InstantRun> run() {
+    public Optional<OutcomeRecord> run() {
         return runs.stream().findFirst();
+    }
+
+    /** The newest run that has ended. */
+    Optional<OutcomeRecord> lastEnded() {
+        return runs.stream().filter(run -> run.state().ended()).findFirst();
+    }
+
+    /** The groups of its runs, newest first. */
+    public List<Long> groups() {
+        return runs.stream()
+                .filter(each -> each.run().isPresent())
+                .map(OutcomeRecord::group)
+                .distinct()
+                .toList();
     }
 
     /** Whether it is unknown only for want of records. */
     public boolean isForgotten() {
         return state == VerdictState.UNKNOWN
                 && Set.of(NO_RECORD, EXPIRED, PARENT_EXPIRED).contains(reason);
+    }
+
+    /** Whether the job was put into the pipeline after this work had ended. */
+    public boolean isAdded() {
+        return state == VerdictState.NOT_NEEDED && reason.equals(StepReason.ADDED);
     }
 }

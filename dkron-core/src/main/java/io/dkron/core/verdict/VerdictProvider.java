@@ -5,55 +5,32 @@ import io.dkron.core.backfill.BackfillDraft;
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.backfill.BackfillRequest;
-import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
-import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Validated;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Has a {@link VerdictReader} for each set of parameters, since runs with different ones are different work. For one request. */
+/** Gives the {@link VerdictReader} of one request, and applies its verdicts to backfills. */
 public final class VerdictProvider {
     private final VerdictSource source;
-    private final Map<Map<String, String>, VerdictReader> readers = new HashMap<>();
+    private final VerdictReader verdicts;
 
     public VerdictProvider(VerdictSource source) {
         this.source = source;
+        verdicts = new VerdictReader(source);
     }
 
-    /** For the parameters that scheduled runs get. */
-    public VerdictReader forDefaults() {
-        return forParams(Map.of());
-    }
-
-    /** For the work that a run of this job does with these values. */
-    public VerdictReader forRun(JobName job, Map<String, String> values) {
-        boolean usual = source.graph()
-                .jobs()
-                .apply(job)
-                .filter(found -> !source.graph().hasParams(found, values, Map.of())
-                        || source.graph().lacksDefault(found, values))
-                .isEmpty();
-        return usual ? forDefaults() : forParams(values);
-    }
-
-    /** For the work that this chain run does. */
-    public VerdictReader forChain(ChainRun chain) {
-        return chain.origin().trigger() == Trigger.SCHEDULE
-                ? forDefaults()
-                : forRun(chain.root(), chain.origin().params());
-    }
-
-    private VerdictReader forParams(Map<String, String> params) {
-        return readers.computeIfAbsent(params, any -> new VerdictReader(source, params));
+    public VerdictReader reader() {
+        return verdicts;
     }
 
     /**
@@ -70,7 +47,6 @@ public final class VerdictProvider {
         if (!selected.problems().isEmpty()) {
             return draft;
         }
-        VerdictReader verdicts = forRun(job.name(), draft.params().orThrow());
         Optional<Backfill> stopped = history.earlier().stream()
                 .filter(earlier -> earlier.id().equals(continues) && request.only() == BackfillRequest.Only.ALL)
                 .findFirst();
@@ -80,11 +56,34 @@ public final class VerdictProvider {
                 .flatMap(earlier -> history.plans().apply(earlier.id()))
                 .map(plan -> Set.copyOf(plan.instants()))
                 .orElse(repairs);
+        Predicate<Instant> isCovered = at -> {
+            WorkUnit unit = verdicts.index()
+                    .namer
+                    .ofRun(
+                            job,
+                            new UnitNamer.Cause(
+                                    at, Trigger.BACKFILL, true, draft.params().orThrow(), ""));
+            return isCovered(job, unit, request.chain())
+                    && (since.isEmpty() || isNewerThan(verdicts.of(job, unit), since.get()));
+        };
         return draft.without(selected.orThrow().instants().stream()
-                .filter(at -> (!wanted.isEmpty() && !wanted.contains(at))
-                        || (verdicts.isCovered(job, at, request.chain())
-                                && (since.isEmpty() || isNewerThan(verdicts.of(job, at), since.get()))))
+                .filter(at -> (!wanted.isEmpty() && !wanted.contains(at)) || isCovered.test(at))
                 .collect(Collectors.toSet()));
+    }
+
+    /**
+     * Whether nothing is left to start for the unit: the job has succeeded or is under way.
+     *
+     * @param chain the same must hold for all jobs below it that are needed
+     */
+    private boolean isCovered(Job job, WorkUnit unit, boolean chain) {
+        VerdictState own = verdicts.of(job, unit).state();
+        return own.isUnderWay()
+                || (own == VerdictState.SUCCESS
+                        && (!chain
+                                || verdicts.withAllBelow(job, unit)
+                                        .allMatch(below -> below.state().isDone()
+                                                || below.state().isUnderWay())));
     }
 
     private static boolean isNewerThan(Verdict verdict, Instant time) {
@@ -94,19 +93,28 @@ public final class VerdictProvider {
                         .isPresent();
     }
 
+    /** Whether the job has succeeded for an instant of the backfill, and with {@code chain} all jobs below it that are needed. */
+    private Predicate<Instant> isDone(Job job, Backfill backfill) {
+        BackfillPlan plan =
+                source.backfills().apply(job).plans().apply(backfill.id()).orElseGet(() -> BackfillPlan.of(List.of()));
+        return at -> {
+            WorkUnit unit = verdicts.index().namer.ofBackfill(job, backfill, plan, at);
+            return verdicts.of(job, unit).state() == VerdictState.SUCCESS
+                    && (!backfill.request().chain()
+                            || verdicts.withAllBelow(job, unit)
+                                    .allMatch(below -> below.state().isDone()));
+        };
+    }
+
     /** The instants that the backfill has left to other runs, and whose work is done. */
     public List<Instant> doneByOthers(Backfill backfill) {
-        return backfill.takenOver().first().stream()
-                .filter(at -> source.graph()
-                        .jobs()
-                        .apply(backfill.job())
-                        .filter(job -> forRun(backfill.job(), backfill.params())
-                                .isDone(job, at, backfill.request().chain()))
-                        .isPresent())
+        return source.graph().jobs().apply(backfill.job()).stream()
+                .filter(any -> !backfill.takenOver().first().isEmpty())
+                .flatMap(job -> backfill.takenOver().first().stream().filter(isDone(job, backfill)))
                 .toList();
     }
 
-    /** The failed instants of the backfill that have been repaired since, in any way. Later backfills outlast the runs' records. */
+    /** The failed instants of the backfill that have been repaired since, in any way. */
     public List<Instant> madeUp(Backfill backfill) {
         Optional<Job> job = source.graph()
                 .jobs()
@@ -116,10 +124,8 @@ public final class VerdictProvider {
             return List.of();
         }
         List<Instant> byBackfills = source.backfills().apply(job.get()).madeUp(backfill);
-        VerdictReader verdicts = forRun(backfill.job(), backfill.params());
         return backfill.cursor().failed().stream()
-                .filter(at -> byBackfills.contains(at)
-                        || verdicts.isDone(job.get(), at, backfill.request().chain()))
+                .filter(isDone(job.get(), backfill).or(byBackfills::contains))
                 .toList();
     }
 }

@@ -1,80 +1,108 @@
 package io.dkron.core.verdict;
 
 import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.UnitNamer;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
-import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.ParameterValues;
+import io.dkron.core.outcome.OutcomeRecord;
+import io.dkron.core.time.Nanos;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/**
- * Derives verdicts from the records that are kept anyway, so they cost nothing until somebody asks. For one request. Methods
- * throw {@link io.dkron.core.store.StoreException}.
- */
+/** Reads verdicts from the stored outcomes. For one request. Methods throw {@link io.dkron.core.store.StoreException}. */
 public final class VerdictReader {
-    /** Of a parent in one period; its last ones are looked at. */
-    private static final int MAX_PARENT_INSTANTS = 1_000;
-
     private static final int MAX_DEPTH = 100; // bounds the recursion
 
     private final VerdictSource source;
-    private final Map<String, String> params;
-    private final RecordIndex index;
-    private final Map<JobName, Map<Instant, Verdict>> known = new HashMap<>();
-    private int depth;
+    private final OutcomeIndex index;
+    private final UnitFinder units;
+    private final Map<JobName, Map<String, Verdict>> known = new HashMap<>();
+    private final Map<JobName, MissIndex> misses = new HashMap<>();
+    private final Map<JobName, Map<Backfill, BackfillPlan>> running = new HashMap<>();
 
-    /** @param params values in place of the first jobs' defaults; runs with others are different work */
-    VerdictReader(VerdictSource source, Map<String, String> params) {
+    /** The jobs whose verdicts wait for those above. After an edit, a job can have used one that now follows it. */
+    private final Set<JobName> deciding = new HashSet<>();
+
+    VerdictReader(VerdictSource source) {
         this.source = source;
-        this.params = params;
-        index = new RecordIndex(source, params);
+        index = new OutcomeIndex(source);
+        units = new UnitFinder(index);
     }
 
     /** When the store last went back in time. */
     public Optional<Instant> restoredAt() {
-        return source.archive().restoredAt();
+        return index.restored();
     }
 
     VerdictSource source() {
         return source;
     }
 
-    /** The job's instants in this time, both ends included: the scheduled ones, and others that a caller has run it for. */
-    public List<Instant> instants(Job job, Instant from, Instant to, int limit) {
-        return index.of(job).between(from, to, limit).stream().limit(limit).toList();
+    OutcomeIndex index() {
+        return index;
+    }
+
+    /** The job's units in this time, both ends included: those with records, and the scheduled ones. */
+    public List<WorkUnit> units(Job job, Instant from, Instant to, int limit) {
+        return units(job, any -> from, any -> to, limit);
+    }
+
+    /** The same between two dates, which each unit has in its own zone. */
+    public List<WorkUnit> units(Job job, Function<ZoneId, Instant> from, Function<ZoneId, Instant> to, int limit) {
+        return units.between(job, from, to, limit).stream().limit(limit).toList();
     }
 
     /** The present time, or the job's instant for it if that is later: the last one of a period or round that has begun. */
     public Instant latest(Job job) {
-        JobRecords records = index.of(job);
-        Instant current = records.mapper().instantOf(source.now());
-        return current.isAfter(source.now()) && records.recorded().contains(current) ? current : source.now();
+        WorkUnit current = units.named(job, source.now(), "");
+        return current.at().isAfter(source.now()) && index.of(job).find(current).isPresent()
+                ? current.at()
+                : source.now();
     }
 
     /** The first of the job's last so many instants up to that time, but none from before its first record. */
     public Instant startOfLast(Job job, int count, Instant to) {
-        JobRecords records = index.of(job);
-        List<Instant> next =
-                records.mapper().axis().instants(to).limit(count + 1L).toList();
+        JobOutcomes own = index.of(job);
+        List<Instant> next = own.axis.instants(to).limit(count + 1L).toList();
         Duration span = next.size() < 2 ? Duration.ZERO : Duration.between(next.get(0), next.get(next.size() - 1));
-        NavigableSet<Instant> last = new TreeSet<>(records.recorded().headSet(to, true));
-        Instant known = last.isEmpty() || !records.backfills().isEmpty() ? Instant.MIN : last.first();
-        last.addAll(records.between(to.minus(span.multipliedBy(2)), to, 4 * count));
+        NavigableSet<Instant> last = own.between(Instant.MIN, to)
+                .map(JobOutcomes.OfUnit::unit)
+                .filter(UnitFinder::isListed)
+                .map(WorkUnit::at)
+                .collect(Collectors.toCollection(TreeSet::new));
+        Instant recorded = last.isEmpty() || !running(job).isEmpty() ? Instant.MIN : last.first();
+        units.between(job, any -> to.minus(span.multipliedBy(2)), any -> to, 4 * count)
+                .forEach(unit -> last.add(unit.at()));
         Instant first = last.descendingSet().stream()
                 .limit(count)
                 .reduce((later, earlier) -> earlier)
@@ -82,212 +110,189 @@ public final class VerdictReader {
         Instant missed = job.state().missed().stream()
                 .map(MissedFirings::first)
                 .min(Comparator.naturalOrder())
-                .orElse(known);
+                .orElse(recorded);
         return Collections.max(List.of(
-                first, Collections.min(List.of(known, missed, job.state().anchor()))));
+                first, Collections.min(List.of(recorded, missed, job.state().anchor()))));
     }
 
-    /** The verdict of the instant that a run for this time would stand for. */
-    public Verdict of(Job job, Instant time) {
-        return ofInstant(job, index.of(job).mapper().instantOf(time));
-    }
-
-    /** The verdict of the instant that this chain run stands for; empty if it has other parameters, or does not concern the job. */
-    public Optional<Verdict> of(Job job, ChainRun chain) {
-        return index.of(job).instantOfChain(chain.id()).map(at -> ofInstant(job, at));
-    }
-
-    /** The verdict of the instant that this run group stands for; empty if it has other parameters, or is a task's. */
-    public Optional<Verdict> ofGroup(Job job, long group) {
-        return index.of(job).instantOfGroup(group).map(at -> ofInstant(job, at));
-    }
-
-    /** Whether the chain run's root has begun another one for the same instant since. */
-    public boolean hasSuccessor(Job root, ChainRun chain) {
-        JobRecords records = index.of(root);
-        return records.instantOfChain(chain.id()).stream()
-                .flatMap(at -> records.find(at).chains().stream())
-                .anyMatch(other ->
-                        other.root().equals(chain.root()) && other.startedAt().isAfter(chain.startedAt()));
-    }
-
-    /**
-     * Whether nothing is left to start for that time: the job has succeeded or is under way.
-     *
-     * @param chain the same must hold for all jobs below it that are needed
-     */
-    public boolean isCovered(Job job, Instant time, boolean chain) {
-        VerdictState own = of(job, time).state();
-        return own.isUnderWay()
-                || (own == VerdictState.SUCCESS
-                        && (!chain || below(job, time).allMatch(state -> state.isDone() || state.isUnderWay())));
-    }
-
-    /** Whether the job has succeeded for that time, and with {@code chain} all jobs below it that are needed. */
-    public boolean isDone(Job job, Instant time, boolean chain) {
-        return of(job, time).state() == VerdictState.SUCCESS
-                && (!chain || below(job, time).allMatch(VerdictState::isDone));
-    }
-
-    private Stream<VerdictState> below(Job job, Instant time) {
-        return source.withDescendants(job.name()).stream()
-                .map(each -> of(each, time).state());
-    }
-
-    /** The zone of the job's days. */
+    /** The zone in which the job's new work gets its dates. */
     public ZoneId zoneOf(Job job) {
-        JobName root = index.of(job).mapper().axis().roots().stream()
-                .map(Job::name)
-                .findFirst()
-                .orElse(job.name());
-        return source.graph().dateZone(job, root);
+        return units.zoneOf(index.of(job));
     }
 
-    /** @param at one of the job's {@link #instants} */
-    public Verdict ofInstant(Job job, Instant at) {
-        Map<Instant, Verdict> own = known.computeIfAbsent(job.name(), name -> new HashMap<>());
-        if (!own.containsKey(at)) {
-            JobRecords records = index.of(job);
-            VerdictRule.Facts facts = new VerdictRule.Facts(
-                    records.find(at),
-                    chainsOf(job, at),
-                    parentsOf(job, at),
-                    records.horizon(),
-                    records.failureHorizon(),
-                    index.restored().orElse(Instant.MIN),
-                    source.parentsOf(job).stream()
-                            .mapToLong(index::forgottenRerun)
-                            .max()
-                            .orElse(0),
-                    missOf(job, at),
-                    backfillsOf(job, at));
-            own.put(at, new VerdictRule(job, at, source.now(), facts).decide());
+    /** The recorded work that a run for this time with these values would do again. It then gets that work's date. */
+    public Optional<WorkUnit> repeatedBy(Job job, Instant at, Map<String, String> values) {
+        SortedMap<String, String> all = ParameterValues.withDefaults(job.definition(), new TreeMap<>(values));
+        WorkUnit named = index.namer.ofRun(job, new UnitNamer.Cause(at, Trigger.MANUAL, true, all, ""));
+        return index.of(job).repeatedBy(at, all, named);
+    }
+
+    /** The verdict of the work with the default parameters that this time stands for. */
+    public Verdict of(Job job, Instant time) {
+        return of(job, units.at(job, time, ""));
+    }
+
+    /** The verdict of the job's work in this chain run, whichever run has decided it since. */
+    public Verdict of(Job job, ChainRun chain) {
+        JobOutcomes own = index.of(job);
+        source.graph().jobs().apply(chain.root()).ifPresent(index::of);
+        return of(job, index.unitOf(own, chain));
+    }
+
+    /** The verdict of the work of this run group; empty if it has other parameters, is a task's, or is forgotten. */
+    public Optional<Verdict> ofGroup(Job job, long group) {
+        return index.of(job)
+                .unitOfGroup(group)
+                .filter(unit -> unit.variant().isEmpty())
+                .map(unit -> of(job, unit));
+    }
+
+    /** Whether the chain run's root has begun another one for the same work since. */
+    public boolean hasSuccessor(Job root, ChainRun chain) {
+        String prefix = ChainRunIds.prefixIn(chain.id());
+        return of(root, chain).runs().stream()
+                .filter(run -> run.chain().startsWith(prefix) && !run.chain().equals(chain.id()))
+                .anyMatch(run -> index.chainRun(run.chain())
+                        .map(ChainRun::startedAt)
+                        .orElse(Nanos.instant(run.group()))
+                        .isAfter(chain.startedAt()));
+    }
+
+    /** The verdicts of all jobs below this one for its unit, and its own. */
+    Stream<Verdict> withAllBelow(Job job, WorkUnit unit) {
+        return source.withDescendants(job.name()).stream().map(each -> below(each, job, unit));
+    }
+
+    /** The job's verdict for a unit of a job above it, or for its own. */
+    Verdict below(Job job, Job above, WorkUnit unit) {
+        return of(job, job.name().equals(above.name()) ? unit : index.below(index.of(job), above, unit));
+    }
+
+    public Verdict of(Job job, WorkUnit wanted) {
+        JobOutcomes own = index.of(job);
+        JobOutcomes.OfUnit records = own.find(wanted).orElseGet(() -> new JobOutcomes.OfUnit(wanted));
+        WorkUnit unit = records.unit();
+        Map<String, Verdict> decided = known.computeIfAbsent(job.name(), name -> new HashMap<>());
+        if (decided.containsKey(unit.name())) {
+            return decided.get(unit.name());
+        } else if (deciding.size() > MAX_DEPTH || !deciding.add(job.name())) {
+            return new Verdict(
+                    job.name(), unit, VerdictState.UNKNOWN, Verdict.NO_RECORD, records.runs, Optional.empty());
         }
-        return own.get(at);
-    }
-
-    /** Newest first. */
-    List<ChainRunSteps> chainsOf(Job job, Instant at) {
-        return index.of(job).find(at).chains().stream()
-                .sorted(Comparator.comparing(ChainRun::startedAt).reversed())
-                .map(index::withSteps)
-                .toList();
-    }
-
-    /** Whether the verdict's run is the job's last one, and no other is queued. */
-    boolean isLastRun(Job job, Verdict verdict) {
-        return verdict.run()
-                        .filter(run -> run.group() >= index.newestGroup(job))
-                        .isPresent()
-                && source.queued().stream().noneMatch(run -> run.job().equals(job.name()));
-    }
-
-    boolean isScheduled(Job job, Instant at) {
-        return index.of(job).mapper().isDue(at);
-    }
-
-    ParentVerdicts parentsOf(Job job, Instant at) {
-        Map<JobName, List<Verdict>> byParent = new HashMap<>();
-        depth++;
         try {
-            for (Job parent : source.parentsOf(job)) {
-                List<Instant> instants = instantsOf(parent, job, at);
-                if (depth > MAX_DEPTH
-                        || (instants.isEmpty() && !index.of(parent).mapper().isScheduled() && isPeriodic(job))) {
-                    byParent.put(parent.name(), List.of(knownOrUnknown(parent, at)));
-                } else {
-                    byParent.put(
-                            parent.name(),
-                            instants.stream().map(its -> ofInstant(parent, its)).toList());
-                }
-            }
+            ParentVerdicts parents = parentsOf(job, unit);
+            VerdictRule.Facts facts = new VerdictRule.Facts(
+                    parents,
+                    name -> parents.byParent().containsKey(name)
+                            ? parents.byParent().get(name)
+                            : source.graph().jobs().apply(name).stream()
+                                    .flatMap(former -> above(former, job, unit).stream())
+                                    .toList(),
+                    () -> enablers(parents),
+                    missOf(job, unit),
+                    backfillsOf(job, unit),
+                    index::chainRun,
+                    own.horizon,
+                    own.horizonAbove,
+                    index.restored());
+            Verdict verdict = new VerdictRule(job, records, source.now(), facts).decide();
+            decided.put(unit.name(), verdict);
+            return verdict;
         } finally {
-            depth--;
+            deciding.remove(job.name());
+        }
+    }
+
+    ParentVerdicts parentsOf(Job job, WorkUnit unit) {
+        Map<JobName, List<Verdict>> byParent = new HashMap<>();
+        for (Job parent : source.parentsOf(job)) {
+            List<Verdict> verdicts = above(parent, job, unit);
+            boolean mayHaveRun = verdicts.isEmpty()
+                    && unit.span().isPresent()
+                    && !index.of(parent).axis.isScheduled();
+            byParent.put(
+                    parent.name(),
+                    mayHaveRun
+                            ? List.of(new Verdict(
+                                    parent.name(),
+                                    unit,
+                                    VerdictState.UNKNOWN,
+                                    Verdict.NO_RECORD,
+                                    List.of(),
+                                    Optional.empty()))
+                            : verdicts);
         }
         return new ParentVerdicts(job, byParent);
     }
 
-    /** The last of an ancestor's verdicts that belong to this instant of the job. */
-    Optional<Verdict> lastOfAncestor(Job ancestor, Job job, Instant at) {
-        return instantsOf(ancestor, job, at).stream()
+    private List<Verdict> above(Job ancestor, Job job, WorkUnit unit) {
+        return units.above(ancestor, job, unit).stream()
+                .map(its -> of(ancestor, its))
+                .toList();
+    }
+
+    /** The last of an ancestor's verdicts that belong to this unit of the job. */
+    Optional<Verdict> lastOfAncestor(Job ancestor, Job job, WorkUnit unit) {
+        return units.above(ancestor, job, unit).stream()
                 .reduce((earlier, later) -> later)
-                .map(its -> ofInstant(ancestor, its));
+                .map(its -> of(ancestor, its));
     }
 
-    private boolean isPeriodic(Job job) {
-        return index.of(job).mapper().axis().periodic().isPresent();
-    }
-
-    private Verdict knownOrUnknown(Job job, Instant at) {
-        return known.getOrDefault(job.name(), Map.of())
-                .getOrDefault(
-                        at,
-                        new Verdict(
-                                job.name(), at, VerdictState.UNKNOWN, Verdict.NO_RECORD, List.of(), Optional.empty()));
-    }
-
-    /** The parent's instants that belong to this one of the job. */
-    private List<Instant> instantsOf(Job parent, Job job, Instant at) {
-        InstantMapper own = index.of(job).mapper();
-        JobRecords above = index.of(parent);
-        if (above.mapper().equals(own)) {
-            return List.of(at);
+    private List<OutcomeRecord> enablers(ParentVerdicts parents) {
+        Set<OutcomeRecord> runs = new LinkedHashSet<>();
+        Set<JobName> visited = new HashSet<>();
+        Deque<ParentVerdicts> open = new ArrayDeque<>(List.of(parents));
+        while (!open.isEmpty()) {
+            open.pop().met().filter(parent -> visited.add(parent.job())).forEach(parent -> {
+                parent.run().ifPresent(runs::add);
+                if (parent.isAdded()) {
+                    open.push(parentsOf(jobOf(parent), parent.unit()));
+                }
+            });
         }
-        JoinPeriod.Range range = own.axis().rangeOf(at);
-        Instant last = range.until().minusNanos(1);
-        SortedSet<Instant> instants = above.between(range.from(), last, MAX_PARENT_INSTANTS + 1);
-        if (instants.size() > MAX_PARENT_INSTANTS) { // older ones count only if they have records
-            instants = new TreeSet<>(above.recorded().subSet(range.from(), range.until()));
-            instants.addAll(above.between(at, last, 1));
-        }
-        return instants.stream().filter(its -> own.instantOf(its).equals(at)).toList();
+        return List.copyOf(runs);
     }
 
-    /** One that names the instant counts before a range, since queued runs are dropped out of order. */
-    private Optional<MissedFirings> missOf(Job job, Instant at) {
-        if (job.state().missed().isEmpty() || !source.graph().hasParams(job, params, Map.of())) {
-            return Optional.empty();
-        }
-        InstantMapper mapper = index.of(job).mapper();
-        boolean follows = job.definition().hasParents();
-        List<MissedFirings> misses = job.state().missed().stream()
-                .filter(miss -> follows
-                        ? miss.worksFor().isPresent() || miss.reason() == MissedFirings.Reason.INCOMPLETE_PERIOD
-                        : miss.isScheduled() && miss.worksFor().isEmpty())
-                .toList();
-        return misses.stream()
-                .filter(miss -> Stream.of(
-                                miss.worksFor().orElse(miss.first()),
-                                miss.worksFor().orElse(miss.last()))
-                        .map(mapper::instantOf)
-                        .anyMatch(at::equals))
-                .reduce((older, newer) -> newer)
-                .or(() -> misses.stream()
-                        .filter(miss -> miss.first().isBefore(at) && miss.last().isAfter(at) && mapper.isDue(at))
-                        .findFirst());
+    Job jobOf(Verdict verdict) {
+        return source.graph().jobs().apply(verdict.job()).orElseThrow();
     }
 
-    private List<VerdictRule.Backfilled> backfillsOf(Job job, Instant at) {
-        return index.of(job).backfills().stream()
-                .filter(its -> !at.isBefore(its.from()) && !at.isAfter(its.to()))
-                .flatMap(
-                        its -> stateIn(its.backfill(), job, at)
-                                .map(state -> new VerdictRule.Backfilled(its.backfill(), state))
-                                .stream())
-                .toList();
+    Optional<MissedFirings> missOf(Job job, WorkUnit unit) {
+        return misses.computeIfAbsent(job.name(), any -> new MissIndex(index.of(job), at -> units.at(job, at, "")))
+                .of(unit);
     }
 
-    /** Empty if the instant is under way, since it then has records of its own. */
-    private Optional<VerdictState> stateIn(Backfill backfill, Job job, Instant at) {
-        Backfill.Cursor cursor = backfill.cursor();
-        Optional<BackfillPlan> plan = source.backfills().apply(job).plans().apply(backfill.id());
-        int position = plan.map(its -> its.indexOf(at)).orElse(-1);
-        if (position < 0 || cursor.open().contains(at)) {
-            return Optional.empty();
-        } else if (position >= backfill.passed(plan.orElseThrow().size())) {
-            return Optional.of(VerdictState.WAITING)
-                    .filter(any -> cursor.stopped().isEmpty());
-        }
-        return Optional.of(cursor.failed().contains(at) ? VerdictState.FAILED : VerdictState.SUCCESS);
+    /** The job's backfills that may still start instants. */
+    private Map<Backfill, BackfillPlan> running(Job job) {
+        return running.computeIfAbsent(job.name(), any -> {
+            BackfillHistory history = source.backfills().apply(job);
+            Map<Backfill, BackfillPlan> plans = new HashMap<>();
+            history.earlier().stream()
+                    .filter(backfill -> backfill.state() == Backfill.State.RUNNING)
+                    .forEach(backfill ->
+                            history.plans().apply(backfill.id()).ifPresent(plan -> plans.put(backfill, plan)));
+            return plans;
+        });
+    }
+
+    private List<Boolean> backfillsOf(Job job, WorkUnit unit) {
+        List<Boolean> startsFollowers = new ArrayList<>();
+        running(job)
+                .forEach((backfill, plan) -> index.namer
+                        .instantsFor(job, backfill, plan, unit)
+                        .filter(at -> plan.indexOf(at) >= backfill.passed(plan.size()))
+                        .forEach(at -> startsFollowers.add(backfill.request().chain())));
+        return startsFollowers;
+    }
+
+    /** Whether the verdict's run is the job's last one, and no other is queued. */
+    boolean isLastRun(Job job, Verdict verdict) {
+        long newest = LongStream.concat(
+                        index.executions(job).stream().mapToLong(Execution::group),
+                        index.of(job).all().flatMap(unit -> unit.runs.stream()).mapToLong(OutcomeRecord::group))
+                .max()
+                .orElse(0);
+        return verdict.run().filter(run -> run.group() >= newest).isPresent()
+                && source.queued().stream().noneMatch(run -> run.job().equals(job.name()));
     }
 }

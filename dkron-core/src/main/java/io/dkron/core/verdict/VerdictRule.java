@@ -1,250 +1,146 @@
 package io.dkron.core.verdict;
 
-import io.dkron.core.backfill.Backfill;
-import io.dkron.core.chain.ChainRunSteps;
-import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.outcome.OutcomeRecord;
 import io.dkron.core.time.Nanos;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Decides the verdict of one job for one instant. The newest run counts, whatever started it. Without a run, the job's own
- * records count before what follows from its parents. Pure.
+ * Decides the verdict of one unit of a job: by what is under way for it, else by its newest run or mark, else by a decision not
+ * to run it or a miss, else by its parents. If none of these tells, it is unknown. Pure.
  */
-final class VerdictRule {
-    private final Job job;
-    private final Instant at;
-    private final Instant now;
-    private final Facts facts;
-    private final List<InstantRun> runs;
-    private final Optional<UnstartedStep> unstarted;
-
+record VerdictRule(Job job, JobOutcomes.OfUnit own, Instant now, Facts facts) {
     /**
-     * @param chains newest first
-     * @param horizon see {@link RetentionHorizon}
-     * @param restored when the store last went back in time
-     * @param forgottenRerun the newest rerun of any parent whose instant is no longer known; 0 for none
-     * @param backfilled what the job's backfills say of the instant, newest first
+     * @param used see {@link StalenessRule#above}
+     * @param enablers the runs above that meet the job's conditions, also through jobs that were added since
+     * @param backfills for each one that has yet to start the unit, whether it starts the followers too
+     * @param chains a chain run by its id, if it is kept
+     * @param horizon see {@link OutcomeEntry.Horizon}
+     * @param horizonAbove the highest of the jobs above
+     * @param restored the store's last restore or accepted rollback
      */
     record Facts(
-            JobRecords.OfInstant records,
-            List<ChainRunSteps> chains,
             ParentVerdicts parents,
-            Instant horizon,
-            Instant failureHorizon,
-            Instant restored,
-            long forgottenRerun,
+            Function<JobName, List<Verdict>> used,
+            Supplier<List<OutcomeRecord>> enablers,
             Optional<MissedFirings> miss,
-            List<Backfilled> backfilled) {}
-
-    /** @param state {@code WAITING}, {@code SUCCESS} or {@code FAILED}; with {@code chain} that of the whole chain run */
-    record Backfilled(Backfill backfill, VerdictState state) {}
-
-    /** A step of the job that has no run. */
-    private record UnstartedStep(ChainRunSteps chain, ChainStep step) {
-        Instant time() {
-            return chain.run().finishedAt().orElse(Instant.MAX);
-        }
-    }
-
-    VerdictRule(Job job, Instant at, Instant now, Facts facts) {
-        this.job = job;
-        this.at = at;
-        this.now = now;
-        this.facts = facts;
-        Map<Long, InstantRun> byGroup = new TreeMap<>(Comparator.reverseOrder());
-        facts.records().runs().forEach(run -> byGroup.put(run.group(), run));
-        List<UnstartedStep> unstartedSteps = new ArrayList<>();
-        for (ChainRunSteps chain : facts.chains()) {
-            chain.stepOf(job)
-                    .ifPresent(step -> step.run()
-                            .ifPresentOrElse(
-                                    run -> byGroup.compute(
-                                            run.group(),
-                                            (group, executed) -> executed == null
-                                                            || step.isMarked()
-                                                            || isPartlyDeleted(executed, step)
-                                                    ? InstantRun.of(chain.run(), step, Optional.ofNullable(executed))
-                                                    : executed),
-                                    () -> unstartedSteps.add(new UnstartedStep(chain, step))));
-        }
-        runs = List.copyOf(byGroup.values());
-        // Of the chain runs of independent parents, the one that decided counts.
-        unstarted = unstartedSteps.stream()
-                .max(Comparator.comparing((UnstartedStep each) -> each.step().state() != StepState.DEFERRED)
-                        .thenComparing(UnstartedStep::time));
-    }
-
-    /** Retention can take the cancelled execution of one node, and leave the success of another. It keeps failures longer. */
-    private static boolean isPartlyDeleted(InstantRun executed, ChainStep step) {
-        return executed.state() == StepState.SUCCESS && step.state() == StepState.CANCELLED;
-    }
+            List<Boolean> backfills,
+            Function<String, Optional<ChainRun>> chains,
+            long horizon,
+            long horizonAbove,
+            Optional<Instant> restored) {}
 
     Verdict decide() {
-        return underWay().orElseGet(() -> runs.isEmpty() ? withoutRun() : ofRun(runs.get(0)));
+        return underWay().orElseGet(() -> own.runs.isEmpty() ? withoutRun() : ofRun(own.runs.get(0)));
     }
 
     private Verdict verdict(VerdictState state, String reason) {
-        Optional<String> own = runs.stream()
-                .limit(1)
-                .flatMap(run -> chainOf(run).stream())
-                .map(its -> its.run().id())
+        Optional<String> chain = Stream.of(
+                        own.runs.stream().limit(1).map(OutcomeRecord::chain),
+                        own.openSteps.stream(),
+                        own.decision().stream().map(OutcomeRecord::chain))
+                .flatMap(Function.identity())
+                .filter(id -> facts.chains().apply(id).isPresent())
                 .findFirst();
-        return new Verdict(
-                job.name(),
-                at,
-                state,
-                reason,
-                runs,
-                own.or(() -> unstarted.map(its -> its.chain().run().id())));
-    }
-
-    private Optional<ChainRunSteps> chainOf(InstantRun run) {
-        return facts.chains().stream()
-                .filter(chain -> chain.run().id().equals(run.chain()))
-                .findFirst();
+        return new Verdict(job.name(), own.unit(), state, reason, own.runs, chain);
     }
 
     private Optional<Verdict> underWay() {
-        for (InstantRun run : runs) {
+        for (OutcomeRecord run : own.runs) {
             if (run.state().isActive()) {
                 VerdictState state = run.state() == StepState.RUNNING ? VerdictState.RUNNING : VerdictState.WAITING;
                 return Optional.of(
                         run.isLost()
                                 ? verdict(VerdictState.UNKNOWN, StepReason.LOST)
-                                : verdict(state, run.alone() ? Verdict.ALONE : ""));
+                                : verdict(state, run.isAlone() ? Verdict.ALONE : ""));
             }
         }
         List<Boolean> startsFollowers = Stream.concat(
-                        facts.records().queued().stream()
-                                .map(run -> !run.input().alone()),
-                        facts.backfilled().stream()
-                                .filter(its -> its.state() == VerdictState.WAITING)
-                                .map(its -> its.backfill().request().chain()))
+                        own.queued.stream().map(run -> !run.input().alone()), facts.backfills().stream())
                 .toList();
         if (!startsFollowers.isEmpty()) {
             return Optional.of(
                     verdict(VerdictState.WAITING, startsFollowers.contains(true) ? "queued" : Verdict.ALONE));
         }
-        boolean awaited = facts.chains().stream()
-                .filter(chain -> chain.run().finishedAt().isEmpty())
-                .flatMap(chain -> chain.stepOf(job).stream())
-                .anyMatch(step -> !step.state().ended());
-        boolean served = facts.parents().needsAny() && !runs.isEmpty();
-        return Optional.of(verdict(VerdictState.WAITING, StepReason.PARENTS))
-                .filter(any -> awaited || (facts.parents().isUnderWay() && !served));
+        boolean served = ParentVerdicts.needsAny(job) && !own.runs.isEmpty();
+        return !own.openSteps.isEmpty() || (facts.parents().isUnderWay() && !served)
+                ? Optional.of(verdict(VerdictState.WAITING, StepReason.PARENTS))
+                : Optional.empty();
     }
 
-    private Verdict ofRun(InstantRun run) {
-        Instant started = Nanos.instant(run.group());
+    private Verdict ofRun(OutcomeRecord run) {
         if (run.isLost() || run.state() == StepState.UNKNOWN) {
-            return verdict(VerdictState.UNKNOWN, run.isLost() ? StepReason.LOST : "");
-        } else if (run.state() == StepState.SUCCESS && started.isBefore(facts.failureHorizon())) {
-            return verdict(VerdictState.UNKNOWN, Verdict.EXPIRED);
-        } else if (run.state() == StepState.SUCCESS && mayBeStale(run)) {
-            return verdict(VerdictState.UNKNOWN, Verdict.PARENT_EXPIRED);
+            return verdict(VerdictState.UNKNOWN, run.reason().code());
         } else if (run.state() == StepState.SUCCESS) {
-            return facts.parents().outdates(run, chainOf(run)) && !isOff()
-                    ? verdict(VerdictState.STALE, StepReason.PARENTS)
-                    : verdict(VerdictState.SUCCESS, run.mark().isPresent() ? StepReason.MARKED : "");
-        } else if (isNoLongerNeeded(started)) {
+            return ofSuccess(run);
+        } else if (isNoLongerNeeded(run)) {
             return verdict(VerdictState.NOT_NEEDED, StepReason.CONDITION);
-        } else if (wasBackfilledSince(started)) {
-            return new Verdict(job.name(), at, VerdictState.SUCCESS, "", List.of(), Optional.empty());
-        } else if (!run.chain().isEmpty()
-                && chainOf(run).isEmpty()) { // as after a restore; its step may have been marked
-            return verdict(VerdictState.UNKNOWN, Verdict.EXPIRED);
         }
-        return unlessExpired(
-                started, run.state() == StepState.CANCELLED ? VerdictState.CANCELLED : VerdictState.FAILED, "");
+        return unlessRestored(
+                run, run.state() == StepState.CANCELLED ? VerdictState.CANCELLED : VerdictState.FAILED, "");
     }
 
-    private boolean mayBeStale(InstantRun run) {
-        return !facts.parents().outdates(run, chainOf(run))
-                && (facts.forgottenRerun() > run.group()
-                        || facts.parents().mayHaveFailedSince(chainOf(run))
-                        || facts.parents()
-                                .all()
-                                .anyMatch(parent -> parent.reason().equals(Verdict.PARENT_EXPIRED)));
+    private Verdict ofSuccess(OutcomeRecord run) {
+        StalenessRule.Freshness freshness = new StalenessRule(run, facts.used(), facts.restored()).decide();
+        if (freshness == StalenessRule.Freshness.FRESH || isOff()) {
+            return verdict(VerdictState.SUCCESS, run.mark().isPresent() ? StepReason.MARKED : "");
+        }
+        return freshness == StalenessRule.Freshness.STALE
+                ? verdict(VerdictState.STALE, StepReason.PARENTS)
+                : verdict(VerdictState.UNKNOWN, Verdict.PARENT_EXPIRED);
     }
 
     /** A handler has failed, and what it handled has been repaired since. */
-    private boolean isNoLongerNeeded(Instant since) {
-        return unstarted
-                        .filter(its -> its.step().state() == StepState.NOT_REACHED
-                                && its.time().isAfter(since))
+    private boolean isNoLongerNeeded(OutcomeRecord run) {
+        return own.decision()
+                        .filter(later -> later.state() == StepState.NOT_REACHED && later.version() >= run.version())
                         .isPresent()
                 && job.definition().hasParents()
                 && facts.parents().fulfilment() == ParentVerdicts.Fulfilment.NOT_NEEDED;
     }
 
-    private boolean wasBackfilledSince(Instant since) {
-        return facts.backfilled().stream()
-                .anyMatch(its -> its.state() == VerdictState.SUCCESS
-                        && its.backfill().createdAt().isAfter(since));
+    /** What had not succeeded in a backup may have been repaired in the time that is lost. */
+    private Verdict unlessRestored(OutcomeRecord record, VerdictState state, String reason) {
+        return isRestored(record) ? verdict(VerdictState.UNKNOWN, Verdict.EXPIRED) : verdict(state, reason);
     }
 
-    private Verdict unlessExpired(Instant recorded, VerdictState state, String reason) {
-        return recorded.isBefore(facts.horizon())
-                ? verdict(VerdictState.UNKNOWN, Verdict.EXPIRED)
-                : verdict(state, reason);
+    private boolean isRestored(OutcomeRecord record) {
+        return !record.stamp().restored().equals(facts.restored());
     }
 
     private Verdict withoutRun() {
-        return ofBackfill()
-                .or(() -> facts.miss().filter(MissedFirings::madeUp).map(any -> successSince(at)))
-                .or(() -> unstarted.flatMap(this::ofUnstarted))
+        return facts.miss()
+                .filter(MissedFirings::madeUp)
+                .map(miss -> Nanos.of(miss.last()) > facts.horizon()
+                        ? verdict(VerdictState.SUCCESS, "")
+                        : verdict(VerdictState.UNKNOWN, Verdict.EXPIRED))
+                .or(() -> own.decision().flatMap(this::ofDecision))
                 .or(() -> facts.miss().flatMap(this::ofMiss))
                 .orElseGet(() -> job.definition().hasParents() ? byParents() : bySchedule());
     }
 
-    /** For a success whose run is no longer kept. */
-    private Verdict successSince(Instant earliest) {
-        return earliest.isBefore(facts.failureHorizon())
-                ? verdict(VerdictState.UNKNOWN, Verdict.EXPIRED)
-                : verdict(VerdictState.SUCCESS, "");
-    }
-
-    /** The failure of a chain run may be that of a follower. */
-    private Optional<Verdict> ofBackfill() {
-        return facts.backfilled().stream()
-                .findFirst()
-                .map(its -> {
-                    if (its.state() == VerdictState.SUCCESS) {
-                        return successSince(its.backfill().createdAt());
-                    }
-                    return its.backfill().request().chain() && facts.miss().isEmpty()
-                            ? verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD)
-                            : unlessExpired(its.backfill().createdAt(), VerdictState.MISSED, "");
-                })
-                .filter(found -> found.state() == VerdictState.SUCCESS || unstarted.isEmpty());
-    }
-
-    private Optional<Verdict> ofUnstarted(UnstartedStep found) {
-        String reason = found.step().reason().code();
-        boolean outdated = reason.equals(StepReason.OUTDATED);
-        return switch (found.step().state()) {
+    private Optional<Verdict> ofDecision(OutcomeRecord decision) {
+        String reason = decision.reason().code();
+        VerdictState skipped = reason.equals(StepReason.OUTDATED) ? VerdictState.NOT_REACHED : VerdictState.MISSED;
+        return switch (decision.state()) {
             case UNKNOWN -> Optional.of(verdict(VerdictState.UNKNOWN, reason));
-            case CANCELLED -> Optional.of(unlessExpired(found.time(), VerdictState.CANCELLED, ""));
-            case FAILED -> Optional.of(unlessExpired(found.time(), VerdictState.FAILED, reason));
+            case CANCELLED -> Optional.of(unlessRestored(decision, VerdictState.CANCELLED, ""));
+            case FAILED -> Optional.of(unlessRestored(decision, VerdictState.FAILED, reason));
             case SKIPPED ->
                 Optional.of(
                         isOff()
                                 ? verdict(VerdictState.NOT_NEEDED, StepReason.INACTIVE)
-                                : unlessExpired(
-                                        found.time(),
-                                        outdated ? VerdictState.NOT_REACHED : VerdictState.MISSED,
-                                        reason));
+                                : unlessRestored(decision, skipped, reason));
             default -> Optional.empty();
         };
     }
@@ -252,15 +148,19 @@ final class VerdictRule {
     /** Such a record says itself when it was made up, unless the store has lost that. */
     private Optional<Verdict> ofMiss(MissedFirings miss) {
         String reason = miss.reason().text();
+        boolean restored = facts.restored()
+                .filter(at -> miss.last().isBefore(at) && !at.isAfter(now))
+                .isPresent();
         return switch (miss.reason()) {
             case ROLLBACK -> Optional.of(verdict(VerdictState.UNKNOWN, reason));
             case CANCELLED -> Optional.of(verdict(VerdictState.CANCELLED, ""));
             case INCOMPLETE_PERIOD ->
-                Optional.of(verdict(VerdictState.MISSED, reason))
-                        .filter(any -> byParents().isForgotten());
+                byParents().isForgotten() && !restored
+                        ? Optional.of(verdict(VerdictState.MISSED, reason))
+                        : Optional.empty();
             default ->
                 Optional.of(
-                        miss.last().isBefore(facts.restored())
+                        restored
                                 ? verdict(VerdictState.UNKNOWN, Verdict.EXPIRED)
                                 : verdict(VerdictState.MISSED, reason));
         };
@@ -271,7 +171,9 @@ final class VerdictRule {
     }
 
     private Verdict bySchedule() {
-        if (job.state().next().filter(next -> !at.isBefore(next)).isPresent()) {
+        Instant at = own.unit().at();
+        if (own.unit().hasDefaults()
+                && job.state().next().filter(next -> !at.isBefore(next)).isPresent()) {
             return verdict(VerdictState.WAITING, "schedule");
         }
         return isOff() && at.isAfter(job.state().lastDue().orElse(job.state().anchor()))
@@ -290,26 +192,44 @@ final class VerdictRule {
             case BROKEN -> verdict(VerdictState.NOT_REACHED, StepReason.CONDITION);
             case NOT_NEEDED -> verdict(VerdictState.NOT_NEEDED, StepReason.CONDITION);
             case UNKNOWN, MET ->
-                lastChance(fulfilment)
-                        .map(time -> unlessExpired(
-                                time,
+                own.decision()
+                        // Its branch may have been untaken, by a run that is forgotten.
+                        .filter(any -> fulfilment == ParentVerdicts.Fulfilment.MET
+                                || Nanos.instant(facts.horizonAbove())
+                                        .isBefore(own.unit().at()))
+                        .map(decision -> unlessRestored(
+                                decision,
                                 VerdictState.NOT_REACHED,
-                                unstarted.map(its -> its.step().reason().code()).orElse("")))
-                        .orElseGet(() -> verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD));
+                                decision.reason().code()))
+                        .orElseGet(() -> fulfilment == ParentVerdicts.Fulfilment.MET
+                                ? withoutRecord(facts.enablers().get())
+                                : verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD));
         };
     }
 
-    /** A time at which the job is known not to have run for the instant: its step says so, or a parent did not start it. */
-    private Optional<Instant> lastChance(ParentVerdicts.Fulfilment fulfilment) {
-        return unstarted
-                .map(UnstartedStep::time)
-                .or(() -> facts.parents()
-                        .all()
-                        .filter(parent -> fulfilment == ParentVerdicts.Fulfilment.MET)
-                        .filter(parent -> parent.chainRun().isPresent()
-                                || parent.run().filter(InstantRun::alone).isPresent())
-                        .flatMap(parent -> parent.run().stream())
-                        .map(run -> Nanos.instant(run.group()))
-                        .max(Comparator.naturalOrder()));
+    /**
+     * A chain run leaves a record for each follower that it has. So without one, the job did not follow these runs yet, unless
+     * they ran alone or the record is gone.
+     */
+    private Verdict withoutRecord(List<OutcomeRecord> enablers) {
+        if (enablers.isEmpty()) {
+            return verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD);
+        } else if (enablers.stream()
+                .flatMap(run -> facts.chains().apply(run.chain()).stream())
+                .anyMatch(chain -> chain.finishedAt().isEmpty())) {
+            return verdict(VerdictState.WAITING, StepReason.PARENTS);
+        }
+        List<OutcomeRecord> sinceCreation = enablers.stream()
+                .filter(run -> !run.stamp().at().isBefore(job.state().anchor()))
+                .toList();
+        if (sinceCreation.stream()
+                .anyMatch(run -> run.version() <= facts.horizon()
+                        || isRestored(run)
+                        || (run.stamp().imported() && !run.isAlone()))) {
+            return verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD);
+        }
+        return facts.parents().hasStale() || sinceCreation.stream().anyMatch(OutcomeRecord::isAlone)
+                ? verdict(VerdictState.NOT_REACHED, "")
+                : verdict(VerdictState.NOT_NEEDED, StepReason.ADDED);
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The records that verdicts are derived from, for one request.
+ * The records that verdicts are read from, for one request.
  *
  * @param queued the runs in the queue
  */
@@ -23,6 +23,10 @@ public record VerdictSource(
         RunArchive archive,
         Function<Job, BackfillHistory> backfills,
         List<PendingRun> queued) {
+
+    boolean isInPipeline(Job job) {
+        return job.definition().hasParents() || !dependents.apply(job.name()).isEmpty();
+    }
 
     List<Job> parentsOf(Job job) {
         return job.definition().parents().stream()

@@ -1,2 +1,2 @@
-/** What became of a job for an instant, and how to repair it. Derived from the kept records; nothing is stored or started. */
+/** What the stored outcomes say about each unit of work, and how to repair it. It reads the store, and changes nothing. */
 package io.dkron.core.verdict;

@@ -19,6 +19,8 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.outcome.OutcomeEntry;
+import io.dkron.core.outcome.OutcomeMarker;
 import io.dkron.core.queue.QueueSnapshot;
 import io.dkron.core.situation.JobArchive;
 import io.dkron.core.situation.JobFacts;
@@ -30,6 +32,7 @@ import io.dkron.core.store.Layout;
 import io.dkron.core.store.Store;
 import io.dkron.core.store.StoreException;
 import io.dkron.core.task.TaskNames;
+import io.dkron.core.verdict.OutcomeMaintainer;
 import io.dkron.core.verdict.VerdictProvider;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -38,6 +41,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -159,8 +164,34 @@ record BenchReader(
     }
 
     @Override
-    public Stream<ChainRun> chainRuns(Job root) {
-        return chains.list(ChainRunIds.prefixOf(root.state().uid()), Integer.MAX_VALUE);
+    public Stream<ChainRun> chainRuns(String prefix) {
+        return chains.list(prefix, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public List<OutcomeEntry> outcomes(Job job) {
+        return outcomes().of(job.state().uid());
+    }
+
+    @Override
+    public OutcomeMarker marker(Instant time) {
+        return outcomes().marker(time);
+    }
+
+    OutcomeRepository outcomes() {
+        return new OutcomeRepository(store, layouts.get().keys());
+    }
+
+    OutcomeMaintainer maintainer(long maxBytes, Consumer<Function<Instant, Event>> engine) {
+        return new OutcomeMaintainer(
+                new OutcomeMaintainer.Source(
+                        outcomes(),
+                        () -> jobs().toList(),
+                        this::find,
+                        (name, wanted) -> find(name).filter(wanted).isPresent(),
+                        () -> verdicts().reader()),
+                maxBytes,
+                engine);
     }
 
     @Override

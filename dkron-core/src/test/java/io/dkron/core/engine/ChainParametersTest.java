@@ -9,11 +9,10 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.job.Alert;
-import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.verdict.VerdictReader;
 import io.dkron.core.verdict.VerdictState;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -43,14 +42,11 @@ class ChainParametersTest {
         assertThat(pipeline.during(() -> pipeline.end(holder)))
                 .filteredOn("load 02-28"::equals)
                 .hasSize(runs);
-        for (String region : List.of(resumed, other)) {
-            assertThat(pipeline.reader
-                            .verdicts()
-                            .forRun(new JobName("extract"), Map.of("region", region))
-                            .isDone(bench.job("extract"), march(0, 2), true))
-                    .as(region)
-                    .isTrue();
-        }
+        VerdictReader verdicts = pipeline.reader.verdicts().reader();
+        assertThat(pipeline.chains.all())
+                .allSatisfy(chain -> assertThat(
+                                verdicts.of(bench.job("load"), chain).state())
+                        .isEqualTo(VerdictState.SUCCESS));
     }
 
     @ParameterizedTest
@@ -271,7 +267,7 @@ class ChainParametersTest {
     private VerdictState verdictOf(String job) {
         return pipeline.reader
                 .verdicts()
-                .forDefaults()
+                .reader()
                 .of(bench.job(job), march(0, 2))
                 .state();
     }

@@ -15,6 +15,7 @@ import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.history.Change.Subject;
 import io.dkron.core.hook.HookDelivery;
 import io.dkron.core.job.Alert;
@@ -25,6 +26,7 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
+import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.job.KeepLogs;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.NotifyOn;
@@ -45,6 +47,7 @@ import io.dkron.core.task.TaskSpec;
 import io.dkron.core.worker.WorkerRequest;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,14 +76,22 @@ public final class EngineSamples {
 
     private static ChainRunRecords failedChainRun(Instant now) {
         ChainRun.Origin origin = new ChainRun.Origin(
-                Trigger.MANUAL, "anna", now, new TreeMap<>(Map.of("limit", "5")), Optional.of("b1"), false);
+                Trigger.MANUAL,
+                "anna",
+                now,
+                new TreeMap<>(Map.of("limit", "5")),
+                Optional.of("b1"),
+                false,
+                Optional.of(WorkUnit.of(now, ZoneId.of("Asia/Tokyo"), true)));
         Job job = new Job(Bench.manual("b").parent(new JobName("a")).build(), JobState.created("u2", now));
         ParentEnd end = new ParentEnd(StepState.FAILED, List.of(3), new TreeMap<>(Map.of("ROWS", "\"7\"\n")), false);
         List<ChainStep> steps = List.of(ChainStep.of(job, StepState.QUEUED, StepReason.NONE)
                 .withJoined(Map.of(new JobName("c"), end.withoutResult()))
                 .running(7, now)
                 .ended(end, new StepReason(StepReason.LOST, List.of(new JobName("a"))), now)
-                .withFollowersDue(true));
+                .withFollowersDue(true)
+                .withUnit(WorkUnit.of(now, ZoneId.of("UTC"), false)
+                        .withSpan(JoinPeriod.DAY.around(now, ZoneId.of("UTC")))));
         return new ChainRunRecords(
                 ChainRun.opened(ChainRunIds.of("u1", 7), new JobName("a"), origin, now)
                         .ended(steps, now),
@@ -155,7 +166,10 @@ public final class EngineSamples {
                         NOW,
                         REQUEST,
                         new ChainRunRecords(
-                                failedChainRun(NOW).run(), failedChainRun(NOW).steps(), Set.of(new JobName("load"))),
+                                failedChainRun(NOW).run(),
+                                failedChainRun(NOW).steps(),
+                                Set.of(new JobName("load")),
+                                Map.of(new JobName("load"), 7L)),
                         new JobName("load"),
                         "loaded by hand"),
                 new Event.CancelChainRun(NOW, REQUEST, failedChainRun(NOW).run().id()),

@@ -27,8 +27,8 @@ final class OutcomeModel {
         }
     }
 
-    /** @param since when the job was created */
-    private record Edge(String parent, int since) {}
+    /** @param since when the job was created, and {@code moved} when it got this parent */
+    private record Edge(String parent, int since, int moved) {}
 
     private final Map<String, Edge> edges = new HashMap<>(); // by the follower
     private final List<Process> processes = new ArrayList<>();
@@ -36,6 +36,7 @@ final class OutcomeModel {
     private final Map<Process, Integer> marks = new HashMap<>();
     private int events;
     private int lastRestore;
+    private int lastLoss;
 
     /** The place of an event that happens now. */
     int nextEvent() {
@@ -43,7 +44,8 @@ final class OutcomeModel {
     }
 
     void follows(String job, String parent) {
-        edges.merge(job, new Edge(parent, nextEvent()), (old, moved) -> new Edge(parent, old.since()));
+        int now = nextEvent();
+        edges.merge(job, new Edge(parent, now, now), (old, moved) -> new Edge(parent, old.since(), now));
     }
 
     void ended(Process process) {
@@ -59,8 +61,13 @@ final class OutcomeModel {
         lastRestore = nextEvent();
     }
 
-    boolean wasRestored() {
-        return lastRestore > 0;
+    /** An older leader has led, and kept too few of its runs to tell what else it did. */
+    void lostRecords() {
+        lastLoss = nextEvent();
+    }
+
+    boolean mayBeUnknown() {
+        return lastRestore > 0 || lastLoss > 0;
     }
 
     Optional<String> parentOf(String job) {
@@ -92,15 +99,15 @@ final class OutcomeModel {
                 .findFirst();
     }
 
-    /** What a reader may say once nothing runs. Only a restore excuses {@code unknown}. */
+    /** What a reader may say once nothing runs. Only a restore, or the lost records of an older leader, excuse {@code unknown}. */
     Set<String> states(String job, String work) {
         String state = state(job, work);
         Set<String> states = new TreeSet<>(Set.of(state));
         if (state.equals("not_reached") && wasAddedMeanwhile(job, work)) {
             states.add("missed");
         }
-        if (!state.equals("success")
-                && processesOf(work).stream().anyMatch(process -> ends.get(process) < lastRestore)) {
+        int doubtfulBefore = state.equals("success") ? lastLoss : Math.max(lastLoss, lastRestore);
+        if (processesOf(work).stream().anyMatch(process -> ends.get(process) < doubtfulBefore)) {
             states.add("unknown");
         }
         return states;
@@ -126,17 +133,21 @@ final class OutcomeModel {
         if (edge == null) {
             return "missed";
         }
-        String above = state(edge.parent(), work);
+        String nearest = edge.parent();
+        while (state(nearest, work).equals("not_needed")) {
+            nearest = edges.get(nearest).parent();
+        }
+        String above = nearest;
         boolean wasOver = processesOf(work).stream()
-                .filter(process -> process.job().equals(edge.parent()) || process.started() < edge.since())
+                .filter(process -> process.job().equals(above) || process.started() < edge.since())
                 .allMatch(process -> marks.getOrDefault(process, ends.get(process)) < edge.since());
-        return above.equals("not_needed") || (wasOver && above.equals("success")) ? "not_needed" : "not_reached";
+        return wasOver && state(above, work).equals("success") ? "not_needed" : "not_reached";
     }
 
     private boolean wasAddedMeanwhile(String job, String work) {
         return edges.containsKey(job)
                 && processesOf(work).stream()
-                        .anyMatch(process -> process.started() < edges.get(job).since());
+                        .anyMatch(process -> process.started() < edges.get(job).moved());
     }
 
     /** By the job whose result it got, which an edit may have replaced as its parent since. A mark takes the present results. */

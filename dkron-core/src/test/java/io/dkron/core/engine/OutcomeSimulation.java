@@ -7,6 +7,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunVariables;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.schedule.WorkCalendar;
 import io.dkron.core.verdict.RepairPlan;
@@ -108,8 +109,9 @@ final class OutcomeSimulation {
         model.follows("send", "load");
         saveCalendar();
         jobs.forEach(this::save);
+        pipeline.maintain(Long.MAX_VALUE);
         for (int round = 0; round < ROUNDS; round++) {
-            nextRuns();
+            nextRuns(true);
             for (int i = 0; i < 2; i++) {
                 operate();
                 disturb(false);
@@ -160,7 +162,7 @@ final class OutcomeSimulation {
     }
 
     /** Lets the schedule fire, or requests a run. Some edits come while its steps run. */
-    private void nextRuns() {
+    private void nextRuns(boolean withEdits) {
         if (shape == Shape.UNSCHEDULED) {
             for (int i = disturbances.contains(Disturbance.SAME_SECOND) ? 2 : 1; i > 0; i--) {
                 pipeline.chains.run(ROOT, withFile("file" + ++files));
@@ -170,7 +172,7 @@ final class OutcomeSimulation {
                     Duration.between(bench.now, bench.job(ROOT).state().next().orElseThrow()));
         }
         endSome();
-        if (random.nextInt(3) == 0) {
+        if (withEdits && random.nextInt(3) == 0) {
             disturb(true);
         }
         work();
@@ -249,10 +251,9 @@ final class OutcomeSimulation {
         switch (kind) {
             case 1 -> chainRunOf(past).ifPresent(pipeline::resume);
             case 2 -> start(plan(Set.of(past.work())));
-            case 3 -> pipeline.chains.run(ROOT, again);
-            case 4 -> pipeline.chains.run(ROOT, again.withAlone(true));
-            case 5 ->
-                pipeline.chains.run(ROOT, withFile(VARIANT).withAt(again.at().orElseThrow()));
+            case 3 -> pipeline.request(ROOT, again);
+            case 4 -> pipeline.request(ROOT, again.withAlone(true));
+            case 5 -> pipeline.request(ROOT, withFile(VARIANT).withAt(again.at().orElseThrow()));
             default -> {}
         }
         work();
@@ -347,11 +348,19 @@ final class OutcomeSimulation {
                 store.backUpAndRestore();
                 model.restored();
             }
-            default ->
+            default -> {
                 store.asPreviousRelease(() -> {
+                    if (random.nextBoolean()) {
+                        nextRuns(false);
+                    }
                     operate();
-                    work();
                 });
+                if (disturbances.contains(Disturbance.SHORT_RETENTION)) {
+                    model.lostRecords();
+                }
+                compare(); // converted in memory
+                pipeline.maintain(Long.MAX_VALUE);
+            }
         }
     }
 
@@ -373,7 +382,7 @@ final class OutcomeSimulation {
     // ------------------------------------------------------------------ the product's answers
 
     private VerdictReader reader() {
-        return pipeline.reader.verdicts().forDefaults();
+        return pipeline.reader.verdicts().reader();
     }
 
     /** The job's row of the grid, by work. Without a schedule, the first job's runs tell which work an instant has. */
@@ -381,24 +390,24 @@ final class OutcomeSimulation {
         Job job = bench.job(name);
         Map<String, List<Verdict>> row = new TreeMap<>();
         Instant end = bench.now.plus(Duration.ofDays(shape == Shape.DAILY ? 2 : 0)); // an edit can move a day's time
-        for (Instant at : reader.instants(job, march(1, 0), end, 10_000)) {
-            worksAt(reader, job, at)
+        for (WorkUnit unit : reader.units(job, march(1, 0), end, 10_000)) {
+            worksOf(reader, unit)
                     .forEach(work ->
-                            row.computeIfAbsent(work, any -> new ArrayList<>()).add(reader.ofInstant(job, at)));
+                            row.computeIfAbsent(work, any -> new ArrayList<>()).add(reader.of(job, unit)));
         }
         return row;
     }
 
-    private Stream<String> worksAt(VerdictReader reader, Job job, Instant at) {
+    private Stream<String> worksOf(VerdictReader reader, WorkUnit unit) {
         return switch (shape) {
-            case DAILY -> Stream.of(LocalDate.ofInstant(at, reader.zoneOf(job)).toString());
-            case HOURLY -> Stream.of(at.toString());
+            case DAILY -> Stream.of(unit.day().toString());
+            case HOURLY -> Stream.of(unit.at().toString());
             case UNSCHEDULED ->
                 model.processes().stream()
                         .filter(process -> process.job().equals(ROOT))
                         .filter(process -> reader.ofGroup(
                                         bench.job(ROOT), orders.get(process).group())
-                                .filter(verdict -> verdict.at().equals(at))
+                                .filter(verdict -> verdict.unit().name().equals(unit.name()))
                                 .isPresent())
                         .map(OutcomeModel.Process::work)
                         .distinct();
@@ -450,19 +459,19 @@ final class OutcomeSimulation {
         });
     }
 
-    /** After a restore, a person has to include what is unknown. */
+    /** After a restore or a loss of records, a person has to include what is unknown. */
     private RepairPlan plan(Set<String> works) {
         VerdictReader reader = reader();
-        Map<Job, List<Instant>> selected = new LinkedHashMap<>();
+        Map<Job, List<WorkUnit>> selected = new LinkedHashMap<>();
         jobs.forEach(job -> selected.put(
                 bench.job(job),
                 row(reader, job).entrySet().stream()
                         .filter(cell -> works.contains(cell.getKey()))
-                        .flatMap(cell -> cell.getValue().stream().map(Verdict::at))
+                        .flatMap(cell -> cell.getValue().stream().map(Verdict::unit))
                         .distinct()
-                        .sorted(Comparator.naturalOrder())
+                        .sorted(Comparator.comparing(WorkUnit::at))
                         .toList()));
-        Set<VerdictState> included = model.wasRestored() ? Set.of(VerdictState.UNKNOWN) : Set.of();
+        Set<VerdictState> included = model.mayBeUnknown() ? Set.of(VerdictState.UNKNOWN) : Set.of();
         return new RepairPlanner(reader, Caller.SYSTEM, included, job -> false).plan(selected);
     }
 
@@ -483,7 +492,12 @@ final class OutcomeSimulation {
         Set<Cell> undone = works.stream()
                 .flatMap(work -> jobs.stream().map(job -> new Cell(job, work)))
                 .filter(cell -> !model.isDone(cell.job(), cell.work()))
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
+        readAll().forEach((cell, states) -> {
+            if (states.contains("unknown") && works.contains(cell.work())) { // the model has confirmed its cause
+                undone.add(cell);
+            }
+        });
         int before = model.processes().size();
 
         start(plan(works));

@@ -13,16 +13,20 @@ import io.dkron.core.cluster.LeaderRecords;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
+import io.dkron.core.store.Entry;
 import io.dkron.core.store.Keys;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Changes the store of a {@link Bench} as other parts of a server, or servers of the previous release, would. */
 record StoreEditor(Bench bench) {
@@ -32,6 +36,9 @@ record StoreEditor(Bench bench) {
             deliveries history hourly hours join-holds joins leader open-chain-runs orphans outbox paused pending
             periods pools purges quarantine queue requests restored running-tasks secrets superseded suspensions
             tallies task-index task-partitions task-payloads task-totals tasks todo""".split("\\s+"));
+
+    private static final Pattern NEWER_FIELDS =
+            Pattern.compile(",\"unit\":\\{[^}]*}|\"unit\":\\{[^}]*},?|,?\"used\":\\[\\[.*?]]");
 
     /** Keeps the newest chain run, and the newest that did not succeed. */
     void expireChainRuns() {
@@ -80,12 +87,24 @@ record StoreEditor(Bench bench) {
         bench.restart(MissedFirings.Reason.DOWN);
     }
 
-    /** Such a leader leaves the keys that it does not know as they are. A leader of this version follows it. */
+    /**
+     * Such a leader leaves the keys that it does not know as they are, and drops such fields from the records that it writes. A
+     * leader of this version follows it.
+     */
     void asPreviousRelease(Runnable events) {
-        bench.restart(MissedFirings.Reason.NO_LEADER);
         Map<String, byte[]> before = newerRecords();
+        Map<String, Long> versions = new HashMap<>();
+        new BackupScope(keys()).scan(bench.store).forEach(entry -> versions.put(entry.key(), entry.version()));
+        bench.restart(MissedFirings.Reason.NO_LEADER);
         events.run();
         newerRecords().keySet().forEach(key -> commit(new Batch().delete(key)));
+        for (Entry entry : new BackupScope(keys()).scan(bench.store)) {
+            String value = new String(entry.value(), StandardCharsets.UTF_8);
+            String older = NEWER_FIELDS.matcher(value).replaceAll("");
+            if (versions.getOrDefault(entry.key(), -1L) != entry.version() && !older.equals(value)) {
+                commit(new Batch().put(entry.key(), older.getBytes(StandardCharsets.UTF_8)));
+            }
+        }
         before.forEach((key, value) -> commit(new Batch().put(key, value)));
         bench.restart(MissedFirings.Reason.NO_LEADER);
     }

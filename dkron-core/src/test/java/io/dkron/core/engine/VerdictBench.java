@@ -11,11 +11,14 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.Timetable;
+import io.dkron.core.problem.Validated;
 import io.dkron.core.situation.ChainRunExplainer;
+import io.dkron.core.verdict.OutcomeMaintainer;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.RepairPlanner;
 import io.dkron.core.verdict.ResumePreparer;
@@ -115,8 +118,26 @@ final class VerdictBench {
         work();
     }
 
+    /** As a server does, it looks up the recorded work that the input's time names. */
+    void request(String job, RunInput input) {
+        chains.run(
+                job,
+                input.at()
+                        .flatMap(at -> reader.verdicts().reader().repeatedBy(bench.job(job), at, input.params()))
+                        .map(input::withUnit)
+                        .orElse(input));
+    }
+
+    /** Imports what is to be imported, and sweeps the outcomes. */
+    void maintain(long maxBytes) {
+        OutcomeMaintainer maintainer = reader.maintainer(maxBytes, event -> bench.step(event.apply(bench.now)));
+        for (int i = 0; i < 3; i++) { // the import, a pass, and one for the limit of bytes
+            maintainer.advance(bench.now);
+        }
+    }
+
     Verdict verdict(String job, int day) {
-        return reader.verdicts().forDefaults().of(bench.job(job), march(day, 12));
+        return reader.verdicts().reader().of(bench.job(job), march(day, 12));
     }
 
     /** Of all jobs of the diamond. */
@@ -138,9 +159,11 @@ final class VerdictBench {
     }
 
     Outcome mark(ChainRun run, String job) {
-        ChainRunRecords records = explainer().forResume(chains.stored.records(run));
-        return days.runs.queue.ask(
-                request -> new Event.MarkChainStep(bench.now, request, records, new JobName(job), "by hand"));
+        Validated<ChainRunRecords> records = explainer().forMark(chains.stored.records(run), new JobName(job));
+        return records.problems().isEmpty()
+                ? days.runs.queue.ask(request ->
+                        new Event.MarkChainStep(bench.now, request, records.orThrow(), new JobName(job), "by hand"))
+                : new Outcome.NotResumable(records.problems().get(0).message());
     }
 
     /** Returns the instants that it has. */
@@ -175,17 +198,17 @@ final class VerdictBench {
     }
 
     RepairPlan plan(int from, int to, Caller caller, VerdictState... included) {
-        VerdictReader verdicts = reader.verdicts().forDefaults();
-        Map<Job, List<Instant>> selected = new LinkedHashMap<>();
+        VerdictReader verdicts = reader.verdicts().reader();
+        Map<Job, List<WorkUnit>> selected = new LinkedHashMap<>();
         JOBS.stream()
                 .flatMap(name -> bench.find(name).stream())
-                .forEach(job -> selected.put(job, verdicts.instants(job, march(from, 0), march(to, 23), 1_000)));
+                .forEach(job -> selected.put(job, verdicts.units(job, march(from, 0), march(to, 23), 1_000)));
         return new RepairPlanner(verdicts, caller, Set.of(included), job -> false).plan(selected);
     }
 
     /** The commands of a repair, in the order in which a server sends them. */
     List<Runnable> commands(RepairPlan plan) {
-        ResumePreparer preparer = new ResumePreparer(reader.verdicts().forDefaults());
+        ResumePreparer preparer = new ResumePreparer(reader.verdicts().reader());
         List<Runnable> commands = new ArrayList<>();
         commands.add(() -> holdJoins(Caller.SYSTEM, plan.startedJobs()));
         for (RepairPlan.Resume resume : plan.resumes()) {

@@ -2,7 +2,6 @@ package io.dkron.core.engine;
 
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.PipelineGraph;
@@ -13,7 +12,8 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
-import io.dkron.core.verdict.InstantRun;
+import io.dkron.core.outcome.OutcomeEntry;
+import io.dkron.core.outcome.OutcomeMarker;
 import io.dkron.core.verdict.RunArchive;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictProvider;
@@ -86,7 +86,7 @@ final class VerdictChecker implements Checker, RunArchive {
                         this,
                         job -> BackfillHistory.of(job, List.of(), id -> Optional.empty()),
                         List.of()))
-                .forDefaults();
+                .reader();
         Set<Instant> ofOtherWork = jobs.stream()
                 .flatMap(job -> groups(job).stream()
                         .map(group -> group.get(0))
@@ -113,8 +113,7 @@ final class VerdictChecker implements Checker, RunArchive {
     /** @param groups all that worked for that time, oldest first */
     private void check(Verdict verdict, Instant at, List<List<Execution>> groups) {
         Set<Long> own = groups.stream().map(group -> group.get(0).group()).collect(Collectors.toSet());
-        if (!verdict.at().equals(at)
-                || !verdict.runs().stream().map(InstantRun::group).allMatch(own::contains)) {
+        if (!verdict.at().equals(at) || !own.containsAll(verdict.groups())) {
             return; // other times stand for the same instant
         }
         List<Boolean> succeeded = groups.stream()
@@ -124,11 +123,7 @@ final class VerdictChecker implements Checker, RunArchive {
         boolean wrong = switch (verdict.state()) {
             case SUCCESS, STALE -> !isDone;
             case CANCELLED -> isDone && !verdict.runs().isEmpty() && !isCancelledStep(groups.get(groups.size() - 1));
-            case FAILED ->
-                isDone
-                        && !verdict.runs().isEmpty()
-                        && !endedAfter(verdict.runs().get(0).group(), groups);
-            case MISSED, NOT_REACHED -> isDone && !verdict.runs().isEmpty();
+            case FAILED, MISSED, NOT_REACHED -> isDone && !verdict.runs().isEmpty();
             default -> false;
         };
         cluster.history.saw(
@@ -140,23 +135,6 @@ final class VerdictChecker implements Checker, RunArchive {
                                     .map(run -> run.id() + " " + run.state() + " attempt " + run.attempt())
                                     .toList());
         }
-    }
-
-    /** Of runs that overlapped, retention keeps the one that ended last. If that one failed, it may have undone the other's work. */
-    private boolean endedAfter(long failed, List<List<Execution>> groups) {
-        List<Execution> newest = groups.get(groups.size() - 1);
-        return executions(newest.get(0).job()).stream()
-                        .noneMatch(run -> run.group() == newest.get(0).group())
-                && groups.stream()
-                        .anyMatch(group ->
-                                group.get(0).group() == failed && endOf(group).isAfter(endOf(newest)));
-    }
-
-    private static Instant endOf(List<Execution> group) {
-        return group.stream()
-                .flatMap(run -> run.finishedAt().stream())
-                .max(Instant::compareTo)
-                .orElseThrow();
     }
 
     /** In a chain run, a user's cancellation counts even if the process succeeded before it arrived. */
@@ -172,8 +150,18 @@ final class VerdictChecker implements Checker, RunArchive {
     }
 
     @Override
-    public Stream<ChainRun> chainRuns(Job root) {
-        return chains.list(ChainRunIds.prefixOf(root.state().uid()), Integer.MAX_VALUE);
+    public Stream<ChainRun> chainRuns(String prefix) {
+        return chains.list(prefix, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public List<OutcomeEntry> outcomes(Job job) {
+        return new BenchReader(cluster).outcomes(job);
+    }
+
+    @Override
+    public OutcomeMarker marker(Instant now) {
+        return new BenchReader(cluster).marker(now);
     }
 
     @Override

@@ -55,7 +55,7 @@ class VerdictModelTest {
     }
 
     private void compare(int today, List<String> actions) {
-        VerdictReader verdicts = pipeline.reader.verdicts().forDefaults();
+        VerdictReader verdicts = pipeline.reader.verdicts().reader();
         SituationReader situations = pipeline.reader.situations(Caller.SYSTEM);
         for (int day = FIRST_DAY; day <= today; day++) {
             for (String name : VerdictBench.JOBS) {
@@ -137,9 +137,7 @@ class VerdictModelTest {
             }
         }
 
-        // A backfill cannot join a parent that only ran alone, so that join is left to a second repair.
-        List<String> repaired = new ArrayList<>(pipeline.repair(FIRST_DAY, LAST_DAY));
-        repaired.addAll(pipeline.repair(FIRST_DAY, LAST_DAY));
+        List<String> repaired = pipeline.repair(FIRST_DAY, LAST_DAY);
 
         assertThat(repaired).as("%s", actions).doesNotHaveDuplicates().noneMatch(done::contains);
         compare(LAST_DAY, actions);

@@ -10,6 +10,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Alert;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -205,16 +206,19 @@ class VerdictSimulationTest {
     }
 
     private RepairPlan plan(VerdictReader verdicts, boolean withUnknown) {
-        Map<Job, List<Instant>> selected = new LinkedHashMap<>();
+        Map<Job, List<WorkUnit>> selected = new LinkedHashMap<>();
         VerdictBench.JOBS.forEach(name -> selected.put(
-                job(name), DAYS.stream().map(day -> scheduled(name, day)).toList()));
+                job(name),
+                DAYS.stream()
+                        .map(day -> verdicts.of(job(name), scheduled(name, day)).unit())
+                        .toList()));
         return new RepairPlanner(
                         verdicts, Caller.SYSTEM, withUnknown ? Set.of(VerdictState.UNKNOWN) : Set.of(), any -> false)
                 .plan(selected);
     }
 
     private List<BiFunction<Instant, Request, Event.Command>> repair(boolean withUnknown) {
-        VerdictReader verdicts = reader.verdicts().forDefaults();
+        VerdictReader verdicts = reader.verdicts().reader();
         RepairPlan plan = plan(verdicts, withUnknown);
         List<BiFunction<Instant, Request, Event.Command>> starts = new ArrayList<>();
         if (plan.startedJobs().isEmpty()) {
@@ -248,7 +252,7 @@ class VerdictSimulationTest {
     }
 
     private void compare() {
-        VerdictReader verdicts = reader.verdicts().forDefaults();
+        VerdictReader verdicts = reader.verdicts().reader();
         SituationReader situations = reader.situations(Caller.SYSTEM);
         for (LocalDate day : DAYS) {
             for (String name : VerdictBench.JOBS) {
@@ -359,7 +363,6 @@ class VerdictSimulationTest {
         }
     }
 
-    /** A backfill cannot join a parent that only ran alone, so that join is left to a second repair. */
     private void repairAll() {
         cluster.jobsFail = false;
         Set<String> done = new HashSet<>();
@@ -367,10 +370,8 @@ class VerdictSimulationTest {
                 .filter(job -> withAncestors(job).allMatch(each -> must(each, day, VerdictState.SUCCESS)))
                 .forEach(job -> done.add(job + " " + day)));
         int before = model.runs.size();
-        for (int i = 0; i < 2; i++) {
-            repair(true).forEach(cluster::sendAndWait);
-            rest();
-        }
+        repair(true).forEach(cluster::sendAndWait);
+        rest();
 
         assertThat(model.runs.stream().skip(before).map(run -> run.job + " " + run.day))
                 .as("%s", model.runs.subList(before, model.runs.size()))

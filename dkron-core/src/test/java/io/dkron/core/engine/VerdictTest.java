@@ -177,9 +177,10 @@ class VerdictTest {
         assertThat(bench.job("extract").state().status()).isEqualTo(JobStatus.FAILED);
         assertThat(pipeline.reader
                         .verdicts()
-                        .forRun(new JobName("extract"), Map.of("region", "us"))
-                        .isDone(bench.job("extract"), march(2, 2), true))
-                .isTrue();
+                        .reader()
+                        .of(bench.job("left"), pipeline.chains.all().get(0))
+                        .state())
+                .isEqualTo(VerdictState.SUCCESS);
     }
 
     @Test
@@ -194,11 +195,7 @@ class VerdictTest {
 
         pipeline.during(() -> days.start("extract", at));
 
-        assertThat(pipeline.reader
-                        .verdicts()
-                        .forDefaults()
-                        .of(bench.job("left"), at)
-                        .state())
+        assertThat(pipeline.reader.verdicts().reader().of(bench.job("left"), at).state())
                 .isEqualTo(VerdictState.FAILED);
         assertThat(pipeline.repair(2, 2)).containsExactly("left 03-02");
     }
@@ -218,7 +215,7 @@ class VerdictTest {
         assertThat(pipeline.verdict("extract", 3).state()).isEqualTo(VerdictState.WAITING);
         assertThat(pipeline.reader
                         .verdicts()
-                        .forDefaults()
+                        .reader()
                         .of(bench.job("rates"), march(3, 10))
                         .state())
                 .isEqualTo(VerdictState.FAILED);
@@ -236,18 +233,16 @@ class VerdictTest {
     }
 
     @Test
-    void aFailureThatOutlastsLaterRunsIsUnknownAndRunsOnlyOnRequest() {
-        days.runs.save("extract", daily(2), "'keep':{'runs':2}");
-        days.failing.add("extract 03-02");
+    void aFailureAndItsRepairBothOutlastTheirExecutions() {
+        days.runs.save("extract", daily(2), "'keep':{'runs':1,'failures':1}");
+        days.failing.addAll(List.of("extract 03-02", "extract 03-03", "extract 03-05"));
         pipeline.until(2, 9);
         pipeline.rerun("extract", 2, false);
-        pipeline.until(6, 9);
+        pipeline.until(9, 9);
 
-        assertThat(bench.executions("extract")).hasSize(3);
-        assertThat(pipeline.verdict("extract", 2).state()).isEqualTo(VerdictState.UNKNOWN);
-        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).left()).hasSize(1);
-        assertThat(pipeline.repair(2, 6)).isEmpty();
-        assertThat(pipeline.repair(2, 2, VerdictState.UNKNOWN)).containsExactly("extract 03-02");
+        assertThat(bench.executions("extract")).hasSize(2);
+        assertThat(pipeline.repair(2, 9)).containsExactly("extract 03-03", "extract 03-05");
+        assertThat(pipeline.repair(2, 9)).isEmpty();
     }
 
     @Test
@@ -575,8 +570,8 @@ class VerdictTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1,UNKNOWN", "5,FAILED"})
-    void aSuccessDoesNotComeBackOnceALaterFailureIsDeleted(int keptRuns, VerdictState expected) {
+    @ValueSource(ints = {1, 5})
+    void aSuccessDoesNotComeBackOnceALaterFailureIsDeleted(int keptRuns) {
         days.runs.save("extract", daily(2));
         days.runs.save("left", "'parent_job':'extract'", "'keep':{'runs':" + keptRuns + ",'failures':1}");
         pipeline.until(3, 9);
@@ -585,9 +580,8 @@ class VerdictTest {
 
         pipeline.until(4, 9);
 
-        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(expected);
-        assertThat(pipeline.verdict("left", 3).state())
-                .isEqualTo(keptRuns == 1 ? VerdictState.UNKNOWN : VerdictState.SUCCESS);
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.FAILED);
+        assertThat(pipeline.verdict("left", 3).state()).isEqualTo(VerdictState.SUCCESS);
     }
 
     @Test
@@ -601,7 +595,7 @@ class VerdictTest {
 
         pipeline.until(3, 9);
 
-        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.UNKNOWN);
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.STALE);
         assertThat(pipeline.verdict("left", 3).state()).isEqualTo(VerdictState.SUCCESS);
     }
 
@@ -860,7 +854,7 @@ class VerdictTest {
     }
 
     @Test
-    void aFailureWhoseChainRunIsGoneIsUnknown() {
+    void aMarkOutlastsItsChainRun() {
         pipeline.diamond(BY_DAY);
         days.failing.add("left 03-02");
         pipeline.until(2, 9);
@@ -870,7 +864,7 @@ class VerdictTest {
         pipeline.chains.keys(StoredKinds.CHAIN_RUNS).forEach(restore::delete);
         assertThat(bench.store.commit(restore)).isInstanceOf(CommitResult.Committed.class);
 
-        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.UNKNOWN);
+        assertThat(pipeline.verdict("left", 2).state()).isEqualTo(VerdictState.SUCCESS);
         assertThat(pipeline.plan(2, 2, Caller.SYSTEM).resumes()).isEmpty();
     }
 
@@ -884,7 +878,7 @@ class VerdictTest {
 
         pipeline.until(6, 9);
 
-        assertThat(pipeline.verdict("publish", 2).state()).isEqualTo(VerdictState.UNKNOWN);
+        assertThat(pipeline.verdict("publish", 2).state()).isEqualTo(VerdictState.STALE);
         assertThat(pipeline.verdict("publish", 4).state()).isEqualTo(VerdictState.SUCCESS);
     }
 
@@ -950,18 +944,6 @@ class VerdictTest {
         pipeline.rerun("extract", 2, false);
 
         assertThat(needsUpgrade.get()).isTrue();
-    }
-
-    @Test
-    void whatRetentionLeavesOfARunOnSeveralNodesProvesNoSuccess() {
-        bench.settings = bench.settings.keeping(3);
-        days.runs.restart();
-        days.runs.save("extract", daily(2), "'tags':{}");
-        pipeline.until(3, 9);
-
-        assertThat(bench.executions("extract")).hasSize(3);
-        assertThat(pipeline.verdict("extract", 2).state()).isEqualTo(VerdictState.UNKNOWN);
-        assertThat(pipeline.verdict("extract", 3).state()).isEqualTo(VerdictState.SUCCESS);
     }
 
     @Test

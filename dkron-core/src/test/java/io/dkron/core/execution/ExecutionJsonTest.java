@@ -222,7 +222,9 @@ class ExecutionJsonTest {
                                 new RunTicket(new TreeMap<>(Map.of("db", 1 + r.nextInt(9))), time(r)),
                                 Optional.of(ZoneId.of("Asia/Tokyo")),
                                 true,
-                                Optional.empty()))
+                                Optional.empty(),
+                                Optional.of(WorkUnit.of(Instant.EPOCH, ZoneId.of("Asia/Tokyo"), true)),
+                                List.of(new UsedRun(new JobName("a"), UsedRun.Kind.RESULT, 7, 9))))
                         .result(values(r))
                         .build();
     }

@@ -49,6 +49,14 @@ public final class Engines {
                 taskLimit(settings.string(Setting.BACKEND), defaults));
     }
 
+    /** The most bytes of all stored outcomes. A backup of so many still restores with the default settings. */
+    public static long outcomeLimit(Settings settings) {
+        return Math.min(
+                1L << 30,
+                taskLimit(settings.string(Setting.BACKEND), EngineSettings.of(""))
+                        .payloadBytes());
+    }
+
     /** A task takes up to four keys. What limits each store is in {@code docs/tasks.md}. */
     private static TaskVolume taskLimit(String backend, EngineSettings defaults) {
         return switch (backend) {

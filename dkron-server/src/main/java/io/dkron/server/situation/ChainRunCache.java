@@ -46,15 +46,17 @@ public final class ChainRunCache implements BatchListener {
         Slot slot = byRoot.computeIfAbsent(ChainRunIds.prefixOf(root.state().uid()), any -> new Slot());
         if (!slot.filled) {
             beforeRead.run();
-            slot.chain = kept(root).max(ChainRunSteps.CURRENT_LAST).map(this::withSteps);
+            slot.chain = kept(ChainRunIds.prefixOf(root.state().uid()))
+                    .max(ChainRunSteps.CURRENT_LAST)
+                    .map(this::withSteps);
             slot.filled = true;
         }
         return slot.chain;
     }
 
     /** Not cached. */
-    Stream<ChainRun> kept(Job root) {
-        return stored.list(ChainRunIds.prefixOf(root.state().uid()), MAX_EXAMINED);
+    Stream<ChainRun> kept(String prefix) {
+        return stored.list(prefix, MAX_EXAMINED);
     }
 
     ChainRunSteps withSteps(ChainRun run) {

@@ -2,6 +2,7 @@ package io.dkron.server.situation;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.engine.OutcomeRepository;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.RunDetails;
@@ -12,6 +13,8 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.maintenance.Suspension;
+import io.dkron.core.outcome.OutcomeEntry;
+import io.dkron.core.outcome.OutcomeMarker;
 import io.dkron.core.situation.JobArchive;
 import io.dkron.core.store.StoreException;
 import io.dkron.server.service.execution.ExecutionService;
@@ -72,8 +75,19 @@ final class StoredJobArchive implements JobArchive {
     }
 
     @Override
-    public Stream<ChainRun> chainRuns(Job root) {
-        return chains.kept(root);
+    public Stream<ChainRun> chainRuns(String prefix) {
+        return chains.kept(prefix);
+    }
+
+    @Override
+    public List<OutcomeEntry> outcomes(Job job) {
+        return new OutcomeRepository(backfills.store(), backfills.keys())
+                .of(job.state().uid());
+    }
+
+    @Override
+    public OutcomeMarker marker(Instant now) {
+        return new OutcomeRepository(backfills.store(), backfills.keys()).marker(now);
     }
 
     @Override

@@ -34,7 +34,8 @@ class ChainRunCleanupTest {
 
     /** Stores an ended chain run, and returns its key. */
     private String ended(String root, String uid, long group) {
-        ChainRun.Origin origin = new ChainRun.Origin(Trigger.MANUAL, "", NOW, new TreeMap<>(), Optional.empty(), false);
+        ChainRun.Origin origin = new ChainRun.Origin(
+                Trigger.MANUAL, "", NOW, new TreeMap<>(), Optional.empty(), false, Optional.empty());
         ChainRun run = ChainRun.opened(ChainRunIds.of(uid, group), new JobName(root), origin, NOW)
                 .ended(List.of(), NOW);
         return put(run);
@@ -152,7 +153,8 @@ class ChainRunCleanupTest {
     }
 
     private static ChainRun run(long group, State state, Instant end, Optional<String> backfill) {
-        ChainRun.Origin origin = new ChainRun.Origin(Trigger.MANUAL, "", NOW, new TreeMap<>(), backfill, false);
+        ChainRun.Origin origin =
+                new ChainRun.Origin(Trigger.MANUAL, "", NOW, new TreeMap<>(), backfill, false, Optional.empty());
         return new ChainRun(
                 ChainRunIds.of("new", group),
                 new JobName("a"),

@@ -1,6 +1,7 @@
 package io.dkron.core.engine.admission;
 
 import io.dkron.core.access.Caller;
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.RunWatch;
@@ -14,6 +15,7 @@ import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderContext;
 import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.DropReason;
@@ -109,7 +111,8 @@ public final class RunAdmission {
     }
 
     private AdmissionResult submit(JobEntry entry, PendingRun asked, Lane lane, Instant now) {
-        PendingRun run = jobs.quarantine().contains(entry.name()) ? asked : asked.withDefaults(entry.definition());
+        PendingRun run =
+                jobs.quarantine().contains(entry.name()) ? asked : named(entry, asked.withDefaults(entry.definition()));
         index.refresh();
         if (queue.of(entry.name()).isPresent() && queue.find(run.id()).isPresent()) {
             return new AdmissionResult.Queued(run.id());
@@ -141,6 +144,14 @@ public final class RunAdmission {
         }
         // after a timeout, as a failure for want of nodes
         return new AdmissionResult.Started(dispatcher.startAtOnce(entry, run, queue.rank(entry, run, lane, now), now));
+    }
+
+    /** Followers, backfills and reruns of recorded work bring their unit. */
+    private PendingRun named(JobEntry entry, PendingRun run) {
+        RunInput input = run.input();
+        return input.unit().isPresent() || !input.runClass().servesSchedule()
+                ? run
+                : run.withInput(input.withUnit(jobs.namer().ofRun(entry.job(), UnitNamer.Cause.of(run))));
     }
 
     /** Which limit a run has met that was just skipped for a full queue, and who uses it up. */

@@ -3,7 +3,7 @@ package io.dkron.core.engine.backfill;
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRun;
-import io.dkron.core.chain.InstantAxis;
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.state.JobEntry;
@@ -11,9 +11,8 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.LeaderTask;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.PendingRun;
-import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -73,13 +72,7 @@ public final class BackfillInstantRemover implements LeaderTask {
     private Stream<Instant> ofOtherRuns(Backfill backfill, JobEntry entry) {
         return entry.groups().values().stream()
                 .filter(group -> !group.executions().isEmpty() && !group.ended() && doesWorkOf(backfill, group))
-                .flatMap(group -> instantOf(
-                        backfill,
-                        entry,
-                        group.input().params(),
-                        group.worksFor(),
-                        group.executions().iterator().next().trigger(),
-                        !group.runClass().isFresh()));
+                .flatMap(group -> instantOf(backfill, entry, jobs.chains().unitOf(entry, group)));
     }
 
     /** Also a run without followers, since the backfill could only reach those by repeating the job. */
@@ -92,28 +85,13 @@ public final class BackfillInstantRemover implements LeaderTask {
         return beingRepaired
                 .apply(backfill.jobUid())
                 .filter(any -> backfill.request().chain() && backfill.request().only() != BackfillRequest.Only.ALL)
-                .flatMap(chain -> instantOf(
-                        backfill,
-                        entry,
-                        chain.origin().params(),
-                        chain.at(),
-                        chain.origin().trigger(),
-                        chain.isForChosenInstant()));
+                .map(chain -> chain.unit().orElseGet(() -> jobs.namer().ofRun(entry.job(), UnitNamer.Cause.of(chain))))
+                .flatMap(unit -> instantOf(backfill, entry, unit));
     }
 
     /** Empty for other work than the backfill's. */
-    private Stream<Instant> instantOf(
-            Backfill backfill,
-            JobEntry entry,
-            Map<String, String> params,
-            Instant worksFor,
-            Trigger trigger,
-            boolean wasChosen) {
-        return jobs.graph().hasParams(entry.job(), params, backfill.params())
-                ? InstantAxis.of(jobs.graph(), entry.job(), join -> Optional.empty())
-                        .instantOf(worksFor, trigger, wasChosen)
-                        .stream()
-                : Stream.empty();
+    private Stream<Instant> instantOf(Backfill backfill, JobEntry entry, WorkUnit unit) {
+        return jobs.namer().instantsFor(entry.job(), backfill, registry.plan(backfill.id()), unit);
     }
 
     private boolean isUnstarted(Backfill backfill, Instant at) {

@@ -17,6 +17,7 @@ import io.dkron.core.engine.state.LeaderTask;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import io.dkron.core.time.InputLimits;
@@ -123,14 +124,16 @@ public final class BackfillRunner implements RunListener, LeaderTask, BackfillOu
         ready.ifPresent(entry -> {
             Instant at = registry.plan(backfill.id()).get(backfill.cursor().next());
             registry.put(backfill.opened(at)); // first, since the run can end within submit
-            admission.submit(entry, run(backfill, at, now), now);
+            WorkUnit unit = jobs.namer().ofBackfill(entry.job(), backfill, registry.plan(backfill.id()), at);
+            admission.submit(entry, run(backfill, at, unit, now), now);
         });
         return ready.isPresent();
     }
 
-    private static PendingRun run(Backfill backfill, Instant at, Instant now) {
+    private static PendingRun run(Backfill backfill, Instant at, WorkUnit unit, Instant now) {
         RunInput input = RunInput.NONE
                 .withAt(at)
+                .withUnit(unit)
                 .withParams(backfill.params())
                 .withAlone(!backfill.request().chain())
                 .withBackfill(backfill.id());

@@ -9,9 +9,11 @@ import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.run.OutcomeRecorder;
 import io.dkron.core.engine.state.FeatureSwitch;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
@@ -27,10 +29,18 @@ public final class ChainResumer {
     private final Writes writes;
     private final OpenChainRuns chains;
     private final JoinCoordinator joins;
+    private final OutcomeRecorder outcomes;
     private final FeatureSwitch feature;
     private final ResumePlan.JobLookup lookup;
 
-    ChainResumer(Jobs jobs, Writes writes, OpenChainRuns chains, JoinCoordinator joins, FeatureSwitch feature) {
+    ChainResumer(
+            Jobs jobs,
+            Writes writes,
+            OpenChainRuns chains,
+            JoinCoordinator joins,
+            OutcomeRecorder outcomes,
+            FeatureSwitch feature) {
+        this.outcomes = outcomes;
         this.jobs = jobs;
         this.writes = writes;
         this.chains = chains;
@@ -45,6 +55,20 @@ public final class ChainResumer {
     /** Whether the chain run is running, or went on after these records were read. */
     public boolean isOutdated(ChainRun read) {
         return chains.isOutdated(read);
+    }
+
+    /** Whether the step's work has been done since the records were read. */
+    public boolean isDoneSince(ChainRunRecords read, ChainStep step) {
+        Long seen = read.seen().get(step.job());
+        return seen != null
+                && step.unit()
+                        .filter(unit -> outcomes.hasSucceededSince(step.uid(), unit, seen))
+                        .isPresent();
+    }
+
+    /** Whether a repair relies on files that a later run of the root may have overwritten. */
+    public boolean isOverwritten(ChainRun run) {
+        return DuplicateResumeRemover.isOverwritten(run, jobs);
     }
 
     /** Where a resume starts that names no job; empty if it starts those that did not succeed. */
@@ -103,7 +127,11 @@ public final class ChainResumer {
     public void mark(ChainRunRecords read, ChainStep failed, String note) {
         OpenChainRun chain = load(read);
         ResumePlan.below(read, failed.job(), lookup).forEach(step -> put(chain, step, StepState.WAITING));
-        chains.record(chain, failed.marked(note));
+        JobEntry entry = jobs.find(failed).orElseThrow();
+        WorkUnit unit = chains.unitOf(chain, entry);
+        ChainStep marked = failed.marked(note).withUnit(unit);
+        outcomes.marked(entry, chain.run(), marked, new UsedRunFinder(jobs).current(entry, unit));
+        chains.record(chain, marked);
         chains.reopen(chain, read.run().resumed(Optional.empty()).afterReset());
     }
 

@@ -8,12 +8,14 @@ import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.ResumePlan;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.RemainingWork;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.run.OutcomeRecorder;
 import io.dkron.core.engine.run.RunLifecycle;
 import io.dkron.core.engine.run.RunListener;
 import io.dkron.core.engine.run.RunOutcome;
@@ -27,9 +29,10 @@ import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,6 +78,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
             RunLifecycle lifecycle,
             PeriodRegistry periods,
             BackfillOutlook backfills,
+            OutcomeRecorder outcomes,
             FeatureSwitch feature) {
         this.jobs = jobs;
         this.writes = writes;
@@ -82,7 +86,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
         this.lifecycle = lifecycle;
         this.backfills = backfills;
         this.feature = feature;
-        chains = new OpenChainRuns(jobs, writes, admission.locks());
+        chains = new OpenChainRuns(jobs, writes, admission.locks(), outcomes);
         InputResolver inputs = new InputResolver(jobs, sizes);
         holds = new JoinHoldRegistry(takeover.records(StoredKinds.JOIN_HOLDS).values(), jobs, writes, chains);
         joins = new JoinCoordinator(
@@ -96,7 +100,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
         corrector = joins.newCorrector();
         parents = new ParentLocator(jobs);
         followers = new FollowerStarter(chains, joins, parents, inputs, admission, writes);
-        resumer = new ChainResumer(jobs, writes, chains, joins, feature);
+        resumer = new ChainResumer(jobs, writes, chains, joins, outcomes, feature);
         lateResults = new LateResultHandler(jobs, chains);
         takeover.chainRuns().forEach(chains::load);
         duplicates = new DuplicateResumeRemover(jobs, chains, admission);
@@ -127,6 +131,25 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
                 .orElse(List.of());
     }
 
+    @Override
+    public Optional<JobName> observedOpener(Job join) {
+        return jobs.find(join.name()).flatMap(joins::observedOpener);
+    }
+
+    @Override
+    public WorkUnit unitOf(JobEntry entry, RunGroup group) {
+        return group.input()
+                .unit()
+                .orElseGet(() -> chains.waitingFor(entry.state().uid(), group.number())
+                        .or(() -> chains.find(group.input().chain()))
+                        .map(chain -> chains.unitOf(chain, entry))
+                        .orElseGet(() -> jobs.namer()
+                                .ofRun(
+                                        entry.job(),
+                                        UnitNamer.Cause.of(
+                                                group.executions().iterator().next()))));
+    }
+
     /** The chain runs of the job with this uid that have been resumed, and now repeat all that they had left undone. */
     public Stream<ChainRun> beingRepaired(String rootUid) {
         return chains.ofRoot(rootUid).stream()
@@ -155,8 +178,8 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     @Override
     public RunInput starting(JobEntry entry, RemainingWork.Start group) {
         duplicates.review(entry.name());
-        RunInput input = entry.definition().hasParents() ? withZone(entry, group.input()) : group.input();
-        Optional<OpenChainRun> own = queuedIn(input, entry.name());
+        Optional<OpenChainRun> own = queuedIn(group.input(), entry.name());
+        RunInput input = withWork(entry, group, own);
         if (own.isPresent()) {
             if (own.get().run().resume().waiting()) {
                 chains.put(own.get(), own.get().run().underWay());
@@ -170,19 +193,31 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
         if (!leadsChain(entry, input)) {
             return input;
         }
-        Execution first = group.execution(ANY_NODE);
+        Execution first = group.withInput(input).execution(ANY_NODE);
         OpenChainRun chain = open(ChainRunIds.of(group.uid(), group.group()), entry, first, group.at());
         return input.withChain(chain.id());
     }
 
-    private RunInput withZone(JobEntry entry, RunInput input) {
-        ZoneId zone = jobs.graph()
-                .dateZone(
-                        entry.job(),
-                        chains.find(input.chain())
-                                .map(chain -> chain.run().root())
-                                .orElse(entry.name()));
-        return zone.equals(entry.timetable().zone()) ? input : input.withZone(zone);
+    /** The input with its unit, also if an older leader has queued the run, and with what it has of its parents. */
+    private RunInput withWork(JobEntry entry, RemainingWork.Start group, Optional<OpenChainRun> own) {
+        RunInput input = group.input();
+        if (!input.runClass().servesSchedule()) {
+            return input;
+        }
+        boolean isNamed = input.unit().isPresent();
+        WorkUnit unit = input.unit()
+                .or(() -> own.map(chain -> chains.unitOf(chain, entry)))
+                .orElseGet(() -> jobs.namer().ofRun(entry.job(), UnitNamer.Cause.of(group.execution(ANY_NODE))));
+        input = isNamed ? input : input.withUnit(unit);
+        if (entry.definition().hasParents()) {
+            UsedRunFinder used = new UsedRunFinder(jobs);
+            input = input.withUsed(
+                    own.isEmpty()
+                            ? used.of(entry, unit, Map.of())
+                            : isNamed ? used.refreshed(input.used(), unit) : used.current(entry, unit));
+        }
+        // An older leader that takes the run over drops the unit, but keeps the zone.
+        return unit.zone().equals(entry.timetable().zone()) ? input : input.withZone(unit.zone());
     }
 
     private boolean leadsChain(JobEntry entry, RunInput input) {
@@ -192,7 +227,13 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     private OpenChainRun open(String id, JobEntry root, Execution first, Instant startedAt) {
         RunInput input = first.input();
         ChainRun.Origin origin = new ChainRun.Origin(
-                first.trigger(), first.startedBy(), first.worksFor(), input.params(), input.backfill(), input.rerun());
+                first.trigger(),
+                first.startedBy(),
+                first.worksFor(),
+                input.params(),
+                input.backfill(),
+                input.rerun(),
+                input.unit());
         OpenChainRun chain = chains.open(ChainRun.opened(id, root.name(), origin, startedAt));
         chains.put(
                 chain,
@@ -225,8 +266,9 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     private boolean isRepetitionAlone(RunOutcome.Succeeded run) {
         RunInput input = run.group().input();
         return input.alone()
-                && !input.runClass().isFresh()
-                && jobs.graph().hasParams(run.entry().job(), input.params(), Map.of());
+                && (input.unit().filter(WorkUnit::hasDefaults).isPresent()
+                        || !input.runClass().isFresh())
+                && jobs.graph().hasDefaults(run.entry().job(), input);
     }
 
     private void groupEnded(RunOutcome.Started outcome, Instant now) {
@@ -252,7 +294,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
         JobEntry entry = outcome.entry();
         RunGroup group = outcome.group();
         ParentEnd end = GroupEnds.of(outcome);
-        ChainStep step = chain.step(entry.name()).orElseThrow().ended(end, GroupEnds.reason(group), now);
+        ChainStep step = chain.step(entry.name()).orElseThrow().ended(end, GroupEnds.reason(outcome), now);
         if (end.state() == StepState.SUCCESS) {
             chains.put(chain, step);
             follow(new RemainingWork.Follow(entry.name(), step.uid(), group.number(), ""), Optional.of(chain), now);

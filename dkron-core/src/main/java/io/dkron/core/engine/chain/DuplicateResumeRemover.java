@@ -2,9 +2,8 @@ package io.dkron.core.engine.chain;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
-import io.dkron.core.chain.InstantAxis;
-import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.WorkOwner;
 import io.dkron.core.engine.admission.RunAdmission;
 import io.dkron.core.engine.state.JobEntry;
@@ -13,20 +12,21 @@ import io.dkron.core.engine.state.LeaderTask;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import io.dkron.core.queue.DropReason;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * Drops the queued run of a resume once another run has begun the same work, or is queued for it (protocol P31). A repair resumes all its days at once,
- * so they can wait for hours. A resume from a named job is meant to repeat work, and stays. It must advance before the tasks that
+ * so they can wait for hours. A resume from a named job is meant to repeat work, and stays. It also drops a repair whose files a
+ * later chain run overwrites. It must advance before the tasks that
  * start runs.
  */
 final class DuplicateResumeRemover implements LeaderTask {
@@ -71,6 +71,9 @@ final class DuplicateResumeRemover implements LeaderTask {
                                 .filter(step -> step.state() == StepState.QUEUED)
                                 .isPresent())
                 .toList();
+        if (dropOverwritten(entry, now)) {
+            return true;
+        }
         Optional<PendingRun> duplicate = entry.groups().values().stream()
                 .takeWhile(any -> !waiting.isEmpty())
                 .filter(group -> !group.executions().isEmpty()
@@ -79,7 +82,7 @@ final class DuplicateResumeRemover implements LeaderTask {
                 .flatMap(group -> duplicatesOf(
                         entry,
                         group.input(),
-                        group.worksFor(),
+                        jobs.chains().unitOf(entry, group),
                         group.at(),
                         group.executions().iterator().next().trigger(),
                         waiting))
@@ -89,71 +92,59 @@ final class DuplicateResumeRemover implements LeaderTask {
         return duplicate.isPresent();
     }
 
+    /** See {@link ChainRun.Resume#rootNumber}. */
+    static boolean isOverwritten(ChainRun run, Jobs jobs) {
+        return run.resume().rootNumber() != 0
+                && jobs.find(run.root())
+                        .filter(root -> root.state().lastNumber() > run.resume().rootNumber())
+                        .isPresent();
+    }
+
+    /** A resume holds no {@code overlap_scope} while it waits, so another run of its root can pass it. */
+    private boolean dropOverwritten(JobEntry root, Instant now) {
+        Optional<PendingRun> late = chains.resumed().stream()
+                .filter(chain -> chain.run().root().equals(root.name()) && isOverwritten(chain.run(), jobs))
+                .flatMap(chain -> chain.steps().stream()
+                        .filter(step -> step.state() == StepState.QUEUED)
+                        .flatMap(step -> admission.queued(step.job()).stream())
+                        .filter(run -> run.input().chain().equals(chain.id())))
+                .findFirst();
+        late.ifPresent(run -> admission.dropQueued(run.id(), DropReason.SUPERSEDED, now));
+        return late.isPresent();
+    }
+
     /** A run by hand, or its follower, starts even after a success, so it would repeat a resume that is ahead of it. */
     private Optional<PendingRun> duplicateOfQueued(JobEntry entry, List<OpenChainRun> waiting) {
         return admission.queued(entry.name()).stream()
-                .flatMap(run -> takesOverFor(run, waiting).stream()
-                        .flatMap(at -> duplicatesOf(entry, run.input(), at, Instant.MAX, run.trigger(), waiting)))
+                .flatMap(run -> takesOverFor(entry, run, waiting).stream()
+                        .flatMap(unit -> duplicatesOf(entry, run.input(), unit, Instant.MAX, run.trigger(), waiting)))
                 .findFirst();
     }
 
     /** Empty if it is such a resume itself, or the instant of a backfill, which gives way to resumes. */
-    private Optional<Instant> takesOverFor(PendingRun run, List<OpenChainRun> waiting) {
+    private Optional<WorkUnit> takesOverFor(JobEntry entry, PendingRun run, List<OpenChainRun> waiting) {
         RunInput input = run.input();
         return input.chain().isEmpty()
-                ? input.at().filter(any -> run.trigger() == Trigger.MANUAL && !input.alone())
+                ? input.at()
+                        .filter(any -> run.trigger() == Trigger.MANUAL && !input.alone())
+                        .map(any ->
+                                input.unit().orElseGet(() -> jobs.namer().ofRun(entry.job(), UnitNamer.Cause.of(run))))
                 : chains.find(input.chain())
                         .filter(own -> !waiting.contains(own))
-                        .map(own -> own.run().at());
+                        .map(own -> chains.unitOf(own, entry));
     }
 
     private Stream<PendingRun> duplicatesOf(
-            JobEntry entry,
-            RunInput other,
-            Instant worksFor,
-            Instant start,
-            Trigger trigger,
-            List<OpenChainRun> waiting) {
-        InstantAxis axis = InstantAxis.of(jobs.graph(), entry.job(), join -> Optional.empty());
-        // Without a schedule, runs of the same second share an instant by chance. Only one that names it means that
-        // work.
-        if (!axis.isScheduled()
-                && (other.runClass().isFresh()
-                        || chains.find(other.chain())
-                                .filter(own -> !own.run().isForChosenInstant())
-                                .isPresent())) {
-            return Stream.empty();
-        }
-        Optional<Instant> at =
-                axis.instantOf(worksFor, trigger, !other.runClass().isFresh());
+            JobEntry entry, RunInput other, WorkUnit unit, Instant start, Trigger trigger, List<OpenChainRun> waiting) {
         return waiting.stream()
-                .filter(chain -> at.isPresent() && instantOf(axis, chain.run()).equals(at))
-                .filter(chain -> hasSameParams(chain.run(), other))
+                .filter(chain -> chains.unitOf(chain, entry).isSameWork(unit))
                 .flatMap(chain -> admission.queued(entry.name()).stream()
                         .filter(run -> run.input().chain().equals(chain.id()))
                         .filter(run -> hasNoOlderInputs(entry, other, chain)
                                 || (trigger == Trigger.MANUAL
                                         && !other.alone()
                                         && run.input().upstream().isEmpty()
-                                        && doesSameByItself(entry, start, chain))))
-                .filter(run -> jobs.graph()
-                        .hasParams(entry.job(), other.params(), run.input().params()));
-    }
-
-    /** The job itself need not have the parameters in which two chain runs differ. */
-    private boolean hasSameParams(ChainRun queued, RunInput other) {
-        PipelineGraph graph = jobs.graph();
-        Optional<ChainRun> otherChain = chains.find(other.chain()).map(OpenChainRun::run);
-        Map<String, String> values = queued.origin().params();
-        Map<String, String> otherValues =
-                otherChain.map(chain -> chain.origin().params()).orElse(other.params());
-        return values.equals(otherValues)
-                || (graph.hasParams(queued, otherValues)
-                        && otherChain.stream().allMatch(chain -> graph.hasParams(chain, values)));
-    }
-
-    private static Optional<Instant> instantOf(InstantAxis axis, ChainRun run) {
-        return axis.instantOf(run.at(), run.origin().trigger(), run.isForChosenInstant());
+                                        && doesSameByItself(entry, start, chain))));
     }
 
     /** Whether the run follows the same runs of the parents as the queued one, or newer ones. One by itself follows none. */

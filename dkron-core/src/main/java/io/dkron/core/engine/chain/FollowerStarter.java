@@ -13,6 +13,7 @@ import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.PendingRun;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.DropReason;
@@ -108,13 +109,30 @@ record FollowerStarter(
         return new PendingRun(entry.name(), entry.state().uid(), trigger, cause, now, "");
     }
 
+    /** The ends from other chain runs have their groups already. */
+    private static Map<JobName, ParentEnd> withGroups(
+            OpenChainRun chain, Map<JobName, ParentEnd> ends, ChainStep step) {
+        Map<JobName, ParentEnd> numbered = new TreeMap<>(ends);
+        numbered.replaceAll((parent, end) -> step.joined().containsKey(parent)
+                ? end
+                : end.withGroup(chain.step(parent)
+                        .flatMap(ChainStep::run)
+                        .map(ChainStep.Run::group)
+                        .orElse(0L)));
+        return numbered;
+    }
+
     /** Submits the run, with the results of the parents that have ended. Returns false if it is turned away. */
     private boolean start(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
         Map<JobName, ParentEnd> ends = new TreeMap<>(ParentLocator.ended(chain, step.needs()));
         ends.putAll(step.joined());
         // Written before the run: a large group is stored in parts, and the step and the join belong to the first.
         chains.record(chain, step.become(StepState.QUEUED, StepReason.NONE));
-        RunInput input = inputs.inputOf(chain, entry);
+        WorkUnit unit = chains.unitOf(chain, entry);
+        RunInput input = inputs.inputOf(chain, entry)
+                .withUnit(unit)
+                .withUsed(
+                        new UsedRunFinder(parents.jobs()).of(entry, step.needs(), unit, withGroups(chain, ends, step)));
         if (!inputs.fits(ends) || ends.values().stream().anyMatch(ParentEnd::oversized)) {
             writes.warn("dependent not started: the results of its parents take more than "
                     + inputs.sizes().upstream() + " bytes job=" + entry.name());

@@ -4,7 +4,6 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
-import io.dkron.core.engine.run.ExecutionCanceller;
 import io.dkron.core.engine.run.RunOutcome;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.ExecutionState;
@@ -16,24 +15,17 @@ final class GroupEnds {
 
     static ParentEnd of(RunOutcome.Started outcome) {
         RunGroup group = outcome.group();
-        if (isCancelled(group)) {
+        if (outcome.isCancelled()) {
             return ParentEnd.of(StepState.CANCELLED);
         }
         StepState state = outcome instanceof RunOutcome.Succeeded ? StepState.SUCCESS : StepState.FAILED;
         return ParentEnd.of(state, group.lastAttempts());
     }
 
-    /** A user's cancellation holds, even if the process ended in another way before it arrived. */
-    private static boolean isCancelled(RunGroup group) {
-        return group.cancelled()
-                || group.executions().stream()
-                        .anyMatch(each ->
-                                each.cancelAsked() && !each.cancelledBy().equals(ExecutionCanceller.REPLACER));
-    }
-
-    static StepReason reason(RunGroup group) {
-        boolean lost = group.lastAttempts().stream().anyMatch(execution -> execution.state() == ExecutionState.LOST);
-        return lost && !isCancelled(group) ? StepReason.of(StepReason.LOST) : StepReason.NONE;
+    static StepReason reason(RunOutcome.Started outcome) {
+        boolean lost =
+                outcome.group().lastAttempts().stream().anyMatch(execution -> execution.state() == ExecutionState.LOST);
+        return lost && !outcome.isCancelled() ? StepReason.of(StepReason.LOST) : StepReason.NONE;
     }
 
     /** The step whose run ended without starting. */

@@ -49,7 +49,7 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
                         .flatMap(ChainStep::run)
                         .map(ChainStep.Run::group)
                         .orElse(0L)));
-        if (!jobs.graph().hasParams(chain.run(), Map.of())
+        if (!jobs.graph().hasDefaults(chain.run())
                 || jobs.find(chain.run().root())
                         .filter(root -> jobs.graph()
                                 .lacksDefault(root.job(), chain.run().origin().params()))
@@ -57,6 +57,17 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
             ends.replaceAll((parent, end) -> end.asVariant(chain.run()));
         }
         return ends;
+    }
+
+    /** Those of a run's values that the job, or one below it, inherits. */
+    SortedMap<String, String> inheritable(JobName job, Map<String, String> values) {
+        SortedMap<String, String> kept = new TreeMap<>();
+        Lineage.reachable(List.of(job), jobs::childrenOf).stream()
+                .flatMap(name -> jobs.find(name).stream())
+                .flatMap(heir -> heir.definition().get(JobFields.PARAMS).stream())
+                .filter(parameter -> parameter.inherit() && values.containsKey(parameter.name()))
+                .forEach(parameter -> kept.put(parameter.name(), values.get(parameter.name())));
+        return kept;
     }
 
     /** Below a join, the roots of the other parents supply what this one lacks, so it does not matter which ended last. */

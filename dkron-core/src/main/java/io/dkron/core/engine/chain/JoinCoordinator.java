@@ -10,6 +10,8 @@ import io.dkron.core.chain.StepState;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Join;
@@ -51,7 +53,26 @@ final class JoinCoordinator {
     }
 
     ResultCorrector newCorrector() {
-        return new ResultCorrector(jobs, periods, collector);
+        return new ResultCorrector(jobs, periods, collector, inputs, this);
+    }
+
+    Optional<JobName> observedOpener(JobEntry job) {
+        return pending.opener(job);
+    }
+
+    /** The record, perhaps a new one, whose join is to get the result of a parent's run for this unit. */
+    Optional<PeriodJoin> recordFor(JobEntry job, Job parent, WorkUnit unit) {
+        if (!periods.isAvailable()) {
+            return Optional.empty();
+        } else if (job.definition().isSet(JobFields.JOIN_PERIOD)) {
+            return byPeriod.recordFor(job, parent, unit);
+        }
+        return roundsOf(job)
+                .filter(rounds -> job.definition().get(JobFields.JOIN) == Join.ALL
+                        && jobs.graph().roots(parent.name()).size()
+                                < rounds.roots().size())
+                .flatMap(rounds -> byRound(job, rounds))
+                .map(joiner -> joiner.recordFor(job, unit.at()));
     }
 
     /** Writes in the present step, which must also store the verdict. */
@@ -86,7 +107,7 @@ final class JoinCoordinator {
     /** The record of the period or round in which the job joins this chain run with others. */
     private Optional<PeriodJoin> recordOf(OpenChainRun chain, JobEntry job) {
         if (job.definition().isSet(JobFields.JOIN_PERIOD)) {
-            return byPeriod.find(job, chain.run().at());
+            return byPeriod.find(chain, job);
         }
         return periods.hasRecords(job.name())
                 ? roundsOf(job).flatMap(rounds -> byRound(job, rounds)).flatMap(joiner -> joiner.find(job, chain.run()))
@@ -115,8 +136,7 @@ final class JoinCoordinator {
     void refresh(OpenChainRun chain, JobEntry job, ChainStep step, Set<JobName> updated) {
         recordOf(chain, job).ifPresent(join -> {
             Map<JobName, ParentEnd> newer = new TreeMap<>(inputs.exported(chain, job));
-            boolean isLast = join.period() == JoinPeriod.NONE
-                    || jobs.graph().completes(chain.run().root(), chain.run().at(), join.range());
+            boolean isLast = join.period() == JoinPeriod.NONE || byPeriod.completes(chain, job, join.range());
             newer.entrySet()
                     .removeIf(end -> !isLast
                             || !updated.contains(end.getKey())
@@ -141,7 +161,8 @@ final class JoinCoordinator {
                 .filter(verdict -> verdict.state() == StepState.READY)
                 .map(JoinRule.Verdict::ends)
                 .filter(ends -> ends.values().stream().noneMatch(end -> end.oversized() || end.contradicts(values)))
-                .map(ends -> input.withUpstream(InputResolver.results(ends)))
+                .map(ends -> input.withUpstream(InputResolver.results(ends))
+                        .withUsed(new UsedRunFinder(jobs).of(job, input.unit().orElseThrow(), ends)))
                 .orElse(input);
     }
 

@@ -5,10 +5,15 @@ import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.admission.ChainLocks;
 import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.run.OutcomeRecorder;
+import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
@@ -30,6 +35,7 @@ final class OpenChainRuns {
     private final Jobs jobs;
     private final Writes writes;
     private final ChainLocks locks;
+    private final OutcomeRecorder outcomes;
     private final NavigableMap<String, OpenChainRun> byId = new TreeMap<>();
 
     /** Not by the executions' input, which a leader without chain runs drops when it writes them. */
@@ -45,7 +51,8 @@ final class OpenChainRuns {
     /** The latest ends of chain runs that were opened again. A resume may bring records that were read before. */
     private final Map<String, ChainRun> revised = new LinkedHashMap<>();
 
-    OpenChainRuns(Jobs jobs, Writes writes, ChainLocks locks) {
+    OpenChainRuns(Jobs jobs, Writes writes, ChainLocks locks, OutcomeRecorder outcomes) {
+        this.outcomes = outcomes;
         this.jobs = jobs;
         this.writes = writes;
         this.locks = locks;
@@ -103,8 +110,44 @@ final class OpenChainRuns {
         writes.put(StoredKinds.OPEN_CHAIN_RUNS, run.id(), run);
     }
 
-    /** Stores the step as it is. */
-    void put(OpenChainRun chain, ChainStep step) {
+    /** The job's work in this chain run. Once it has a step, no edit changes that. */
+    WorkUnit unitOf(OpenChainRun chain, JobEntry entry) {
+        Job job = entry.job();
+        Optional<WorkUnit> known = chain.step(job.name()).flatMap(ChainStep::unit);
+        if (known.isPresent()) {
+            return known.get();
+        }
+        UnitNamer namer = jobs.namer();
+        ChainRun run = chain.run();
+        if (UnitNamer.inherits(job) && !job.name().equals(run.root())) {
+            Optional<ChainStep> above = chain.step(job.definition().parents().get(0));
+            Optional<WorkUnit> unit = above.flatMap(ChainStep::unit);
+            Optional<JobEntry> parent = above.flatMap(jobs::find);
+            if (unit.isPresent() && parent.isPresent()) {
+                return namer.inherit(job, parent.get().job(), unit.get(), run::root);
+            }
+        }
+        Job root = jobs.find(run.root()).orElse(entry).job();
+        WorkUnit first = run.unit().orElseGet(() -> namer.ofRun(root, UnitNamer.Cause.of(run)));
+        return job.name().equals(root.name()) ? first : namer.beside(job, namer.axisOf(job), root, first);
+    }
+
+    /** Stores the step with its unit, and its outcome if it has ended without a run. */
+    void put(OpenChainRun chain, ChainStep given) {
+        Optional<JobEntry> entry = jobs.find(given);
+        ChainStep step =
+                given.unit().isPresent() || entry.isEmpty() ? given : given.withUnit(unitOf(chain, entry.get()));
+        // A job that a resume meets for the first time was added after that work had ended.
+        boolean isDecision = step.state().ended()
+                && !step.wasAddedSince(chain.run())
+                && step.run().isEmpty()
+                && chain.step(step.job())
+                        .filter(old ->
+                                old.state() == step.state() && old.reason().equals(step.reason()))
+                        .isEmpty();
+        if (isDecision) {
+            entry.ifPresent(own -> outcomes.skipped(own, chain.run(), step));
+        }
         index(chain, step);
         writes.put(StoredKinds.CHAIN_STEPS, ChainRunIds.step(chain.id(), step.job()), step);
         changed.add(chain);

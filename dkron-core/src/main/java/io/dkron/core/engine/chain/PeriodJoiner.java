@@ -7,10 +7,13 @@ import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
@@ -30,15 +33,43 @@ record PeriodJoiner(
         BackfillOutlook backfills) {
 
     JoinDecision judge(JoinArrival arrival) {
-        return jobs.graph()
-                .period(arrival.job().job(), arrival.run().at())
+        return rangeOf(arrival.chain(), arrival.job())
                 .map(range -> judge(arrival, range))
                 .orElseGet(() -> new JoinDecision(StepState.SKIPPED, StepReason.of(StepReason.NO_TIMEZONE)));
     }
 
-    /** The record of the job's period that contains the instant. */
-    Optional<PeriodJoin> find(JobEntry job, Instant at) {
-        return jobs.graph().period(job.job(), at).flatMap(range -> periods.find(PeriodJoin.empty(job.job(), range)));
+    /** In the zone that the chain run's work was accepted in. Empty if the job has no zone now. */
+    private Optional<JoinPeriod.Range> rangeOf(OpenChainRun chain, JobEntry job) {
+        return jobs.graph()
+                .periodZone(job.job())
+                .map(any -> job.definition()
+                        .get(JobFields.JOIN_PERIOD)
+                        .around(chain.run().at(), chains.unitOf(chain, job).zone()));
+    }
+
+    /** Whether the chain run stands for the whole period, by the schedule of today or of its time. */
+    boolean completes(OpenChainRun chain, JobEntry job, JoinPeriod.Range range) {
+        ChainRun run = chain.run();
+        return jobs.graph().completes(run.root(), run.at(), range)
+                || (run.isRerun()
+                        && chains.unitOf(chain, job).at().equals(run.at())
+                        && !run.at().equals(range.from()));
+    }
+
+    /** The record of the job's period that the chain run belongs to. */
+    Optional<PeriodJoin> find(OpenChainRun chain, JobEntry job) {
+        return rangeOf(chain, job).flatMap(range -> periods.find(PeriodJoin.empty(job.job(), range)));
+    }
+
+    /** Empty unless the parent's unit is the last of the period. */
+    Optional<PeriodJoin> recordFor(JobEntry job, Job parent, WorkUnit unit) {
+        UnitNamer namer = jobs.namer();
+        return namer.beside(job.job(), namer.axisOf(job.job()), parent, unit)
+                .span()
+                .filter(range -> jobs.graph().periodZone(job.job()).isPresent()
+                        && jobs.graph().completes(parent.name(), unit.at(), range))
+                .map(range -> PeriodJoin.empty(job.job(), range))
+                .map(empty -> periods.find(empty).orElse(empty));
     }
 
     private JoinDecision judge(JoinArrival arrival, JoinPeriod.Range range) {
@@ -52,7 +83,7 @@ record PeriodJoiner(
                     : start(arrival, JoinStarter.byStoredEnds(arrival, stored.get()), stored.get());
         }
         PeriodJoin before = stored.orElseGet(() -> empty.withDeadline(deadline(arrival, range)));
-        if (!jobs.graph().completes(run.root(), run.at(), range)) {
+        if (!completes(arrival.chain(), arrival.job(), range)) {
             periods.put(before); // so that it is missed if the last instant never ends
             boolean mayStart = before.joined() ? succeeded(arrival) : starter.isHandedOver(arrival, before);
             return mayStart && isLastRerun(arrival, range)

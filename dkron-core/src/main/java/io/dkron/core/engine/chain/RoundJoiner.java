@@ -59,6 +59,12 @@ record RoundJoiner(
                 .or(() -> run.root().equals(opener.name()) ? Optional.empty() : periods.round(job, range.from()));
     }
 
+    /** The record of the round that contains the instant, or a new one. */
+    PeriodJoin recordFor(JobEntry job, Instant at) {
+        PeriodJoin empty = PeriodJoin.empty(job.job(), new JoinPeriod.Range(at, rounds.end(opener, at)));
+        return periods.find(empty).or(() -> periods.round(job, at)).orElse(empty);
+    }
+
     private JoinPeriod.Range rangeOf(ChainRun run) {
         Instant at = run.origin().rerun() ? jobs.graph().scheduledFor(run.root(), run.at()) : run.at();
         return new JoinPeriod.Range(at, rounds.end(opener, at));

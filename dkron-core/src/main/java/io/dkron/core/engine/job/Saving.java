@@ -10,6 +10,7 @@ import io.dkron.core.engine.firing.Firing;
 import io.dkron.core.engine.run.LostNodes;
 import io.dkron.core.engine.run.Outputs;
 import io.dkron.core.engine.run.Results;
+import io.dkron.core.engine.run.ScheduleChangeRecorder;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.KeptExecutions;
@@ -215,6 +216,7 @@ public final class Saving {
             return jobs.add(merged, KeptExecutions.none());
         }
         boolean wasDisabled = stored.get().definition().disabled();
+        new ScheduleChangeRecorder(jobs, writes).beforeEdit(stored.get(), definition, now);
         jobs.change(stored.get(), merged);
         if (wasDisabled) {
             jobs.excludeFromCatchUp(stored.get(), now);

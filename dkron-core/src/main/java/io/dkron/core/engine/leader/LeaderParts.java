@@ -54,6 +54,7 @@ import io.dkron.core.engine.request.SecretHooks;
 import io.dkron.core.engine.request.SuspensionRequests;
 import io.dkron.core.engine.run.BlockedWorkRule;
 import io.dkron.core.engine.run.MissRecorder;
+import io.dkron.core.engine.run.OutcomeRecorder;
 import io.dkron.core.engine.run.RepairRecorder;
 import io.dkron.core.engine.run.Retention;
 import io.dkron.core.engine.run.RunLifecycle;
@@ -111,6 +112,7 @@ final class LeaderParts {
     final Runs runs;
     final ApplicationRegistry applications;
     final WorkerCoordinator workers;
+    final OutcomeRecorder outcomes;
     final ChainRunner chains;
     final PeriodRegistry periods;
     final BackfillRunner backfills;
@@ -203,7 +205,9 @@ final class LeaderParts {
         BackfillRegistry registry = new BackfillRegistry(
                 commits, takeover.records(StoredKinds.BACKFILLS), takeover.records(StoredKinds.BACKFILL_PLANS));
         backfills = new BackfillRunner(registry, jobs, commits, admission);
-        chains = new ChainRunner(takeover, jobs, commits, sizes, admission, lifecycle, periods, backfills, feature);
+        outcomes = new OutcomeRecorder(takeover, jobs, commits, runs.numbers());
+        chains = new ChainRunner(
+                takeover, jobs, commits, sizes, admission, lifecycle, periods, backfills, outcomes, feature);
         jobs.connect(chains);
         duplicates = new BackfillInstantRemover(registry, jobs, admission, chains::beingRepaired);
 
@@ -353,6 +357,7 @@ final class LeaderParts {
         runs.lifecycle()
                 .connect(List.of(
                         runs.bookkeeping(),
+                        outcomes,
                         stalls.listener(),
                         new RepairRecorder(jobs, commits),
                         new QueuedRequestRecorder(memory, commits),

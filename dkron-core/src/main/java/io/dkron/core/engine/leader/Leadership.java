@@ -64,7 +64,7 @@ final class Leadership {
         this.uids = uids;
         this.members = members;
         parts = new LeaderParts(context, takeover, quarantine, members, timetables, uids, tickets);
-        beforeEvent = List.of(parts.applications, parts.days, parts.hours, parts.maintenance);
+        beforeEvent = List.of(parts.outcomes, parts.applications, parts.days, parts.hours, parts.maintenance);
         tasks = Stream.concat(
                         beforeEvent.stream(),
                         Stream.of(
@@ -159,6 +159,8 @@ final class Leadership {
             agentAhead(ahead);
         } else if (event instanceof Event.Forget forget) {
             forget(forget.keys());
+        } else if (event instanceof Event.MaintainOutcomes maintain) {
+            parts.outcomes.maintain(maintain);
         } else if (event instanceof Event.Beat) {
             parts.commits.beat();
         } else if (!HANDLED_BY_ENGINE.contains(event.getClass())) {

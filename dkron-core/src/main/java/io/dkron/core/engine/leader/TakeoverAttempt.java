@@ -10,6 +10,7 @@ import io.dkron.core.engine.state.SizeLimits;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.kind.StoredKind;
+import io.dkron.core.outcome.OutcomeMarker;
 import io.dkron.core.store.Batch;
 import io.dkron.core.store.CommitResult;
 import io.dkron.core.store.CopyMarker;
@@ -63,6 +64,11 @@ public final class TakeoverAttempt {
             Batch batch = new Batch()
                     .expect(layout.keys().leader(), found.map(Entry::version).orElse(Batch.ABSENT))
                     .put(layout.keys().leader(), LeaderRecords.JSON.write(mine));
+            OutcomeMarker marker = OutcomeMarker.in(
+                    StoredKinds.OUTCOME_MARKER.find(store, layout.keys(), StoredKind.SINGLE), shown.term(), now);
+            batch.put(
+                    StoredKinds.OUTCOME_MARKER.key(layout.keys(), StoredKind.SINGLE),
+                    StoredKinds.OUTCOME_MARKER.write(marker.withTerm(mine.term())));
             if (claim.accepted()) { // the new term hides the rollback from every later takeover
                 batch.put(StoredKinds.RESTORED.key(layout.keys(), StoredKind.SINGLE), StoredKinds.RESTORED.write(now));
             }

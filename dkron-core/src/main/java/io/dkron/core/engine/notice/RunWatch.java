@@ -20,7 +20,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -102,7 +101,7 @@ public record RunWatch(Jobs jobs, Writes writes) {
 
     /** The job's failed step in this chain run counts as done from now on. */
     public void marked(JobEntry entry, ChainRun chain, Instant now) {
-        if (jobs.graph().hasParams(chain, Map.of())) {
+        if (jobs.graph().hasDefaults(chain)) {
             change(
                     entry,
                     now,

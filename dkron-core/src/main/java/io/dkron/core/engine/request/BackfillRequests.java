@@ -126,7 +126,12 @@ public final class BackfillRequests {
     }
 
     private Outcome store(Event.StartBackfill event, Backfill backfill, BackfillPlan plan) {
-        registry.add(backfill, plan);
+        JobEntry entry = jobs.find(backfill.job()).orElseThrow();
+        registry.add(
+                backfill,
+                plan.size() == 0
+                        ? plan
+                        : plan.namedLike(jobs.namer().ofBackfill(entry.job(), backfill, plan, plan.get(0))));
         String detail = backfill.id() + ": " + plan.size() + " instants from "
                 + event.wanted().from() + " to " + event.wanted().to();
         changes.note(event, new Change.Subject(SUBJECT, backfill.job().value()), "started", detail);

@@ -3,6 +3,7 @@ package io.dkron.core.engine.request;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.firing.Firing;
+import io.dkron.core.engine.run.ScheduleChangeRecorder;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.job.JobDefinition;
@@ -22,6 +23,8 @@ public record CalendarHooks(Writes writes, Jobs jobs, Firing firing) implements 
     public void apply(Runnable write, List<JobEntry> users, Instant now) {
         for (JobEntry entry : users) {
             firing.upTo(entry, now); // by the calendar as it was
+            writes.endStep();
+            new ScheduleChangeRecorder(jobs, writes).record(entry, now);
             writes.endStep();
         }
         write.run();

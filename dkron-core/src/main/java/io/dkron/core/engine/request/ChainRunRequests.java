@@ -78,7 +78,9 @@ public record ChainRunRequests(
     }
 
     private Optional<String> whyNotMarkable(ChainRunRecords records, ChainStep step) {
-        if (step.state() != StepState.FAILED) {
+        if (resumer.isDoneSince(records, step)) {
+            return Optional.of("A later run of " + step.job() + " has succeeded for the same instant.");
+        } else if (step.state() != StepState.FAILED) {
             return Optional.of("Only a failed step can be marked as done. "
                     + (step.reason().code().equals(StepReason.RAN_ELSEWHERE)
                             ? "A later run of " + step.job() + " has succeeded for the same instant."
@@ -165,6 +167,16 @@ public record ChainRunRequests(
                             .filter(entry -> caller.may(Role.READ, entry.definition()))
                             .map(JobEntry::name)
                             .findFirst()));
+        }
+        if (resume.from().isEmpty()
+                && broken.stream()
+                        .flatMap(entry -> resume.records().step(entry.name()).stream())
+                        .anyMatch(step -> resumer.isDoneSince(resume.records(), step))) {
+            return Optional.of(new Outcome.NotResumable("A later run has just done some of its work. Try again."));
+        }
+        if (resumer.isOverwritten(resume.records().run())) {
+            return Optional.of(new Outcome.NotResumable(
+                    "A later run may have overwritten the files that it reads. Repair it again."));
         }
         return resumer.lost(resume.records(), resume.from(), caller)
                 .map(

@@ -1,6 +1,5 @@
 package io.dkron.core.engine.run;
 
-import io.dkron.core.chain.InstantAxis;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.notice.RunWatch;
 import io.dkron.core.engine.state.JobEntry;
@@ -9,6 +8,7 @@ import io.dkron.core.engine.state.MissedRecords;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.JobState;
 import io.dkron.core.job.JobStatus;
@@ -16,8 +16,6 @@ import io.dkron.core.job.MissedFirings;
 import io.dkron.core.job.RecentGroup;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -56,9 +54,9 @@ public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
     }
 
     private boolean hasDefaultParams(JobEntry entry, RunInput input) {
-        return jobs.graph().hasParams(entry.job(), input.params(), Map.of())
+        return jobs.graph().hasDefaults(entry.job(), input)
                 && jobs.chains().findOpen(input.chain()).stream()
-                        .allMatch(chain -> jobs.graph().hasParams(chain, Map.of()));
+                        .allMatch(chain -> jobs.graph().hasDefaults(chain));
     }
 
     private void makeUp(JobEntry entry, RunGroup group) {
@@ -78,29 +76,24 @@ public record RepairRecorder(Jobs jobs, Writes writes) implements RunListener {
     /** The times under which a miss of the run's instant can be recorded. */
     private Set<Instant> served(JobEntry entry, RunGroup group) {
         Set<Instant> served = new TreeSet<>();
+        WorkUnit unit = jobs.chains().unitOf(entry, group);
         if (group.input().at().isEmpty()) {
             if (group.executions().iterator().next().trigger() == Trigger.MANUAL
-                    && !entry.definition().hasParents()) {
-                axisOf(entry).instantOfPlainRun(group.worksFor()).ifPresent(served::add);
+                    && !entry.definition().hasParents()
+                    && !unit.isRequested()) {
+                served.add(unit.at());
             }
             return served;
         }
         served.add(group.worksFor());
         served.add(jobs.graph().standsFor(entry.name(), group.input(), group.worksFor()));
-        List<Instant> incomplete = JobHealth.misses(entry.state())
+        JobHealth.misses(entry.state())
                 .filter(miss -> miss.reason() == MissedFirings.Reason.INCOMPLETE_PERIOD)
                 .map(MissedFirings::first)
-                .toList();
-        if (!incomplete.isEmpty()) {
-            InstantAxis axis = axisOf(entry);
-            Instant own = axis.instantOf(group.worksFor());
-            incomplete.stream().filter(from -> axis.instantOf(from).equals(own)).forEach(served::add);
-        }
+                .filter(from ->
+                        unit.span().filter(range -> range.contains(from)).isPresent())
+                .forEach(served::add);
         return served;
-    }
-
-    private InstantAxis axisOf(JobEntry entry) {
-        return InstantAxis.of(jobs.graph(), entry.job(), join -> Optional.empty());
     }
 
     /** Whether no newer instant has run, and no other run has started since. */

@@ -23,6 +23,14 @@ public sealed interface RunOutcome {
         default boolean isFinal() {
             return !(this instanceof Lost);
         }
+
+        /** For a chain run. A user's cancellation holds, even if the process ended in another way before it arrived. */
+        default boolean isCancelled() {
+            return group().cancelled()
+                    || group().executions().stream()
+                            .anyMatch(each ->
+                                    each.cancelAsked() && !each.cancelledBy().equals(ExecutionCanceller.REPLACER));
+        }
     }
 
     /**

@@ -50,6 +50,7 @@ public final class Runs {
     private final OrphanTracker orphans;
     private final SupersededRunTracker superseded;
     private final Jobs jobs;
+    private final RunNumbers numbers = new RunNumbers();
 
     public Runs(
             LeaderContext context,
@@ -67,7 +68,6 @@ public final class Runs {
             FeatureSwitch transferFeature) {
         this.jobs = jobs;
         ExecutionFinisher finisher = this::end; // whoever starts a run may have to end it, and an end may start a retry
-        RunNumbers numbers = new RunNumbers();
         NodeSlots slots = new NodeSlots(members);
         runs = new RunsByNode(jobs, slots);
         placement = new Placement(context, members, runs, slots, cordons, workers);
@@ -157,6 +157,10 @@ public final class Runs {
     private void end(
             Execution execution, ExecutionState end, Reason reason, String message, boolean mayRetry, Instant now) {
         results.end(execution, end, reason, message, mayRetry, now);
+    }
+
+    public RunNumbers numbers() {
+        return numbers;
     }
 
     public Placement placement() {

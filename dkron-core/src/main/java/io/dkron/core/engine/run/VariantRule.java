@@ -9,7 +9,6 @@ import io.dkron.core.job.Alert;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.Lineage;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -21,10 +20,10 @@ public record VariantRule(Jobs jobs) {
     public boolean isVariant(JobEntry entry, Trigger trigger, RunInput input) {
         return jobs.chains()
                 .findOpen(input.chain())
-                .map(chain -> !jobs.graph().hasParams(chain, Map.of()) && isScheduled(chain.root()))
+                .map(chain -> !jobs.graph().hasDefaults(chain) && isScheduled(chain.root()))
                 .orElseGet(() -> trigger != Trigger.SCHEDULE // it had the defaults of its time
                         && trigger != Trigger.DEPENDENT
-                        && !jobs.graph().hasParams(entry.job(), input.params(), Map.of())
+                        && !jobs.graph().hasDefaults(entry.job(), input)
                         && isScheduled(entry.name()));
     }
 

@@ -2,6 +2,7 @@ package io.dkron.core.engine.state;
 
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.PipelineGraph;
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.Outcome;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.execution.Execution;
@@ -130,6 +131,10 @@ public final class Jobs {
         return new PipelineGraph(
                 name -> find(name).map(JobEntry::job),
                 job -> find(job.name()).orElseThrow().timetable());
+    }
+
+    public UnitNamer namer() {
+        return new UnitNamer(graph(), join -> chains().observedOpener(join));
     }
 
     /** Takes a job into memory and schedules its next firing. */

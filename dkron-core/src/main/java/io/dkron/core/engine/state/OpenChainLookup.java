@@ -2,6 +2,9 @@ package io.dkron.core.engine.state;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,4 +14,10 @@ public interface OpenChainLookup {
 
     /** The steps of a chain run that has not ended; empty for any other. */
     List<ChainStep> openSteps(String id);
+
+    /** The root that came first when the job's parents first joined. */
+    Optional<JobName> observedOpener(Job join);
+
+    /** The work of a run that is no task's, also if an older leader has started it. */
+    WorkUnit unitOf(JobEntry entry, RunGroup group);
 }

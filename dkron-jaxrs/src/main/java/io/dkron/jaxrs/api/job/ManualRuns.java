@@ -20,6 +20,7 @@ import io.dkron.jaxrs.problem.ProblemType;
 import io.dkron.server.service.execution.RunAnswer;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.queue.ManualRunService;
+import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.Response;
@@ -43,6 +44,9 @@ public class ManualRuns {
     @Inject
     private Settings settings;
 
+    @Inject
+    private SituationService situations;
+
     /**
      * Starts a run, and waits for its end as long as the client wants.
      *
@@ -54,7 +58,7 @@ public class ManualRuns {
         RunBody sent = RunBody.read(
                 Bodies.read(body, settings.bytes(Setting.HTTP_MAX_BODY)),
                 jobs.find(name).map(found -> found.job().definition()));
-        RunInput input = sent.input();
+        RunInput input = withRecordedUnit(name, sent.input());
         Request request = Headers.request(call);
         boolean evenDisabled = call.v1();
         boolean inTurn = call.query().flag("queue");
@@ -63,6 +67,15 @@ public class ManualRuns {
                 runs.run(request, now -> new Event.Run(now, request, name, evenDisabled, input, inTurn), wait.atMost())
                         .thenApply(progress -> withQueueId(progress, ran(call, name, progress, wait, spelling)))
                         .thenApply(response -> withWarnings(response, sent.warnings())));
+    }
+
+    /** A time that names recorded work means that work, with its date, whatever has been edited since. */
+    private RunInput withRecordedUnit(JobName name, RunInput input) {
+        return input.at()
+                .flatMap(at -> jobs.find(name)
+                        .flatMap(found -> situations.verdicts().reader().repeatedBy(found.job(), at, input.params())))
+                .map(input::withUnit)
+                .orElse(input);
     }
 
     private static Response withWarnings(Response response, List<String> warnings) {

@@ -12,6 +12,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
+import io.dkron.core.problem.Validated;
 import io.dkron.core.situation.ChainRunExplainer;
 import io.dkron.jaxrs.access.JobVisibility;
 import io.dkron.jaxrs.access.Needs;
@@ -220,7 +221,16 @@ public class ChainRunsResource {
         ChainRunView view = visible(call, id);
         JobName name = view.step(new JobName(job)).map(ChainStep::job).orElseThrow(() -> noStep(job));
         Request request = Headers.request(call);
-        return accepted(call, id, chains.mark(request, records(view.run()), name, reason));
+        Validated<ChainRunRecords> records = situations
+                .chainRunExplainer(Caller.SYSTEM)
+                .forMark(chains.stored().records(view.run()), name);
+        return accepted(
+                call,
+                id,
+                records.problems().isEmpty()
+                        ? chains.mark(request, records.orThrow(), name, reason)
+                        : CompletableFuture.completedStage(new Outcome.NotResumable(
+                                records.problems().get(0).message())));
     }
 
     @POST

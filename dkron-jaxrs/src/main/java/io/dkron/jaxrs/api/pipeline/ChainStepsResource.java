@@ -75,12 +75,12 @@ public class ChainStepsResource {
         }
     }
 
-    private static Row row(ChainRunView view, ChainStep step, boolean mayRun, Supplier<Optional<Verdict>> verdict) {
+    private static Row row(ChainRunView view, ChainStep step, boolean mayRun, Supplier<Verdict> verdict) {
         ChainRun run = view.run();
         return new Row(step.job(), view.resultOf(step), run.at(), run.startedAt(), json -> {
             json.text("chain_run", run.id()).bool("resumable", mayRun && view.resumeReaches(step));
             step.run().ifPresent(own -> json.number("group", own.group()));
-            verdict.get().ifPresent(found -> json.text("verdict", found.state().text()));
+            json.text("verdict", verdict.get().state().text());
             view.endMessage(step).ifPresent(text -> json.text("message", text));
         });
     }
@@ -130,7 +130,7 @@ public class ChainStepsResource {
                                         view,
                                         step,
                                         call.caller().may(Role.RUN, job.definition()),
-                                        () -> verdicts.forChain(view.run()).of(job, view.run())))
+                                        () -> verdicts.reader().of(job, view.run())))
                                 .stream()));
         boolean withUnstarted = call.query().flag("unstarted") && states.contains(StepState.NOT_REACHED);
         List<Row> all = Stream.concat(steps, withUnstarted ? unstarted(call, matching.values(), query) : Stream.empty())

@@ -1,6 +1,7 @@
 package io.dkron.jaxrs.api.pipeline;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
 import io.dkron.core.verdict.VerdictReader;
@@ -18,7 +19,6 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
@@ -44,7 +44,7 @@ public class GridResource {
         int last = in.number("last", 1, InstantsResource.MAX_LAST, InstantsResource.DEFAULT_LAST);
         in.check();
         PipelineFinder finder = new PipelineFinder(jobs, JobVisibility.of(call, jobs));
-        VerdictReader verdicts = situations.verdicts().forDefaults();
+        VerdictReader verdicts = situations.verdicts().reader();
         List<Map<String, Object>> rows = new InstantSelector(verdicts, range)
                 .select(finder.of(finder.visible(name)), last).entrySet().stream()
                         .map(each -> row(verdicts, each.getKey(), each.getValue()))
@@ -52,7 +52,7 @@ public class GridResource {
         return call.ok(Json.write(Map.of("jobs", rows))).build();
     }
 
-    private static Map<String, Object> row(VerdictReader verdicts, Job job, List<Instant> instants) {
+    private static Map<String, Object> row(VerdictReader verdicts, Job job, List<WorkUnit> instants) {
         ZoneId zone = verdicts.zoneOf(job);
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("name", job.name().value());

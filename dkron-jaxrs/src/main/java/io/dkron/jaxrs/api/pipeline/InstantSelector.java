@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.api.pipeline;
 
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.problem.Problem;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds the instants of some jobs that a request names. For one request. */
+/** Finds the units of some jobs that a request names. For one request. */
 record InstantSelector(VerdictReader verdicts, InstantRange range) {
     private static final int MAX_PER_JOB = 10_000;
     private static final int MAX_TOTAL = 50_000;
@@ -22,16 +23,21 @@ record InstantSelector(VerdictReader verdicts, InstantRange range) {
      * @param last how many instants of the first jobs are wanted if the range has no start
      * @throws ApiProblem if the range is empty or has too many instants
      */
-    Map<Job, List<Instant>> select(List<Job> jobs, int last) {
+    Map<Job, List<WorkUnit>> select(List<Job> jobs, int last) {
         Instant usualStart = range.from().isPresent() ? Instant.MIN : usualStart(jobs, last);
-        Map<Job, List<Instant>> selected = new LinkedHashMap<>();
+        Map<Job, List<WorkUnit>> selected = new LinkedHashMap<>();
         int total = 0;
         for (Job job : jobs) {
             Instant from = range.start(verdicts.zoneOf(job)).orElse(usualStart);
             if (range.from().isPresent() && range.to().isPresent() && end(job).isBefore(from)) {
                 throw ApiProblem.parameters(List.of(new Problem("to", "must not be before from")));
             }
-            List<Instant> instants = verdicts.instants(job, from, end(job), MAX_PER_JOB + 1);
+            Instant to = end(job);
+            List<WorkUnit> instants = verdicts.units(
+                    job,
+                    zone -> range.start(zone).orElse(from),
+                    zone -> range.end(zone).orElse(to),
+                    MAX_PER_JOB + 1);
             total += instants.size();
             if (instants.size() > MAX_PER_JOB || total > MAX_TOTAL) {
                 throw ApiProblem.parameters(List.of(new Problem(
@@ -59,8 +65,7 @@ record InstantSelector(VerdictReader verdicts, InstantRange range) {
                 .min(Comparator.naturalOrder())
                 .orElse(Instant.MAX);
         return topmost.stream()
-                .filter(job ->
-                        verdicts.instants(job, earliest, end(job), last + 2).size() > last + 1)
+                .filter(job -> verdicts.units(job, earliest, end(job), last + 2).size() > last + 1)
                 .map(job -> verdicts.startOfLast(job, last, end(job)))
                 .max(Comparator.naturalOrder())
                 .orElse(earliest);

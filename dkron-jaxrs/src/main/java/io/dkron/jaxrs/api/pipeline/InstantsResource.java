@@ -1,6 +1,7 @@
 package io.dkron.jaxrs.api.pipeline;
 
 import io.dkron.core.access.Role;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
 import io.dkron.core.verdict.Verdict;
@@ -19,7 +20,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
-import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,12 +49,12 @@ public class InstantsResource {
                 in.choice("groups", InstantsResource::groups, "up to 100 numbers of run groups, with commas");
         in.check();
         Job job = new PipelineFinder(jobs, JobVisibility.of(call, jobs)).visible(name);
-        VerdictReader verdicts = situations.verdicts().forDefaults();
-        List<Instant> instants = groups.map(some -> some.stream()
+        VerdictReader verdicts = situations.verdicts().reader();
+        List<WorkUnit> instants = groups.map(some -> some.stream()
                         .flatMap(group -> verdicts.ofGroup(job, group).stream())
-                        .map(Verdict::at)
+                        .map(Verdict::unit)
                         .distinct()
-                        .sorted()
+                        .sorted(Comparator.comparing(WorkUnit::at))
                         .toList())
                 .orElseGet(() -> new InstantSelector(verdicts, range)
                         .select(List.of(job), last)

@@ -9,10 +9,10 @@ import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.ProblemType;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The body of a request for a repair.
@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  */
 record RepairBody(InstantRange range, Set<Instant> only, Set<VerdictState> included) {
     private static final List<String> FIELDS = List.of("from", "to", "instants", "include");
+    private static final Map<String, VerdictState> INCLUDED = Map.of(
+            "unknown", VerdictState.UNKNOWN, "cancelled", VerdictState.CANCELLED, "added", VerdictState.NOT_NEEDED);
 
     /** @throws ApiProblem if a field is wrong or unknown */
     static RepairBody parse(byte[] body) {
@@ -41,11 +43,14 @@ record RepairBody(InstantRange range, Set<Instant> only, Set<VerdictState> inclu
                 "instants",
                 "must be one or more times such as 2026-03-01T06:00:00Z, or left out");
         List<Object> named = in.list("include");
-        Set<VerdictState> included = Stream.of(VerdictState.UNKNOWN, VerdictState.CANCELLED)
-                .filter(state -> named.contains(state.text()))
+        Set<VerdictState> included = INCLUDED.keySet().stream()
+                .filter(named::contains)
+                .map(INCLUDED::get)
                 .collect(Collectors.toSet());
         problems.unless(
-                named.stream().distinct().count() == included.size(), "include", "may have only unknown and cancelled");
+                named.stream().distinct().count() == included.size(),
+                "include",
+                "may have only unknown, cancelled and added");
         if (!problems.isEmpty()) {
             throw ApiProblem.fields(ProblemType.VALIDATION, problems.list());
         }

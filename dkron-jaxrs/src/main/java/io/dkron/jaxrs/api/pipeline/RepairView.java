@@ -1,7 +1,6 @@
 package io.dkron.jaxrs.api.pipeline;
 
 import io.dkron.core.engine.Outcome;
-import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.Verdict;
@@ -9,7 +8,6 @@ import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.problem.OutcomeMapper;
 import io.dkron.server.service.pipeline.RepairService;
 import jakarta.ws.rs.core.Response;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,8 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The response to a repair or its dry run. @param zones of the days of each job */
-record RepairView(RepairPlan plan, Map<JobName, ZoneId> zones, List<String> warnings) {
+/** The response to a repair or its dry run. */
+record RepairView(RepairPlan plan, List<String> warnings) {
     Map<String, Object> planned() {
         Stream<Map<String, Object>> resumes = plan.resumes().stream()
                 .flatMap(resume -> rows(
@@ -90,8 +88,8 @@ record RepairView(RepairPlan plan, Map<JobName, ZoneId> zones, List<String> warn
         return verdicts.stream().map(verdict -> {
             Map<String, Object> row =
                     new LinkedHashMap<>(Map.of("job", verdict.job().value()));
-            row.putAll(VerdictJson.of(verdict, zones.get(verdict.job())));
-            row.keySet().retainAll(Set.of("job", "at", "day", "state"));
+            row.putAll(VerdictJson.of(verdict));
+            row.keySet().retainAll(Set.of("job", "at", "day", "unit", "state"));
             row.putAll(new TreeMap<>(more));
             return row;
         });

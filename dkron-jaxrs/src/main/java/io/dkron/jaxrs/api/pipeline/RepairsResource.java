@@ -2,6 +2,7 @@ package io.dkron.jaxrs.api.pipeline;
 
 import io.dkron.core.access.Role;
 import io.dkron.core.engine.Request;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.feature.Feature;
 import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
@@ -36,14 +37,12 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import java.io.InputStream;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Repairs the instants of a job's pipeline. The plan is made anew for each request, so an earlier dry run decides nothing. */
@@ -80,11 +79,11 @@ public class RepairsResource {
         RepairBody wanted = RepairBody.parse(Bodies.read(body, MAX_BODY));
         Request request = Headers.repeatable(call);
         PipelineFinder finder = new PipelineFinder(jobs, JobVisibility.of(call, jobs));
-        VerdictReader verdicts = situations.verdicts().forDefaults();
-        Map<Job, List<Instant>> selected =
+        VerdictReader verdicts = situations.verdicts().reader();
+        Map<Job, List<WorkUnit>> selected =
                 new InstantSelector(verdicts, wanted.range()).select(finder.of(finder.visible(name)), 1);
-        selected.replaceAll(
-                (job, instants) -> instants.stream().filter(wanted::wants).toList());
+        selected.replaceAll((job, units) ->
+                units.stream().filter(unit -> wanted.wants(unit.at())).toList());
         RepairPlan plan = situations
                 .repairPlanner(verdicts, call.caller(), wanted.included())
                 .plan(selected);
@@ -95,12 +94,9 @@ public class RepairsResource {
                             "to", "needs more than " + MAX_STARTS + " resumes and backfills; choose a shorter time")));
         }
         if (!plan.startedJobs().isEmpty()) { // so that a dry run does not promise what the leader would refuse
-            FeatureCheck.requireSupport(cluster, Set.of(Feature.REPAIRS));
+            FeatureCheck.requireSupport(cluster, features(plan, verdicts));
         }
-        RepairView view = new RepairView(
-                plan,
-                selected.keySet().stream().collect(Collectors.toMap(Job::name, verdicts::zoneOf)),
-                warnings(call, plan));
+        RepairView view = new RepairView(plan, warnings(call, plan));
         if (call.query().flag("dry_run")) {
             return CompletableFuture.completedStage(
                     call.ok(Json.write(view.planned())).build());
@@ -111,6 +107,17 @@ public class RepairsResource {
                         .start(request, plan, verdicts)
                         .thenApply(results ->
                                 call.ok(Json.write(view.started(call, results))).build()));
+    }
+
+    /** An older leader would give each run its date by today's zone. */
+    private Set<Feature> features(RepairPlan plan, VerdictReader verdicts) {
+        boolean hasOtherZone = plan.resumes().stream()
+                .flatMap(resume -> resume.verdicts().stream())
+                .anyMatch(start -> jobs.find(start.job())
+                        .filter(found -> !verdicts.zoneOf(found.job())
+                                .equals(start.unit().zone()))
+                        .isPresent());
+        return hasOtherZone ? Set.of(Feature.REPAIRS, Feature.OUTCOMES) : Set.of(Feature.REPAIRS);
     }
 
     private List<String> warnings(Call call, RepairPlan plan) {

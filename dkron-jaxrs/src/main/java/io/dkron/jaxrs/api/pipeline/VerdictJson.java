@@ -1,13 +1,11 @@
 package io.dkron.jaxrs.api.pipeline;
 
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
+import io.dkron.core.outcome.OutcomeRecord;
 import io.dkron.core.time.Rfc3339;
-import io.dkron.core.verdict.InstantRun;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,29 +14,27 @@ import java.util.Map;
 final class VerdictJson {
     private VerdictJson() {}
 
-    static Map<String, Object> of(Verdict verdict, ZoneId zone) {
+    static Map<String, Object> of(Verdict verdict) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("at", Rfc3339.format(verdict.at()));
-        json.put("day", LocalDate.ofInstant(verdict.at(), zone).toString());
+        json.put("day", verdict.day().toString());
+        json.put("unit", verdict.unit().name());
         json.put("state", verdict.state().text());
         if (!verdict.reason().isEmpty()) {
             json.put("reason", verdict.reason());
         }
         verdict.chainRun().ifPresent(id -> json.put("chain_run", id));
-        json.put("groups", verdict.runs().stream().map(InstantRun::group).toList());
-        verdict.run().ifPresent(run -> {
+        json.put("groups", verdict.groups());
+        verdict.run().flatMap(OutcomeRecord::run).ifPresent(run -> {
             run.execution().ifPresent(id -> json.put("execution", id.toString()));
             json.put("started_at", Rfc3339.format(run.times().startedAt()));
             run.times().finishedAt().ifPresent(at -> json.put("finished_at", Rfc3339.format(at)));
-            run.mark().ifPresent(note -> json.put("marked", note));
         });
+        verdict.run().flatMap(OutcomeRecord::mark).ifPresent(note -> json.put("marked", note));
         return json;
     }
 
-    static List<Map<String, Object>> of(VerdictReader verdicts, Job job, List<Instant> instants) {
-        ZoneId zone = verdicts.zoneOf(job);
-        return instants.stream()
-                .map(at -> of(verdicts.ofInstant(job, at), zone))
-                .toList();
+    static List<Map<String, Object>> of(VerdictReader verdicts, Job job, List<WorkUnit> units) {
+        return units.stream().map(unit -> of(verdicts.of(job, unit))).toList();
     }
 }

@@ -339,7 +339,7 @@ paths:
                 from: {type: string, description: 'an RFC 3339 time, or a date in the zone of each job'}
                 to: {type: string, description: likewise; included}
                 instants: {type: array, items: {type: string, format: date-time}, description: only these of that time}
-                include: {type: array, items: {type: string, enum: [unknown, cancelled]}}
+                include: {type: array, items: {type: string, enum: [unknown, cancelled, added]}}
       responses:
         '200':
           description: what it started, or would
@@ -363,9 +363,10 @@ components:
       type: object
       properties:
         at: {type: string, format: date-time}
-        day: {type: string, description: the date of the instant in the zone of the job}
+        day: {type: string, description: the date that its runs get}
+        unit: {type: string, description: names the work within its job; two can share an instant}
         state: {$ref: '#/components/schemas/VerdictState'}
-        reason: {type: string, description: 'a code that says more, such as expired, no-record, lost or marked'}
+        reason: {type: string, description: 'a code that says more, such as expired, no-record, lost, added or marked'}
         chain_run: {type: string}
         groups: {type: array, items: {type: integer, format: int64}, description: 'its kept runs, newest first'}
         execution: {type: string, description: of the newest run}
@@ -378,6 +379,7 @@ components:
         job: {type: string}
         at: {type: string, format: date-time}
         day: {type: string}
+        unit: {type: string}
         state: {$ref: '#/components/schemas/VerdictState'}
         by: {type: string, enum: [resume, backfill]}
         chain_run: {type: string}

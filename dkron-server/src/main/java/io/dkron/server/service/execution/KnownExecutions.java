@@ -29,7 +29,7 @@ import java.util.function.LongSupplier;
  */
 public final class KnownExecutions implements BatchListener {
     private static final Logger LOG = System.getLogger(KnownExecutions.class.getName());
-    private static final int ROW = 800; // memory of an execution in bytes, without long texts
+    private static final int ROW = 1_000; // memory of an execution in bytes, without long texts
     private static final int ENTRY = 130; // of a key and its value in a map, without their characters
     private static final int READING = 2 << 20; // memory for reading some records with their outputs, in bytes
 

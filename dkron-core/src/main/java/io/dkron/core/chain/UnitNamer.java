@@ -1,0 +1,202 @@
+package io.dkron.core.chain;
+
+import io.dkron.core.backfill.Backfill;
+import io.dkron.core.backfill.BackfillPlan;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunInput;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JoinPeriod;
+import io.dkron.core.json.Json;
+import io.dkron.core.text.Digests;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Gives work its {@link WorkUnit}, by the definitions as they are now. So call it only for work that has none yet. Pure.
+ *
+ * @param observedOpener the root that came first when a job's parents first joined
+ */
+public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> observedOpener) {
+    private static final int DIGEST_BYTES = 6;
+
+    /**
+     * How a run came about.
+     *
+     * @param chosen a caller named the time, by {@code at} or in a backfill
+     * @param request tells it from other requests of the same second
+     */
+    public record Cause(Instant worksFor, Trigger trigger, boolean chosen, Map<String, String> params, String request) {
+        public static Cause of(PendingRun run) {
+            RunInput input = run.input();
+            return new Cause(run.worksFor(), run.trigger(), !input.runClass().isFresh(), input.params(), run.cause());
+        }
+
+        /** Of a run that an older leader accepted. */
+        public static Cause of(Execution run) {
+            RunInput input = run.input();
+            String request = input.chain().isEmpty() ? run.key().cause() : input.chain();
+            return new Cause(run.worksFor(), run.trigger(), !input.runClass().isFresh(), input.params(), request);
+        }
+
+        /** Of a chain run that an older leader accepted. */
+        public static Cause of(ChainRun run) {
+            return new Cause(
+                    run.at(),
+                    run.origin().trigger(),
+                    run.isForChosenInstant(),
+                    run.origin().params(),
+                    run.id());
+        }
+    }
+
+    public InstantAxis axisOf(Job job) {
+        return InstantAxis.of(graph, job, observedOpener);
+    }
+
+    /** The unit of a run that follows no other. */
+    public WorkUnit ofRun(Job job, Cause cause) {
+        Instant at = cause.worksFor();
+        if (cause.trigger() == Trigger.SCHEDULE && !job.definition().hasParents()) {
+            return WorkUnit.of(at, graph.timetables().apply(job).zone(), graph.isOnlyOfDay(job, at));
+        }
+        InstantAxis axis = axisOf(job);
+        boolean scheduled = axis.isScheduled();
+        String variant = variantOf(job, cause.params());
+        if (axis.periodic().isPresent() || (scheduled && axis.standsForInstant(at, cause.trigger(), cause.chosen()))) {
+            return ofTime(job, axis, at).withVariant(scheduled ? variant : "");
+        }
+        WorkUnit unit = WorkUnit.of(at, zoneOf(job, axis), false);
+        if (scheduled) {
+            return unit.besideSchedule(digest(cause.request())).withVariant(variant);
+        } else if (!cause.chosen()) {
+            return unit.ofRequest(digest(cause.request()));
+        }
+        // Without a default to go by, each value is work of its own.
+        return graph.lacksDefault(job, cause.params())
+                ? unit.ofRequest(digest(new TreeMap<>(cause.params())))
+                : unit.withVariant(variant);
+    }
+
+    /** The unit that a run with the default parameters stands for, if a caller names this time. */
+    public WorkUnit ofTime(Job job, InstantAxis axis, Instant time) {
+        ZoneId zone = zoneOf(job, axis);
+        if (axis.periodic().isPresent()) {
+            Job join = axis.periodic().get();
+            return ofPeriod(axis, time, graph.periodZone(join).orElseThrow()).withZone(zone);
+        }
+        Instant at = axis.instantOf(time);
+        if (axis.rounds().isPresent()) {
+            boolean daily = axis.rounds().get().rule().interval().toHours() >= 23;
+            return WorkUnit.of(at, zone, daily && axis.isDue(at)).withSpan(axis.roundOf(at));
+        }
+        // Several first jobs can each be due once on the same day.
+        return axis.roots().size() == 1
+                ? WorkUnit.of(at, rootZone(axis), graph.isOnlyOfDay(axis.roots().get(0), at))
+                        .withZone(zone)
+                : WorkUnit.of(at, zone, false);
+    }
+
+    private WorkUnit ofPeriod(InstantAxis axis, Instant time, ZoneId zone) {
+        JoinPeriod period = axis.periodic().orElseThrow().definition().get(JobFields.JOIN_PERIOD);
+        JoinPeriod.Range range = period.around(time, zone);
+        return WorkUnit.ofPeriod(period, range, axis.last(range).orElse(range.from()), zone);
+    }
+
+    /** Whether the job's units are those of its only parent. */
+    public static boolean inherits(Job job) {
+        return job.definition().parents().size() == 1 && !job.definition().isSet(JobFields.JOIN_PERIOD);
+    }
+
+    /**
+     * The unit of a job that {@link #inherits}.
+     *
+     * @param root of the chain run; it is asked for only below a follower with a zone of its own
+     */
+    public WorkUnit inherit(Job job, Job parent, WorkUnit unit, Supplier<JobName> root) {
+        boolean otherZone = hasOwnZone(job) || hasOwnZone(parent);
+        return otherZone ? unit.withZone(graph.dateZone(job, root.get())) : unit;
+    }
+
+    /** The job's unit for the work of another job of its pipeline. It keeps the date of that work, whatever the zone is now. */
+    public WorkUnit beside(Job job, InstantAxis axis, Job other, WorkUnit unit) {
+        WorkUnit own = unit;
+        if (axis.periodic().isPresent()) {
+            Job join = axis.periodic().get();
+            ZoneId zone = graph.periodZone(join).orElseThrow();
+            boolean ofFirstJob = !hasOwnZone(join) && !hasOwnZone(other) && zone.equals(rootZone(axis));
+            own = ofPeriod(axis, unit.at(), ofFirstJob ? unit.zone() : zone);
+        } else if (unit.span().isPresent() || (axis.roots().size() > 1 && !unit.isRequested())) {
+            own = axis.rounds().isPresent() || unit.span().isPresent()
+                    ? ofTime(job, axis, unit.at())
+                    : WorkUnit.of(unit.at(), unit.zone(), false);
+        }
+        own = own.withVariant(unit.variant());
+        return hasOwnZone(job) || (hasOwnZone(other) && own.span().isEmpty())
+                ? own.withZone(graph.dateZone(job, other.name()))
+                : own;
+    }
+
+    /** The unit of a backfill's instant. An edit does not move the instants that it has yet to start to other days. */
+    public WorkUnit ofBackfill(Job job, Backfill backfill, BackfillPlan plan, Instant at) {
+        WorkUnit today = ofRun(job, new Cause(at, Trigger.BACKFILL, true, backfill.params(), backfill.id()));
+        return plan.unitOf(at)
+                .map(planned ->
+                        planned.zone().equals(today.zone()) && axisOf(job).isDue(at)
+                                ? today.withVariant(planned.variant())
+                                : planned)
+                .orElse(today);
+    }
+
+    /** The instants of the backfill that do this work. */
+    public Stream<Instant> instantsFor(Job job, Backfill backfill, BackfillPlan plan, WorkUnit unit) {
+        Duration margin = Duration.ofDays(unit.isDated() ? 2 : 0); // an edit can move the instant of a date
+        return plan.between(unit.at().minus(margin), unit.at().plus(margin))
+                .filter(at -> !unit.isRequested())
+                .filter(at -> ofBackfill(job, backfill, plan, at).isSameWork(unit));
+    }
+
+    /** A digest of the values that differ from the defaults; empty text if none does. */
+    public String variantOf(Job job, Map<String, String> values) {
+        SortedMap<String, String> differing = graph.differing(job, values, Map.of());
+        return differing.isEmpty() ? "" : digest(differing);
+    }
+
+    /** The zone of the dates of the job's new work. */
+    public ZoneId zoneOf(Job job, InstantAxis axis) {
+        return job.definition().hasParents()
+                ? graph.dateZone(
+                        job,
+                        axis.roots().isEmpty()
+                                ? job.name()
+                                : axis.roots().get(0).name())
+                : graph.timetables().apply(job).zone();
+    }
+
+    private ZoneId rootZone(InstantAxis axis) {
+        return axis.roots().isEmpty()
+                ? ZoneOffset.UTC
+                : graph.timetables().apply(axis.roots().get(0)).zone();
+    }
+
+    private static boolean hasOwnZone(Job job) {
+        return job.definition().hasParents() && !job.definition().timezone().isEmpty();
+    }
+
+    private static String digest(Object value) {
+        return Digests.hex(Json.write(value), DIGEST_BYTES);
+    }
+}

@@ -1,0 +1,226 @@
+package io.dkron.core.engine.run;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.engine.Event;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.Takeover;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.engine.state.LeaderTask;
+import io.dkron.core.engine.state.RunGroup;
+import io.dkron.core.engine.state.RunNumbers;
+import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.UsedRun;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.kind.StoredKind;
+import io.dkron.core.outcome.OutcomeEntry;
+import io.dkron.core.outcome.OutcomeMarker;
+import io.dkron.core.outcome.OutcomeRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Stores the outcome of each run, mark and decision not to run, in the step that decides it (protocol P46). It reads nothing.
+ * It remembers the latest successes only to refuse a resume or mark that was planned before them; a new leader starts without any.
+ */
+public final class OutcomeRecorder implements RunListener, LeaderTask {
+    private static final int REMEMBERED = 10_000;
+    private static final int MARKER_INTERVAL = 1_000;
+
+    /** An edit can move the firing of a date by a day, and its zone by another. */
+    private static final Duration DATE_MARGIN = Duration.ofDays(2);
+
+    private record UnitKey(String jobUid, String unit) {}
+
+    private final Jobs jobs;
+    private final Writes writes;
+    private final RunNumbers numbers;
+    private final Optional<Instant> restored;
+    private final Map<UnitKey, Long> successes = new LinkedHashMap<>(); // versions, the oldest first
+    private OutcomeMarker marker;
+    private int uncounted;
+    private Instant now;
+
+    public OutcomeRecorder(Takeover takeover, Jobs jobs, Writes writes, RunNumbers numbers) {
+        this.jobs = jobs;
+        this.writes = writes;
+        this.numbers = numbers;
+        now = takeover.record().beat();
+        restored = takeover.single(StoredKinds.RESTORED);
+        marker = OutcomeMarker.in(
+                takeover.single(StoredKinds.OUTCOME_MARKER), takeover.record().term(), now);
+    }
+
+    /** It only notes the time, which the code that decides steps does not pass on. */
+    @Override
+    public boolean advance(Instant time) {
+        now = time;
+        return false;
+    }
+
+    @Override
+    public void ended(RunOutcome outcome, Instant time) {
+        now = time;
+        if (outcome instanceof RunOutcome.Started run && run.group().runClass().servesSchedule()) {
+            ended(run);
+        } else if (outcome instanceof RunOutcome.NotStarted dropped && isSkippedInstant(dropped)) {
+            PendingRun run = dropped.run();
+            jobs.find(run.job())
+                    .ifPresent(entry -> put(
+                            entry,
+                            OutcomeRecord.of(
+                                            run.job(),
+                                            OutcomeRecord.Kind.SKIP,
+                                            run.input().unit().orElseThrow(),
+                                            entry.state().lastNumber(),
+                                            StepState.SKIPPED,
+                                            stamp())
+                                    .become(StepState.SKIPPED, dropped.reason().text())));
+        }
+    }
+
+    /** A firing has its miss, and a follower its step. What a backfill drops as it stops goes back to its plan. */
+    private static boolean isSkippedInstant(RunOutcome.NotStarted dropped) {
+        return dropped.run().trigger() == Trigger.BACKFILL
+                && dropped.run().input().unit().isPresent()
+                && dropped.reason()
+                        .missedAs()
+                        .filter(why -> why != MissedFirings.Reason.CANCELLED && why != MissedFirings.Reason.ROLLBACK)
+                        .isPresent();
+    }
+
+    private void ended(RunOutcome.Started run) {
+        JobEntry entry = run.entry();
+        RunGroup group = run.group();
+        Execution first = group.executions().iterator().next();
+        WorkUnit unit = jobs.chains().unitOf(entry, group);
+        if (isToldByExecution(run, first, unit)) {
+            return;
+        }
+        OutcomeRecord outcome = OutcomeRecord.ofRun(group.executions(), unit, stamp());
+        if (!first.input().chain().isEmpty() && run.isCancelled() && !outcome.isLost()) {
+            outcome = outcome.become(StepState.CANCELLED, "");
+        }
+        // An older leader started it, and noted nothing of its parents.
+        put(entry, first.input().unit().isPresent() ? outcome : outcome.withUsed(earlierRuns(entry, group.number())));
+    }
+
+    /** So that a healthy job outside a pipeline writes no further key. No record may claim otherwise once the execution is gone. */
+    private boolean isToldByExecution(RunOutcome.Started run, Execution first, WorkUnit unit) {
+        JobEntry entry = run.entry();
+        if (entry.definition().hasParents()
+                || !jobs.childrenOf(entry.name()).isEmpty()
+                || !first.input().chain().isEmpty()
+                || !first.runClass().isFresh()) {
+            return false;
+        }
+        boolean success = run instanceof RunOutcome.Succeeded;
+        if (unit.isBesideSchedule() || !success) {
+            return unit.isBesideSchedule();
+        }
+        Instant since = unit.isDated() ? unit.at().minus(DATE_MARGIN) : unit.at();
+        boolean mayHaveRecord = entry.state()
+                        .lastOutcome()
+                        .filter(last -> !last.isBefore(since))
+                        .isPresent()
+                || (unit.isDated()
+                        && entry.state().missed().stream()
+                                .anyMatch(miss -> miss.last().isAfter(since)));
+        return !mayHaveRecord && (unit.isRequested() || first.trigger() == Trigger.SCHEDULE);
+    }
+
+    private static List<UsedRun> earlierRuns(JobEntry entry, long number) {
+        return entry.definition().needs().stream()
+                .filter(need -> need.on().isMetBySuccess())
+                .map(need -> new UsedRun(need.job(), UsedRun.Kind.RESULT, number, number))
+                .toList();
+    }
+
+    /** A step has ended without a run. */
+    public void skipped(JobEntry entry, ChainRun chain, ChainStep step) {
+        put(
+                entry,
+                OutcomeRecord.ofStep(
+                        chain, step, step.unit().orElseThrow(), entry.state().lastNumber(), stamp()));
+    }
+
+    /** A mark gets a new number, so it counts before all runs so far, through whichever chain run it came. */
+    public void marked(JobEntry entry, ChainRun chain, ChainStep step, List<UsedRun> used) {
+        long version = numbers.next(entry, now);
+        put(
+                entry,
+                OutcomeRecord.ofStep(chain, step, step.unit().orElseThrow(), version, stamp())
+                        .withUsed(used));
+        writes.put(entry.job());
+    }
+
+    /** Whether the unit is known to have succeeded, or to have been marked, in a later version than this. */
+    public boolean hasSucceededSince(String jobUid, WorkUnit unit, long version) {
+        return successes.getOrDefault(new UnitKey(jobUid, unit.name()), version) > version;
+    }
+
+    private OutcomeRecord.Stamp stamp() {
+        return new OutcomeRecord.Stamp(now, restored, false);
+    }
+
+    private void put(JobEntry entry, OutcomeRecord outcome) {
+        String uid = entry.state().uid();
+        writes.put(StoredKinds.OUTCOMES, OutcomeEntry.prefixOf(uid) + outcome.key(), outcome.storable());
+        if (outcome.run().isPresent() || !entry.definition().hasParents()) { // spares a follower a write of its job
+            noteInJob(entry, outcome.unit());
+        }
+        if (outcome.state() == StepState.SUCCESS) {
+            successes.merge(new UnitKey(uid, outcome.unit().name()), outcome.version(), Math::max);
+            if (successes.size() > REMEMBERED) {
+                successes.remove(successes.keySet().iterator().next());
+            }
+        }
+        if (++uncounted == MARKER_INTERVAL) {
+            store(marker.plus(uncounted));
+            uncounted = 0;
+        }
+    }
+
+    private void noteInJob(JobEntry entry, WorkUnit unit) {
+        if (entry.state()
+                .lastOutcome()
+                .filter(last -> !last.isBefore(unit.at()))
+                .isEmpty()) {
+            entry.set(entry.state().with().lastOutcome(unit.at()));
+            writes.put(entry.job());
+        }
+    }
+
+    private void store(OutcomeMarker changed) {
+        marker = changed;
+        writes.put(StoredKinds.OUTCOME_MARKER, StoredKind.SINGLE, changed);
+    }
+
+    /** Stores what the importer or the cleanup has found, each record in a step of its own. */
+    public void maintain(Event.MaintainOutcomes event) {
+        if (event.term() != marker.term()) {
+            return; // what came before it may be lost
+        }
+        event.puts().forEach((name, entry) -> {
+            writes.put(StoredKinds.OUTCOMES, name, entry);
+            writes.endStep();
+        });
+        event.deletes().forEach(name -> {
+            writes.delete(StoredKinds.OUTCOMES, name);
+            writes.endStep();
+        });
+        if (event.imported()) {
+            store(marker.imported());
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.dkron.core.engine.run;
+
+import io.dkron.core.chain.PipelineGraph;
+import io.dkron.core.engine.StoredKinds;
+import io.dkron.core.engine.commit.Writes;
+import io.dkron.core.engine.state.JobEntry;
+import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.MissedFirings;
+import io.dkron.core.outcome.OutcomeEntry;
+import io.dkron.core.outcome.ScheduleChange;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Stores what an edit of a job's schedule, zone or calendars would hide: the instants and dates of its missed firings. */
+public record ScheduleChangeRecorder(Jobs jobs, Writes writes) {
+    /** As many as a job keeps undone units. */
+    private static final int MAX_MISSED = 1_000;
+
+    /** Call it while the job still has its old definition. */
+    public void beforeEdit(JobEntry entry, JobDefinition saved, Instant now) {
+        JobDefinition old = entry.definition();
+        if (!old.schedule().equals(saved.schedule())
+                || !old.timezone().equals(saved.timezone())
+                || !old.days().equals(saved.days())
+                || !old.startsAt().equals(saved.startsAt())
+                || !old.expiresAt().equals(saved.expiresAt())) {
+            record(entry, now);
+        }
+    }
+
+    /** Call it while the job's timetable is still the old one. */
+    public void record(JobEntry entry, Instant now) {
+        if (entry.definition().hasParents()
+                || (entry.state().lastDue().isEmpty() && entry.state().lastNumber() == 0)
+                || jobs.quarantine().contains(entry.name())) {
+            return;
+        }
+        PipelineGraph graph = jobs.graph();
+        Job job = entry.job();
+        ZoneId zone = entry.timetable().zone();
+        List<MissedFirings> newestFirst = new ArrayList<>(entry.state().missed());
+        Collections.reverse(newestFirst);
+        List<WorkUnit> missed = new ArrayList<>();
+        for (MissedFirings miss : newestFirst) {
+            if (miss.isScheduled() && miss.worksFor().isEmpty() && !miss.madeUp()) {
+                Stream.iterate(
+                                graph.next(job, miss.first().minusNanos(1)),
+                                at -> at.filter(due -> !due.isAfter(miss.last()))
+                                        .isPresent(),
+                                at -> graph.next(job, at.orElseThrow()))
+                        .limit(MAX_MISSED - missed.size())
+                        .map(Optional::orElseThrow)
+                        .forEach(at -> missed.add(WorkUnit.of(at, zone, graph.isOnlyOfDay(job, at))));
+            }
+        }
+        boolean daily =
+                graph.next(job, now).filter(at -> graph.isOnlyOfDay(job, at)).isPresent();
+        ScheduleChange change = new ScheduleChange(entry.name(), now, WorkUnit.of(now, zone, daily), missed);
+        writes.put(StoredKinds.OUTCOMES, OutcomeEntry.prefixOf(entry.state().uid()) + change.key(), change);
+    }
+}

@@ -1,0 +1,177 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.chain.ChainRun;
+import io.dkron.core.chain.ChainRunIds;
+import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.ParameterValues;
+import io.dkron.core.outcome.OutcomeRecord;
+import io.dkron.core.time.Nanos;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * Finds the chain run in which a repair starts a job: a kept one that still fits the pipeline, or else a new one that stands on
+ * the stored outcomes. For one plan.
+ */
+final class ChainRunChooser {
+    private static final int MAX_SALT = 1_000_000; // in nanoseconds of a group number
+
+    private final VerdictReader verdicts;
+    private final VerdictSource source;
+    private final OutcomeIndex index;
+    private final Map<String, Boolean> fitting = new HashMap<>();
+
+    ChainRunChooser(VerdictReader verdicts) {
+        this.verdicts = verdicts;
+        source = verdicts.source();
+        index = verdicts.index();
+    }
+
+    /**
+     * One that began at a first job has all branches. A chain run that deferred the job for an earlier instant has old results.
+     *
+     * @param chosen whether the repair resumes the chain run with this id already
+     */
+    Optional<ChainRunSteps> kept(Job job, Verdict verdict, Predicate<String> chosen) {
+        return source.withAncestors(List.of(job.name())).stream()
+                .flatMap(
+                        each -> verdicts
+                                .lastOfAncestor(each, job, verdict.unit())
+                                .flatMap(its -> index.of(each).find(its.unit()))
+                                .stream())
+                .flatMap(JobOutcomes.OfUnit::records)
+                .map(OutcomeRecord::chain)
+                .distinct()
+                .flatMap(id -> index.chainRun(id).stream())
+                .map(index::withSteps)
+                .filter(chain -> chain.stepOf(job).isPresent()
+                        && verdicts.of(job, chain.run()).unit().equals(verdict.unit())
+                        && fitting.computeIfAbsent(chain.run().id(), any -> fitsPipeline(chain)))
+                .max(Comparator.comparing(
+                                (ChainRunSteps chain) -> chosen.test(chain.run().id()))
+                        .thenComparing(chain -> chain.steps().values().stream().anyMatch(ChainStep::isEntryPoint))
+                        .thenComparing(chain ->
+                                !chain.stepOf(job).orElseThrow().reason().code().equals(StepReason.LATER_INSTANT))
+                        .thenComparing(chain -> chain.run().startedAt()));
+    }
+
+    /** Whether its jobs still follow the same parents, and have no further followers. An open one is never replaced. */
+    private boolean fitsPipeline(ChainRunSteps chain) {
+        return chain.run().finishedAt().isEmpty()
+                || (chain.run().steps() == chain.steps().size()
+                        && chain.steps().values().stream()
+                                .allMatch(step -> source.graph()
+                                        .jobs()
+                                        .apply(step.job())
+                                        .map(job -> job.state().uid().equals(step.uid())
+                                                && !step.wasAddedSince(chain.run())
+                                                && Set.copyOf(job.definition().needs())
+                                                        .equals(Set.copyOf(step.needs()))
+                                                && chain.steps()
+                                                        .keySet()
+                                                        .containsAll(source.dependents()
+                                                                .apply(job.name())))
+                                        .orElse(true)));
+    }
+
+    /** Whether a backfill would give the first job's unit the same name, date and parameters. */
+    boolean suitsBackfill(Job job, Verdict verdict) {
+        WorkUnit unit = verdict.unit();
+        JobOutcomes own = index.of(job);
+        SortedMap<String, String> defaults = ParameterValues.withDefaults(job.definition(), new TreeMap<>());
+        return unit.hasDefaults()
+                && own.axis.isDue(unit.at())
+                && index.namer.ofTime(job, own.axis, unit.at()).isSameWork(unit)
+                && paramsOf(job, verdict).equals(Optional.of(defaults));
+    }
+
+    /** Those of its last run, or the defaults if it has had none. Empty if they are not kept. */
+    private static Optional<SortedMap<String, String>> paramsOf(Job root, Verdict verdict) {
+        List<OutcomeRecord.Run> runs =
+                verdict.runs().stream().flatMap(each -> each.run().stream()).toList();
+        return runs.isEmpty()
+                ? Optional.of(ParameterValues.withDefaults(root.definition(), new TreeMap<>()))
+                : runs.stream()
+                        .flatMap(run -> run.params().stream())
+                        .findFirst()
+                        .map(values -> ParameterValues.withDefaults(root.definition(), values));
+    }
+
+    /** A chain run that has reached no job yet. Empty if no first job above has a record of that work. */
+    Optional<ChainRunSteps> created(Job job, Verdict verdict) {
+        return source.graph().roots(job.name()).stream()
+                .flatMap(root -> verdicts
+                        .lastOfAncestor(root, job, verdict.unit())
+                        .filter(first ->
+                                root.name().equals(job.name()) || !first.runs().isEmpty())
+                        .flatMap(first -> paramsOf(root, first).map(params -> created(root, first.unit(), params)))
+                        .stream())
+                .findFirst();
+    }
+
+    private ChainRunSteps created(Job root, WorkUnit unit, SortedMap<String, String> params) {
+        List<Verdict> all = verdicts.withAllBelow(root, unit).toList();
+        Map<JobName, ChainStep> steps = all.stream()
+                .collect(Collectors.toMap(
+                        Verdict::job,
+                        each -> ChainStep.of(verdicts.jobOf(each), StepState.NOT_REACHED, StepReason.NONE)
+                                .withUnit(each.unit())));
+        ChainRun.Origin origin =
+                new ChainRun.Origin(Trigger.MANUAL, "", unit.at(), params, Optional.empty(), true, Optional.of(unit));
+        ChainRun run = ChainRun.opened(newId(root, unit, all), root.name(), origin, source.now());
+        return new ChainRunSteps(run.ended(steps.values(), source.now()), steps);
+    }
+
+    /**
+     * The same for two repairs that have not seen each other's runs, so that the leader takes only one. It differs after each
+     * run and each restore, since the nodes would refuse the run keys of a chain run that the store has forgotten.
+     */
+    private String newId(Job root, WorkUnit unit, List<Verdict> all) {
+        long salt = index.restored()
+                .map(time -> time.getEpochSecond() % MAX_SALT + 1)
+                .orElse(0L);
+        long newest = all.stream()
+                .filter(each -> each.unit().span().isEmpty()) // the units of a period must not share an id
+                .flatMap(each -> each.runs().stream())
+                .mapToLong(OutcomeRecord::version)
+                .max()
+                .orElse(Nanos.of(unit.at()));
+        return LongStream.iterate(newest + salt, number -> number + MAX_SALT)
+                .mapToObj(number -> ChainRunIds.late(root.state().uid(), number))
+                .filter(id -> index.chainRun(id).isEmpty())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** A parent whose newest result the job would not get in this chain run, since that is no longer kept. */
+    Optional<Verdict> parentWithoutResult(ChainRunSteps chain, Job job, ParentVerdicts parents) {
+        return parents.met()
+                .filter(parent -> parent.run()
+                        .filter(run -> run.end().oversized())
+                        .filter(run -> Optional.ofNullable(chain.steps().get(parent.job()))
+                                .flatMap(ChainStep::run)
+                                .filter(own -> own.group() == run.group())
+                                .isEmpty())
+                        .isPresent())
+                // The step of a join keeps the ends from other chain runs.
+                .filter(parent -> chain.steps().containsKey(parent.job())
+                        || chain.stepOf(job).flatMap(ChainStep::run).isEmpty())
+                .findFirst();
+    }
+}

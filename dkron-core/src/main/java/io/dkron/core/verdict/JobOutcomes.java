@@ -1,0 +1,187 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.chain.InstantAxis;
+import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
+import io.dkron.core.outcome.OutcomeEntry;
+import io.dkron.core.outcome.OutcomeRecord;
+import io.dkron.core.outcome.ScheduleChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** All that is recorded of one job's work, by unit. {@link OutcomeIndex} fills it. */
+final class JobOutcomes {
+    private static final Comparator<OutcomeRecord> NEWEST_FIRST = Comparator.comparingLong(OutcomeRecord::version)
+            .thenComparing(OutcomeRecord::kind)
+            .reversed();
+
+    /** The records of one unit, and what is under way for it. */
+    static final class OfUnit {
+        private final WorkUnit unit;
+
+        /** Also those that have not ended, newest first. */
+        final List<OutcomeRecord> runs = new ArrayList<>();
+
+        final Map<OutcomeRecord.Kind, OutcomeRecord> unstarted = new EnumMap<>(OutcomeRecord.Kind.class);
+        final List<PendingRun> queued = new ArrayList<>();
+
+        /** The ids of the open chain runs in which the job's step has not ended. */
+        final List<String> openSteps = new ArrayList<>();
+
+        OfUnit(WorkUnit unit) {
+            this.unit = unit;
+        }
+
+        WorkUnit unit() {
+            return unit;
+        }
+
+        /** Of the chain runs of independent parents, the one that decided counts. */
+        Optional<OutcomeRecord> decision() {
+            return unstarted.values().stream().findFirst();
+        }
+
+        Stream<OutcomeRecord> records() {
+            return Stream.concat(runs.stream(), unstarted.values().stream());
+        }
+    }
+
+    final Job job;
+    final InstantAxis axis;
+
+    /** Oldest first. */
+    final List<ScheduleChange> changes = new ArrayList<>();
+
+    /** What was converted from the records of older versions, and is not stored so. */
+    final List<OutcomeEntry> converted = new ArrayList<>();
+
+    /** See {@link OutcomeEntry.Horizon}. */
+    long horizon = Long.MIN_VALUE;
+
+    /** The highest of the jobs above. */
+    long horizonAbove = Long.MIN_VALUE;
+
+    private final Map<String, OfUnit> byName = new HashMap<>();
+    private final NavigableMap<Instant, List<OfUnit>> byTime = new TreeMap<>();
+    private final Map<String, OfUnit> byChain = new HashMap<>();
+    private final Map<Long, OfUnit> byGroup = new HashMap<>();
+
+    JobOutcomes(Job job, InstantAxis axis) {
+        this.job = job;
+        this.axis = axis;
+    }
+
+    /** Lists the unit, unless the same work is listed already. */
+    OfUnit open(WorkUnit unit) {
+        return find(unit).orElseGet(() -> {
+            OfUnit added = new OfUnit(unit);
+            byName.put(unit.name(), added);
+            byTime.computeIfAbsent(unit.at(), any -> new ArrayList<>()).add(added);
+            return added;
+        });
+    }
+
+    /** Add the oldest first: a unit keeps the time and zone of its first record. */
+    void add(OutcomeRecord record) {
+        OfUnit own = open(record.unit());
+        if (record.isUnstarted()) {
+            own.unstarted.put(record.kind(), record);
+        } else {
+            own.runs.add(record);
+            own.runs.sort(NEWEST_FIRST);
+            byGroup.put(record.group(), own);
+        }
+        if (!record.chain().isEmpty()) {
+            byChain.put(record.chain(), own);
+        }
+    }
+
+    Optional<OfUnit> find(WorkUnit unit) {
+        return Optional.ofNullable(byName.get(unit.name()))
+                .or(() -> at(unit.at()).filter(own -> own.unit.isSameWork(unit)).findFirst());
+    }
+
+    /** The recorded period or round that a parent's unit belongs to, whatever the definitions are now. */
+    Optional<OfUnit> spanning(WorkUnit inner) {
+        return Stream.concat(
+                        Stream.ofNullable(byTime.ceilingEntry(inner.at())),
+                        Stream.ofNullable(byTime.lowerEntry(inner.at())))
+                .flatMap(entry -> entry.getValue().stream())
+                .filter(own -> own.unit.spans(inner) && own.unit.variant().equals(inner.variant()))
+                .findFirst();
+    }
+
+    /** The recorded form of the unit, or else the unit itself. */
+    WorkUnit recorded(WorkUnit unit) {
+        return find(unit).map(OfUnit::unit).orElse(unit);
+    }
+
+    Optional<WorkUnit> unitOfChain(String id) {
+        return Optional.ofNullable(byChain.get(id)).map(OfUnit::unit);
+    }
+
+    Optional<WorkUnit> unitOfGroup(long group) {
+        return Optional.ofNullable(byGroup.get(group)).map(OfUnit::unit);
+    }
+
+    Stream<OfUnit> at(Instant time) {
+        return byTime.getOrDefault(time, List.of()).stream();
+    }
+
+    /** In order, with both ends. */
+    Stream<OfUnit> between(Instant from, Instant to) {
+        return to.isBefore(from)
+                ? Stream.empty()
+                : byTime.subMap(from, true, to, true).values().stream().flatMap(List::stream);
+    }
+
+    Stream<OfUnit> all() {
+        return between(Instant.MIN, Instant.MAX);
+    }
+
+    /**
+     * The recorded unit that a run for this time and these values does again.
+     *
+     * @param named what the definitions make of that run now
+     */
+    Optional<WorkUnit> repeatedBy(Instant time, Map<String, String> params, WorkUnit named) {
+        Predicate<OfUnit> hasValues = own -> own.runs.stream()
+                .flatMap(each -> each.run().flatMap(OutcomeRecord.Run::params).stream())
+                .anyMatch(params::equals);
+        Predicate<OfUnit> isLike = own -> !own.unit.isRequested()
+                && !named.isRequested()
+                && own.unit.variant().equals(named.variant());
+        List<WorkUnit> exact = at(time.truncatedTo(ChronoUnit.SECONDS))
+                .filter(own -> !own.unit.isBesideSchedule() && (hasValues.test(own) || isLike.test(own)))
+                .map(OfUnit::unit)
+                .toList();
+        if (!exact.isEmpty()) {
+            return exact.size() == 1 ? Optional.of(exact.get(0)) : Optional.empty();
+        }
+        // A calendar may exclude that day by now.
+        return between(time.minus(Duration.ofDays(1)), time.plus(Duration.ofDays(1)))
+                .filter(own -> !named.isDated() && !axis.isDue(time) && own.unit.isDated() && isLike.test(own))
+                .map(OfUnit::unit)
+                .filter(unit -> LocalDate.ofInstant(time, unit.zone()).equals(unit.day()))
+                .findFirst();
+    }
+
+    /** The first edit after a firing, which knows the schedule of that time. */
+    Optional<ScheduleChange> changeAfter(Instant due) {
+        return changes.stream().filter(change -> !change.at().isBefore(due)).findFirst();
+    }
+}

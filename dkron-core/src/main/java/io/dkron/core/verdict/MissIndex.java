@@ -1,0 +1,71 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.MissedFirings;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Finds the record of missed runs that covers a unit of one job. Those records stay ranges in the job's state. */
+final class MissIndex {
+    private final JobOutcomes own;
+    private final List<MissedFirings> misses;
+
+    /** Records that name a unit count before ranges, since queued runs are dropped out of order. */
+    private final Map<String, MissedFirings> byName = new HashMap<>();
+
+    /** @param unitAt the job's unit for a time since its last edit */
+    MissIndex(JobOutcomes own, Function<Instant, WorkUnit> unitAt) {
+        this.own = own;
+        misses = own.job.definition().hasParents()
+                ? own.job.state().missed().stream()
+                        .filter(miss ->
+                                miss.worksFor().isPresent() || miss.reason() == MissedFirings.Reason.INCOMPLETE_PERIOD)
+                        .toList()
+                : firingsOf(own.job).toList();
+        Function<Instant, WorkUnit> unitThen = at -> own.changeAfter(at)
+                .map(change -> own.recorded(change.unitOf(at)))
+                .orElseGet(() -> unitAt.apply(at));
+        for (MissedFirings miss : misses) {
+            Stream.of(miss.worksFor().orElse(miss.first()), miss.worksFor().orElse(miss.last()))
+                    .forEach(at -> byName.put(unitThen.apply(at).name(), miss));
+        }
+    }
+
+    static Stream<MissedFirings> firingsOf(Job job) {
+        return job.state().missed().stream()
+                .filter(miss -> miss.isScheduled() && miss.worksFor().isEmpty());
+    }
+
+    static boolean covers(MissedFirings miss, Instant at) {
+        return !at.isBefore(miss.first()) && !at.isAfter(miss.last());
+    }
+
+    Optional<MissedFirings> of(WorkUnit unit) {
+        if (misses.isEmpty() || !unit.hasDefaults()) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(byName.get(unit.name()))
+                .or(() -> firingOf(unit)
+                        .flatMap(at -> misses.stream()
+                                .filter(miss -> miss.worksFor().isEmpty() && covers(miss, at))
+                                .findFirst()));
+    }
+
+    /** When the unit was due by the schedule of its time. */
+    private Optional<Instant> firingOf(WorkUnit unit) {
+        return own.changes.stream()
+                .flatMap(change -> change.missed().stream()
+                        .filter(missed -> missed.isSameWork(unit)
+                                && own.changeAfter(missed.at()).orElse(null) == change))
+                .map(WorkUnit::at)
+                .findFirst()
+                .or(() ->
+                        Optional.of(unit.at()).filter(at -> own.changeAfter(at).isEmpty() && own.axis.isDue(at)));
+    }
+}

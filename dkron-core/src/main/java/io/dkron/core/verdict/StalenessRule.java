@@ -1,0 +1,80 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.chain.StepState;
+import io.dkron.core.execution.UsedRun;
+import io.dkron.core.job.JobName;
+import io.dkron.core.outcome.OutcomeRecord;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a success still rests on the newest work above it. Pure.
+ *
+ * @param above the verdicts of a job that the run has used, for the units that belong to the run's, in order
+ * @param restored the store's last restore or accepted rollback
+ */
+record StalenessRule(OutcomeRecord own, Function<JobName, List<Verdict>> above, Optional<Instant> restored) {
+    /** Of several, the last in this order decides. */
+    enum Freshness {
+        FRESH,
+        DOUBTFUL,
+        STALE
+    }
+
+    Freshness decide() {
+        Freshness stored = switch (own.reason().code()) {
+            case StepReason.OUTDATED -> staleUnlessRestored(own);
+            case Verdict.PARENT_EXPIRED -> Freshness.DOUBTFUL;
+            default -> Freshness.FRESH;
+        };
+        return own.used().stream()
+                .flatMap(this::byParent)
+                .reduce(stored, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    }
+
+    private Stream<Freshness> byParent(UsedRun used) {
+        List<Verdict> verdicts = above.apply(used.parent());
+        return IntStream.range(0, verdicts.size())
+                .mapToObj(i -> byUnit(used, verdicts.get(i), i == verdicts.size() - 1));
+    }
+
+    /** @param isLast of a period, the run gets only the last unit's result */
+    private Freshness byUnit(UsedRun used, Verdict parent, boolean isLast) {
+        if (parent.state() == VerdictState.STALE) {
+            return Freshness.STALE;
+        }
+        return parent.lastEnded()
+                .filter(run -> isLast ? replaces(run, used) : run.group() > used.through())
+                .map(this::staleUnlessRestored)
+                .orElse(parent.reason().equals(Verdict.PARENT_EXPIRED) ? Freshness.DOUBTFUL : Freshness.FRESH);
+    }
+
+    private static boolean replaces(OutcomeRecord run, UsedRun used) {
+        return switch (used.kind()) {
+            case RESULT -> run.group() > used.group();
+            case VARIANT -> run.group() != used.group();
+            case NOTHING -> run.group() > used.group() || (run.state() == StepState.SUCCESS && hasResult(run));
+        };
+    }
+
+    /** Of an imported run whose execution is gone, that is not known. */
+    private static boolean hasResult(OutcomeRecord run) {
+        return !run.end().result().isEmpty()
+                || (run.end().oversized() && !run.stamp().imported());
+    }
+
+    /** If both are from before a restore, the job may have run again in the time that is lost. */
+    private Freshness staleUnlessRestored(OutcomeRecord cause) {
+        return own.stamp().restored().equals(restored)
+                        || cause.stamp().restored().equals(restored)
+                ? Freshness.STALE
+                : Freshness.DOUBTFUL;
+    }
+}

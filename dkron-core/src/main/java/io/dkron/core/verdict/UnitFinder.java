@@ -1,0 +1,165 @@
+package io.dkron.core.verdict;
+
+import io.dkron.core.execution.WorkUnit;
+import io.dkron.core.job.Job;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JoinPeriod;
+import io.dkron.core.outcome.ScheduleChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Lists the units of jobs: the recorded ones, and those that today's schedule proposes beside them. For one request. */
+final class UnitFinder {
+    /** Of a parent in one period. Beyond that, only those with records and the last one count. */
+    private static final int MAX_PARENT_UNITS = 1_000;
+
+    /** More than the offsets of two zones can differ. */
+    private static final Duration ZONE_MARGIN = Duration.ofDays(2);
+
+    private record Query(List<JobName> axis, ZoneId zone, Instant from, Instant to, int limit) {}
+
+    private final OutcomeIndex index;
+
+    /** The jobs of a pipeline ask about the same times. */
+    private final Map<Query, List<WorkUnit>> scheduled = new HashMap<>();
+
+    UnitFinder(OutcomeIndex index) {
+        this.index = index;
+    }
+
+    /** Whether it is part of the job's grid. Work with other parameters, or beside the schedule, is not. */
+    static boolean isListed(WorkUnit unit) {
+        return unit.variant().isEmpty() && !unit.isBesideSchedule();
+    }
+
+    /**
+     * In order. The ends are included, and depend on a unit's own zone if a caller has named dates.
+     *
+     * @param limit of the recorded ones, and of the others
+     */
+    List<WorkUnit> between(Job job, Function<ZoneId, Instant> from, Function<ZoneId, Instant> to, int limit) {
+        JobOutcomes own = index.of(job);
+        ZoneId zone = zoneOf(own);
+        Instant start = from.apply(zone);
+        Instant end = to.apply(zone);
+        Stream<WorkUnit> recorded = own.between(earlier(start), later(end))
+                .map(JobOutcomes.OfUnit::unit)
+                .filter(unit -> isListed(unit)
+                        && !unit.at().isBefore(from.apply(unit.zone()))
+                        && !unit.at().isAfter(to.apply(unit.zone())))
+                .limit(limit);
+        return Stream.concat(recorded, proposed(own, start, end, limit))
+                .sorted(Comparator.comparing(WorkUnit::at))
+                .toList();
+    }
+
+    private static Instant earlier(Instant time) {
+        return time.isBefore(Instant.MIN.plus(ZONE_MARGIN)) ? Instant.MIN : time.minus(ZONE_MARGIN);
+    }
+
+    private static Instant later(Instant time) {
+        return time.isAfter(Instant.MAX.minus(ZONE_MARGIN)) ? Instant.MAX : time.plus(ZONE_MARGIN);
+    }
+
+    /** Before its last edit, a schedule proposes units only for dates without records. */
+    private Stream<WorkUnit> proposed(JobOutcomes own, Instant from, Instant to, int limit) {
+        if (to.isBefore(from)) {
+            return Stream.empty();
+        }
+        Instant edited = own.axis.roots().stream()
+                .flatMap(root -> index.of(root).changes.stream())
+                .map(ScheduleChange::at)
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.MIN);
+        Set<LocalDate> recorded = own.between(earlier(from), later(edited.isBefore(to) ? edited : to))
+                .map(JobOutcomes.OfUnit::unit)
+                .filter(unit -> isListed(unit) && unit.at().isBefore(edited))
+                .map(WorkUnit::day)
+                .collect(Collectors.toSet());
+        return scheduled
+                .computeIfAbsent(
+                        new Query(own.axis.names(), zoneOf(own), from, to, limit),
+                        any -> own.axis
+                                .instants(from)
+                                .takeWhile(at -> !at.isAfter(to))
+                                .limit(limit)
+                                .map(at -> index.namer.ofTime(own.job, own.axis, at))
+                                .toList())
+                .stream()
+                .filter(unit -> own.find(unit).isEmpty() && own.spanning(unit).isEmpty())
+                .filter(unit -> unit.at().isAfter(edited) || !recorded.contains(unit.day()));
+    }
+
+    ZoneId zoneOf(JobOutcomes own) {
+        return index.namer.zoneOf(own.job, own.axis);
+    }
+
+    /** The unit that a new run for this time would work for, in its recorded form. */
+    WorkUnit named(Job job, Instant time, String variant) {
+        JobOutcomes own = index.of(job);
+        return own.spanning(WorkUnit.of(time, ZoneOffset.UTC, false).withVariant(variant))
+                .map(JobOutcomes.OfUnit::unit)
+                .orElseGet(() ->
+                        own.recorded(index.namer.ofTime(job, own.axis, time).withVariant(variant)));
+    }
+
+    /** The same, unless this very time has a record. */
+    WorkUnit at(Job job, Instant time, String variant) {
+        return index.of(job)
+                .at(time.truncatedTo(ChronoUnit.SECONDS))
+                .map(JobOutcomes.OfUnit::unit)
+                .filter(unit -> unit.variant().equals(variant) && !unit.isBesideSchedule())
+                .findFirst()
+                .orElseGet(() -> named(job, time, variant));
+    }
+
+    /** The units of a job above that belong to this one of the job, in order. */
+    List<WorkUnit> above(Job ancestor, Job job, WorkUnit unit) {
+        JobOutcomes theirs = index.of(ancestor);
+        Optional<WorkUnit> same = theirs.find(unit).map(JobOutcomes.OfUnit::unit);
+        if (unit.span().isPresent() && same.flatMap(WorkUnit::span).isEmpty()) {
+            return inSpan(theirs, unit);
+        } else if (same.isPresent()) {
+            return List.of(same.get());
+        } else if (theirs.axis.names().equals(index.of(job).axis.names())) {
+            return List.of(unit.isRequested() ? unit : unit.withZone(zoneOf(theirs)));
+        }
+        return unit.isRequested() ? List.of() : between(ancestor, any -> unit.at(), any -> unit.at(), 1);
+    }
+
+    private List<WorkUnit> inSpan(JobOutcomes theirs, WorkUnit unit) {
+        JoinPeriod.Range range = unit.span().orElseThrow();
+        Instant last = range.until().minusNanos(1);
+        List<WorkUnit> recorded = theirs.between(range.from(), last)
+                .map(JobOutcomes.OfUnit::unit)
+                .filter(each -> !each.isBesideSchedule())
+                .toList();
+        List<WorkUnit> variants = recorded.stream()
+                .filter(each -> !unit.variant().isEmpty() && each.variant().equals(unit.variant()))
+                .toList();
+        if (!variants.isEmpty()) {
+            return variants;
+        }
+        List<WorkUnit> others =
+                proposed(theirs, range.from(), last, MAX_PARENT_UNITS + 1).toList();
+        if (others.size() > MAX_PARENT_UNITS - recorded.size()) {
+            others = proposed(theirs, unit.at(), last, 1).toList();
+        }
+        return Stream.concat(recorded.stream().filter(UnitFinder::isListed), others.stream())
+                .sorted(Comparator.comparing(WorkUnit::at))
+                .toList();
+    }
+}

@@ -1,0 +1,283 @@
+package io.dkron.core.engine;
+
+import static io.dkron.core.engine.PipelineBench.BY_DAY;
+import static io.dkron.core.engine.PipelineBench.daily;
+import static io.dkron.core.engine.PipelineBench.march;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.access.Caller;
+import io.dkron.core.access.Grant;
+import io.dkron.core.chain.ChainRunRecords;
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.execution.RunOrder;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.JobStatus;
+import io.dkron.core.verdict.RepairPlan;
+import io.dkron.core.verdict.VerdictReader;
+import io.dkron.core.verdict.VerdictState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Edits, expiry and restores leave the past as it was. */
+class StoredOutcomeTest {
+    private static final String NEW_YORK = "'timezone':'America/New_York'";
+    private static final String AFTER_EXTRACT = "'parent_job':'extract'";
+    private static final String SHORT = "'keep':{'runs':1,'failures':1}";
+
+    private final VerdictBench pipeline = new VerdictBench();
+    private final PipelineBench days = pipeline.days;
+    private final Bench bench = pipeline.bench;
+    private final StoreEditor store = new StoreEditor(bench);
+
+    private List<String> row(String job) {
+        VerdictReader verdicts = pipeline.reader.verdicts().reader();
+        return verdicts.units(bench.job(job), march(1, 15), bench.now, 100).stream()
+                .map(unit -> verdicts.of(bench.job(job), unit))
+                .map(verdict -> verdict.day().getDayOfMonth() + " "
+                        + (verdict.isAdded() ? "added" : verdict.state().text()))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'schedule':'0 0 2 * * *'", "'schedule':'@hourly'", "'schedule':'@manually'"})
+    void p46AHealthyJobOutsideAPipelineWritesNoOutcome(String schedule) {
+        days.runs.save("extract", schedule);
+        pipeline.until(2, 1);
+        pipeline.during(() -> bench.run("extract"));
+        days.runs.restart();
+        pipeline.until(3, 9);
+
+        assertThat(pipeline.chains.keys(StoredKinds.OUTCOMES)).isEmpty();
+        assertThat(row("extract")).isNotEmpty().allMatch(cell -> cell.endsWith("success"));
+    }
+
+    @Test
+    void p46AFiringThatRepeatsAFailedDateIsStored() {
+        days.runs.save("extract", daily(2), SHORT);
+        days.failing.add("extract 03-02");
+        pipeline.until(2, 9);
+        days.runs.save("extract", daily(14), SHORT);
+        pipeline.until(7, 23);
+
+        assertThat(pipeline.repair(2, 7)).isEmpty();
+        assertThat(row("extract")).startsWith("2 success");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BY_DAY, "'join':'all'"})
+    void aJoinKeepsItsDaysThroughAChangeOfZone(String join) {
+        pipeline.diamond(join);
+        days.failing.addAll(List.of("left 03-03", "rates 03-04", "publish 03-05"));
+        pipeline.until(6, 9);
+        days.runs.save("extract", daily(2), NEW_YORK);
+        days.runs.save("rates", daily(3), NEW_YORK);
+        store.expireChainRuns();
+
+        assertThat(pipeline.repair(2, 6))
+                .containsExactlyInAnyOrder(
+                        "left 03-03",
+                        "join 03-03",
+                        "publish 03-03",
+                        "rates 03-04",
+                        "join 03-04",
+                        "publish 03-04",
+                        "publish 03-05");
+        for (int day : List.of(3, 4)) {
+            assertThat(pipeline.last("join", day).orElseThrow().inputs())
+                    .containsEntry(
+                            "rates",
+                            "" + pipeline.last("rates", day).orElseThrow().number())
+                    .containsEntry(
+                            "left",
+                            "" + pipeline.last("left", day).orElseThrow().number());
+        }
+        assertThat(row("publish")).containsExactly("2 success", "3 success", "4 success", "5 success", "6 success");
+    }
+
+    @Test
+    void missedDaysKeepTheirDatesThroughAChangeOfZone() {
+        days.runs.save("extract", daily(2));
+        pipeline.outageUntil(6, 9);
+        days.runs.save("extract", daily(2), NEW_YORK);
+
+        assertThat(pipeline.repair(2, 6))
+                .containsExactly("extract 03-02", "extract 03-03", "extract 03-04", "extract 03-05", "extract 03-06");
+        assertThat(pipeline.repair(2, 6)).isEmpty();
+    }
+
+    @Test
+    void aBackfillKeepsTheDatesOfItsRequest() {
+        days.runs.save("extract", daily(2));
+        pipeline.outageUntil(4, 9);
+
+        assertThat(pipeline.during(() -> {
+                    pipeline.backfill("extract", 2, 4, "");
+                    days.runs.save("extract", daily(2), NEW_YORK);
+                    days.runs.restart();
+                }))
+                .containsExactly("extract 03-02", "extract 03-03", "extract 03-04");
+    }
+
+    @Test
+    void aRepairUsesTheParametersOfThatDay() {
+        days.runs.save("extract", daily(2), "'params':{'region':{'default':'eu'}}");
+        days.failing.add("extract 03-02");
+        pipeline.until(2, 9);
+        days.runs.save("extract", daily(2), "'params':{'region':{'default':'us'}}");
+
+        pipeline.startRepair(2, 2);
+
+        assertThat(bench.orders)
+                .singleElement()
+                .satisfies(order -> assertThat(order.variables().params()).containsEntry("region", "eu"));
+        pipeline.work();
+        assertThat(row("extract")).containsExactly("2 success");
+        assertThat(bench.job("extract").state().status()).isEqualTo(JobStatus.SUCCESS);
+    }
+
+    private void insertLeftAfterAFailure() {
+        days.runs.save("extract", daily(2));
+        days.runs.save("publish", AFTER_EXTRACT);
+        days.failing.add("publish 03-03");
+        pipeline.until(4, 9);
+        days.runs.save("left", AFTER_EXTRACT);
+        days.runs.save("publish", "'parent_job':'left'");
+    }
+
+    @Test
+    void anInsertedStepRunsOnlyForUndoneWorkBelowIt() {
+        insertLeftAfterAFailure();
+
+        assertThat(row("left")).containsExactly("2 added", "3 added", "4 added");
+        assertThat(pipeline.repair(2, 4)).containsExactly("left 03-03", "publish 03-03");
+        assertThat(pipeline.last("left", 3).orElseThrow().inputs())
+                .containsEntry(
+                        "extract",
+                        "" + pipeline.last("extract", 3).orElseThrow().number());
+    }
+
+    @Test
+    void anInsertedStepRunsForCompleteDaysOnRequest() {
+        insertLeftAfterAFailure();
+
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM, VerdictState.NOT_NEEDED).follows())
+                .extracting(verdict -> verdict.job().value())
+                .containsExactly("publish");
+        assertThat(pipeline.repair(2, 2, VerdictState.NOT_NEEDED)).containsExactly("left 03-02", "publish 03-02");
+    }
+
+    @Test
+    void workBelowAnInsertedStepIsLeftIfTheCallerMayNotRunThat() {
+        insertLeftAfterAFailure();
+
+        RepairPlan plan = pipeline.plan(
+                2, 4, new Caller("anna", List.of(Grant.parse("run:publish").orElseThrow())));
+
+        assertThat(plan.startedJobs()).isEmpty();
+        assertThat(plan.left()).map(left -> left.verdict().job().value()).containsExactly("left", "publish");
+    }
+
+    @Test
+    void aRepairStartsNoStepWhoseInputIsGone() {
+        days.runs.save("extract", daily(2), SHORT);
+        days.runs.save("left", AFTER_EXTRACT);
+        days.failing.addAll(List.of("left 03-02", "left 03-03"));
+        bench.pass(Duration.between(bench.now, march(2, 2)));
+        pipeline.chains.report(pipeline.chains.take("extract"), 0, Map.of("BY", "x".repeat(2_000)));
+        pipeline.until(4, 9);
+        store.expireChainRuns();
+
+        assertThat(pipeline.plan(2, 2, Caller.SYSTEM).left())
+                .singleElement()
+                .satisfies(left -> assertThat(left.why()).endsWith("dkron job run extract --at 2026-03-02T02:00:00Z"));
+        assertThat(pipeline.repair(2, 4)).containsExactly("left 03-03");
+    }
+
+    @Test
+    void aMarkThroughAnOlderChainRunCountsForItsDay() {
+        days.runs.save("extract", daily(2));
+        days.runs.save("left", AFTER_EXTRACT);
+        days.runs.save("publish", "'parent_job':'left'");
+        days.failing.add("left 03-02");
+        pipeline.until(2, 9);
+        days.failing.add("left 03-02");
+        pipeline.rerun("extract", 2, false);
+
+        assertThat(pipeline.during(() -> pipeline.mark(days.chain("extract", march(2, 2)), "left")))
+                .containsExactly("publish 03-02");
+        store.backUpAndRestore();
+
+        assertThat(Stream.of("left", "publish").map(this::row)).containsOnly(List.of("2 success"));
+        assertThat(pipeline.verdict("left", 2).reason()).isEqualTo(StepReason.MARKED);
+    }
+
+    @Test
+    void afterARestoreOnlyTheSuccessesAreKnown() {
+        days.runs.save("extract", daily(2), SHORT);
+        days.runs.save("left", AFTER_EXTRACT, SHORT);
+        days.failing.add("left 03-03");
+        pipeline.until(5, 9);
+
+        store.backUpAndRestore();
+
+        assertThat(row("left")).containsExactly("2 success", "3 unknown", "4 success", "5 success");
+        assertThat(pipeline.repair(2, 5)).isEmpty();
+        assertThat(pipeline.repair(2, 5, VerdictState.UNKNOWN)).containsExactly("left 03-03");
+    }
+
+    @Test
+    void p46AResumeThatWasPlannedBeforeASuccessIsRefused() {
+        days.runs.save("extract", daily(2));
+        days.runs.save("left", AFTER_EXTRACT);
+        days.failing.add("left 03-02");
+        pipeline.until(2, 9);
+        ChainRunRecords planned =
+                pipeline.explainer().forResume(pipeline.chains.stored.records(days.chain("extract", march(2, 2))));
+        pipeline.rerun("extract", 2, false);
+
+        assertThat(days.runs.queue.ask(request -> new Event.ResumeChainRun(bench.now, request, planned)))
+                .isInstanceOf(Outcome.NotResumable.class);
+        assertThat(days.runs.queue.ask(request ->
+                        new Event.MarkChainStep(bench.now, request, planned, new JobName("left"), "by hand")))
+                .isInstanceOf(Outcome.NotResumable.class);
+        assertThat(bench.orders).isEmpty();
+    }
+
+    @Test
+    void aRepairThatAFiringHasPassedDoesNotReadThatFiringsFiles() {
+        days.runs.queue.pool("db", 1);
+        days.runs.save("extract", daily(2), "'overlap':'queue','overlap_scope':'chain'");
+        days.runs.save("left", AFTER_EXTRACT, "'pools':{'db':1}");
+        days.runs.save("other", "'pools':{'db':1}");
+        days.failing.add("left 03-02");
+        pipeline.until(2, 9);
+        bench.run("other");
+        RunOrder holder = pipeline.chains.take("other");
+        pipeline.startRepair(2, 2);
+        days.runs.restart();
+
+        List<String> ran = pipeline.during(() -> {
+            pipeline.until(3, 3);
+            pipeline.end(holder);
+        });
+
+        assertThat(ran).containsExactly("extract 03-03", "other 03-02", "left 03-03");
+        assertThat(pipeline.repair(2, 3)).containsExactly("extract 03-02", "left 03-02");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {BY_DAY, "'join':'all'"})
+    void oneRepairJoinsAParentThatOnlyRanAlone(String join) {
+        pipeline.diamond(join);
+        pipeline.outageUntil(2, 9);
+        pipeline.rerun("rates", 2, true);
+
+        assertThat(pipeline.repair(2, 2))
+                .containsExactly("extract 03-02", "left 03-02", "right 03-02", "join 03-02", "publish 03-02");
+    }
+}
