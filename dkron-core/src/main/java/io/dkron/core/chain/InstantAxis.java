@@ -60,6 +60,11 @@ public record InstantAxis(PipelineGraph graph, List<Job> roots, Optional<Job> pe
                 .toList();
     }
 
+    /** Whether one instant stands for a period or round. */
+    public boolean joinsInstants() {
+        return periodic.isPresent() || rounds.isPresent();
+    }
+
     /** Whether a root has a recurring schedule. */
     public boolean isScheduled() {
         return roots.stream()

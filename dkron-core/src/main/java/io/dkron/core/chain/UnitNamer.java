@@ -186,13 +186,22 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                 : graph.timetables().apply(job).zone();
     }
 
+    /** Whether the job's periods or rounds are in the zone of its first jobs, so that an edit of that zone moves both alike. */
+    public boolean followsFirstJobs(Job job, InstantAxis axis) {
+        ZoneId zone = zoneOf(job, axis);
+        return !hasOwnZone(job)
+                && axis.periodic().filter(UnitNamer::hasOwnZone).isEmpty()
+                && axis.roots().stream()
+                        .allMatch(root -> graph.timetables().apply(root).zone().equals(zone));
+    }
+
     private ZoneId rootZone(InstantAxis axis) {
         return axis.roots().isEmpty()
                 ? ZoneOffset.UTC
                 : graph.timetables().apply(axis.roots().get(0)).zone();
     }
 
-    private static boolean hasOwnZone(Job job) {
+    public static boolean hasOwnZone(Job job) {
         return job.definition().hasParents() && !job.definition().timezone().isEmpty();
     }
 

@@ -143,7 +143,12 @@ public sealed interface Event {
      */
     record MaintainOutcomes(
             Instant now, long term, Map<String, OutcomeEntry> puts, List<String> deletes, boolean imported)
-            implements Event {}
+            implements Event {
+        @Override
+        public String toString() {
+            return "MaintainOutcomes[" + puts.size() + " puts, " + deletes.size() + " deletes]";
+        }
+    }
 
     // ------------------------------------------------------------------ results of effects
 

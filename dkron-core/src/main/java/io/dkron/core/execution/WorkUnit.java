@@ -119,6 +119,13 @@ public record WorkUnit(String name, Instant at, ZoneId zone, Optional<JoinPeriod
         return span.filter(range -> range.contains(other.at)).isPresent();
     }
 
+    /** The instant at which the clocks of that zone show this unit's local time. */
+    public Instant localTimeIn(ZoneId other) {
+        return other.equals(zone)
+                ? at
+                : at.atZone(zone).withZoneSameLocal(other).toInstant();
+    }
+
     /** Writes the field {@code unit} into an open object. Not RFC 3339, since a period can reach beyond its years. */
     public void write(JsonOut json) {
         json.name("unit").startObject().text("name", name).number("at", at.getEpochSecond());

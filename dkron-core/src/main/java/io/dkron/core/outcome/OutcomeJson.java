@@ -120,7 +120,7 @@ public final class OutcomeJson {
     public static byte[] write(OutcomeMarker marker) {
         return ChainRunJson.object(json -> {
             json.number("term", marker.term()).bool("interrupted", marker.interrupted());
-            json.number("written", marker.written());
+            json.number("written", marker.written()).number("rounds", marker.rounds());
             marker.importSince().ifPresent(at -> json.time("import_since", at));
         });
     }
@@ -132,7 +132,8 @@ public final class OutcomeJson {
                         number(in, "term"),
                         in.time("import_since"),
                         in.bool("interrupted", false),
-                        number(in, "written")));
+                        number(in, "written"),
+                        number(in, "rounds")));
     }
 
     private static long number(JsonFields in, String name) {

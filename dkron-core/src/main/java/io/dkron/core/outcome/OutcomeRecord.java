@@ -30,7 +30,7 @@ import java.util.SortedMap;
 
 /**
  * What became of one run, mark or decision of a job. Each run has a key of its own, so the leader writes without reading, and
- * readers take the highest version of a unit (protocol P46).
+ * readers take the highest version of a unit (protocol P51).
  *
  * @param version the run's group number, which grows whatever the clock does. A decision has the job's last number
  * @param end as followers see it. It is {@link ParentEnd#oversized} if its result is not kept here

@@ -10,15 +10,19 @@ import io.dkron.core.outcome.ScheduleChange;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -63,6 +67,9 @@ final class JobOutcomes {
     final Job job;
     final InstantAxis axis;
 
+    /** See {@link UnitNamer#followsFirstJobs}. */
+    final boolean followsFirstJobs;
+
     /** Oldest first. */
     final List<ScheduleChange> changes = new ArrayList<>();
 
@@ -80,7 +87,10 @@ final class JobOutcomes {
     private final Map<String, OfUnit> byChain = new HashMap<>();
     private final Map<Long, OfUnit> byGroup = new HashMap<>();
 
-    JobOutcomes(Job job, InstantAxis axis) {
+    private final Set<ZoneId> zones = new HashSet<>(); // of the periods and rounds
+
+    JobOutcomes(Job job, InstantAxis axis, boolean followsFirstJobs) {
+        this.followsFirstJobs = followsFirstJobs;
         this.job = job;
         this.axis = axis;
     }
@@ -90,6 +100,7 @@ final class JobOutcomes {
         return find(unit).orElseGet(() -> {
             OfUnit added = new OfUnit(unit);
             byName.put(unit.name(), added);
+            unit.span().ifPresent(any -> zones.add(unit.zone()));
             byTime.computeIfAbsent(unit.at(), any -> new ArrayList<>()).add(added);
             return added;
         });
@@ -115,14 +126,30 @@ final class JobOutcomes {
                 .or(() -> at(unit.at()).filter(own -> own.unit.isSameWork(unit)).findFirst());
     }
 
-    /** The recorded period or round that a parent's unit belongs to, whatever the definitions are now. */
-    Optional<OfUnit> spanning(WorkUnit inner) {
+    /**
+     * The recorded period or round that a parent's unit belongs to, whatever the definitions are now.
+     *
+     * @param byLocalTime see {@link #belongs}
+     */
+    Optional<OfUnit> spanning(WorkUnit inner, boolean byLocalTime) {
+        if (zones.isEmpty()) {
+            return Optional.empty();
+        }
+        Stream<OfUnit> nearest = Stream.of(byTime.ceilingEntry(inner.at()), byTime.lowerEntry(inner.at()))
+                .filter(Objects::nonNull)
+                .flatMap(entry -> entry.getValue().stream());
+        Duration margin = Duration.ofDays(byLocalTime && !zones.equals(Set.of(inner.zone())) ? 2 : 0);
         return Stream.concat(
-                        Stream.ofNullable(byTime.ceilingEntry(inner.at())),
-                        Stream.ofNullable(byTime.lowerEntry(inner.at())))
-                .flatMap(entry -> entry.getValue().stream())
-                .filter(own -> own.unit.spans(inner) && own.unit.variant().equals(inner.variant()))
+                        nearest, between(inner.at().minus(margin), inner.at().plus(margin)))
+                .filter(own -> belongs(inner, own.unit, byLocalTime)
+                        && own.unit.variant().equals(inner.variant()))
                 .findFirst();
+    }
+
+    /** @param byLocalTime both had the same zone, so another one is that of an edit, and the dates count */
+    static boolean belongs(WorkUnit inner, WorkUnit outer, boolean byLocalTime) {
+        Instant at = byLocalTime && outer.isDated() ? inner.localTimeIn(outer.zone()) : inner.at();
+        return outer.span().filter(range -> range.contains(at)).isPresent();
     }
 
     /** The recorded form of the unit, or else the unit itself. */

@@ -89,13 +89,22 @@ final class LegacyRecordConverter {
         boolean failuresGone = failureHorizon().isAfter(lastKnown);
         stored.replaceAll((key, record) -> {
             boolean doubtful = record.state() == StepState.SUCCESS ? failuresGone : successesGone;
-            if (!doubtful || !isEarlier.test(record) || record.state() == StepState.UNKNOWN) {
+            if (!doubtful
+                    || !isEarlier.test(record)
+                    || record.reason().code().equals(Verdict.EXPIRED)
+                    || record.isLost()) {
                 return record;
             }
-            OutcomeRecord unknown = record.become(StepState.UNKNOWN, Verdict.EXPIRED);
+            OutcomeRecord unknown = expired(record);
             own.converted.add(unknown);
             return unknown;
         });
+    }
+
+    /** The parents may still tell why a job was not reached. */
+    private static OutcomeRecord expired(OutcomeRecord record) {
+        boolean byParents = record.state() == StepState.NOT_REACHED || record.state() == StepState.DEFERRED;
+        return record.become(byParents ? record.state() : StepState.UNKNOWN, Verdict.EXPIRED);
     }
 
     /**
@@ -292,7 +301,7 @@ final class LegacyRecordConverter {
                 .filter(other -> other.stamp().at().isAfter(time))
                 .isPresent();
         if (!hasLater && Nanos.of(time) > own.horizon) {
-            add(time.isBefore(horizon) ? decision.become(StepState.UNKNOWN, Verdict.EXPIRED) : decision);
+            add(time.isBefore(horizon) ? expired(decision) : decision);
         }
     }
 

@@ -83,7 +83,8 @@ final class OutcomeIndex {
 
     /** What is under way is read before the outcomes, so that a run which ends in between is in one of the two. */
     private void load(Job job) {
-        JobOutcomes own = new JobOutcomes(job, axisOf(job));
+        InstantAxis axis = axisOf(job);
+        JobOutcomes own = new JobOutcomes(job, axis, axis.joinsInstants() && namer.followsFirstJobs(job, axis));
         byJob.put(job.name(), own);
         List<ChainRunSteps> open = chainRunsOf(job)
                 .filter(chain -> chain.finishedAt().isEmpty())
@@ -219,8 +220,10 @@ final class OutcomeIndex {
 
     /** The job's unit for a parent's. What is recorded counts before today's definitions. */
     WorkUnit below(JobOutcomes own, Job parent, WorkUnit unit) {
-        return own.spanning(unit)
-                .map(JobOutcomes.OfUnit::unit)
+        Optional<JobOutcomes.OfUnit> period = unit.span().isPresent()
+                ? own.find(unit)
+                : own.spanning(unit, own.followsFirstJobs && !UnitNamer.hasOwnZone(parent));
+        return period.map(JobOutcomes.OfUnit::unit)
                 .orElseGet(() -> own.recorded(
                         UnitNamer.inherits(own.job)
                                         && own.job.definition().parents().contains(parent.name())

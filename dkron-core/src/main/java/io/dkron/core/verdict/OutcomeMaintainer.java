@@ -5,9 +5,11 @@ import io.dkron.core.engine.OutcomeRepository;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.outcome.OutcomeMarker;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
@@ -17,11 +19,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Imports the records of older versions after a takeover, and then bounds the stored outcomes (protocol P46). It reads the store
+ * Imports the records of older versions after a takeover, and then bounds the stored outcomes (protocol P51). It reads the store
  * beside the engine, and hands its changes to that. Each {@link #advance} does a bounded piece of work, and the state in between is
  * lost with the leadership, so the next leader begins again. Not thread-safe.
  */
 public final class OutcomeMaintainer {
+    private static final System.Logger LOG = System.getLogger(OutcomeMaintainer.class.getName());
     private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
 
     /** A pass begins earlier once so many outcomes were written, or a quarter as many as the last one has read. */
@@ -49,6 +52,7 @@ public final class OutcomeMaintainer {
     private final Consumer<Function<Instant, Event>> engine;
 
     private long term;
+    private long rounds;
     private Optional<OutcomeImporter> importer = Optional.empty();
     private Optional<OutcomeSweeper> sweeper = Optional.empty();
     private OptionalLong share = OptionalLong.empty();
@@ -69,6 +73,10 @@ public final class OutcomeMaintainer {
      */
     public void advance(Instant now) {
         OutcomeMarker marker = source.outcomes().marker(now);
+        if (marker.term() == term && marker.rounds() < rounds) {
+            return; // the engine has yet to store the last changes
+        }
+        rounds = marker.rounds();
         Optional<OutcomeImporter> importing = importer.filter(any -> marker.term() == term);
         Optional<OutcomeSweeper> sweeping = sweeper.filter(any -> marker.term() == term);
         term = marker.term();
@@ -85,15 +93,29 @@ public final class OutcomeMaintainer {
         }
     }
 
+    private void send(OutcomeChanges changes, boolean imported) {
+        rounds++;
+        engine.accept(changes.event(term, imported));
+    }
+
+    /** One job with senseless records must not keep all others from being imported and bounded. */
+    private static void forOneJob(Runnable work) {
+        try {
+            work.run();
+        } catch (IllegalArgumentException | NoSuchElementException | DateTimeException | ArithmeticException e) {
+            LOG.log(System.Logger.Level.ERROR, "outcomes of a job neither imported nor pruned", e);
+        }
+    }
+
     private void importSome(OutcomeImporter running) {
         OutcomeChanges changes = new OutcomeChanges();
         for (int read = 0; !running.isDone() && read < MAX_IMPORTED_JOBS && changes.size() < MAX_CHANGES; ) {
             VerdictReader verdicts = source.verdicts().get();
             for (int i = 0; i < JOBS_PER_READER && !running.isDone() && changes.size() < MAX_CHANGES; i++, read++) {
-                running.importNextJob(verdicts, changes);
+                forOneJob(() -> running.importNextJob(verdicts, changes));
             }
         }
-        engine.accept(changes.event(term, running.isDone()));
+        send(changes, running.isDone());
         importer = Optional.of(running);
     }
 
@@ -101,10 +123,10 @@ public final class OutcomeMaintainer {
         OutcomeChanges changes = new OutcomeChanges();
         long until = running.count() + MAX_READS;
         while (!running.isDone() && running.count() < until && changes.size() < MAX_CHANGES) {
-            running.sweepNextJob(changes);
+            forOneJob(() -> running.sweepNextJob(changes));
         }
         if (changes.size() > 0) {
-            engine.accept(changes.event(term, false));
+            send(changes, false);
         }
         if (running.isDone()) {
             share = running.nextShare(maxBytes);

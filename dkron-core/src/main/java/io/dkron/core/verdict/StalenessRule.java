@@ -53,7 +53,14 @@ record StalenessRule(OutcomeRecord own, Function<JobName, List<Verdict>> above, 
         return parent.lastEnded()
                 .filter(run -> isLast ? replaces(run, used) : run.group() > used.through())
                 .map(this::staleUnlessRestored)
-                .orElse(parent.reason().equals(Verdict.PARENT_EXPIRED) ? Freshness.DOUBTFUL : Freshness.FRESH);
+                .orElse(mayHaveRunAgain(parent, used) ? Freshness.DOUBTFUL : Freshness.FRESH);
+    }
+
+    private static boolean mayHaveRunAgain(Verdict parent, UsedRun used) {
+        return parent.reason().equals(Verdict.PARENT_EXPIRED)
+                || parent.lastEnded()
+                        .filter(run -> run.reason().code().equals(Verdict.EXPIRED) && run.group() == used.group())
+                        .isPresent();
     }
 
     private static boolean replaces(OutcomeRecord run, UsedRun used) {

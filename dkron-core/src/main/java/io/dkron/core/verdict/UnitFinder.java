@@ -1,5 +1,6 @@
 package io.dkron.core.verdict;
 
+import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -99,7 +100,8 @@ final class UnitFinder {
                                 .map(at -> index.namer.ofTime(own.job, own.axis, at))
                                 .toList())
                 .stream()
-                .filter(unit -> own.find(unit).isEmpty() && own.spanning(unit).isEmpty())
+                .filter(unit -> own.find(unit).isEmpty()
+                        && own.spanning(unit, own.followsFirstJobs).isEmpty())
                 .filter(unit -> unit.at().isAfter(edited) || !recorded.contains(unit.day()));
     }
 
@@ -110,7 +112,7 @@ final class UnitFinder {
     /** The unit that a new run for this time would work for, in its recorded form. */
     WorkUnit named(Job job, Instant time, String variant) {
         JobOutcomes own = index.of(job);
-        return own.spanning(WorkUnit.of(time, ZoneOffset.UTC, false).withVariant(variant))
+        return own.spanning(WorkUnit.of(time, zoneOf(own), false).withVariant(variant), own.followsFirstJobs)
                 .map(JobOutcomes.OfUnit::unit)
                 .orElseGet(() ->
                         own.recorded(index.namer.ofTime(job, own.axis, time).withVariant(variant)));
@@ -131,7 +133,7 @@ final class UnitFinder {
         JobOutcomes theirs = index.of(ancestor);
         Optional<WorkUnit> same = theirs.find(unit).map(JobOutcomes.OfUnit::unit);
         if (unit.span().isPresent() && same.flatMap(WorkUnit::span).isEmpty()) {
-            return inSpan(theirs, unit);
+            return inSpan(theirs, unit, index.of(job).followsFirstJobs && !UnitNamer.hasOwnZone(ancestor));
         } else if (same.isPresent()) {
             return List.of(same.get());
         } else if (theirs.axis.names().equals(index.of(job).axis.names())) {
@@ -140,12 +142,13 @@ final class UnitFinder {
         return unit.isRequested() ? List.of() : between(ancestor, any -> unit.at(), any -> unit.at(), 1);
     }
 
-    private List<WorkUnit> inSpan(JobOutcomes theirs, WorkUnit unit) {
+    private List<WorkUnit> inSpan(JobOutcomes theirs, WorkUnit unit, boolean byLocalTime) {
         JoinPeriod.Range range = unit.span().orElseThrow();
-        Instant last = range.until().minusNanos(1);
-        List<WorkUnit> recorded = theirs.between(range.from(), last)
+        boolean byDate = byLocalTime && unit.isDated();
+        List<WorkUnit> recorded = theirs.between(
+                        byDate ? earlier(range.from()) : range.from(), byDate ? later(range.until()) : range.until())
                 .map(JobOutcomes.OfUnit::unit)
-                .filter(each -> !each.isBesideSchedule())
+                .filter(each -> !each.isBesideSchedule() && JobOutcomes.belongs(each, unit, byLocalTime))
                 .toList();
         List<WorkUnit> variants = recorded.stream()
                 .filter(each -> !unit.variant().isEmpty() && each.variant().equals(unit.variant()))
@@ -153,10 +156,13 @@ final class UnitFinder {
         if (!variants.isEmpty()) {
             return variants;
         }
-        List<WorkUnit> others =
-                proposed(theirs, range.from(), last, MAX_PARENT_UNITS + 1).toList();
+        ZoneId zone = byDate ? zoneOf(theirs) : unit.zone();
+        UnaryOperator<Instant> today = at -> WorkUnit.of(at, unit.zone(), false).localTimeIn(zone);
+        Instant last = today.apply(range.until()).minusNanos(1);
+        List<WorkUnit> others = proposed(theirs, today.apply(range.from()), last, MAX_PARENT_UNITS + 1)
+                .toList();
         if (others.size() > MAX_PARENT_UNITS - recorded.size()) {
-            others = proposed(theirs, unit.at(), last, 1).toList();
+            others = proposed(theirs, today.apply(unit.at()), last, 1).toList();
         }
         return Stream.concat(recorded.stream().filter(UnitFinder::isListed), others.stream())
                 .sorted(Comparator.comparing(WorkUnit::at))

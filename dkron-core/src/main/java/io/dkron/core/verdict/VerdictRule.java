@@ -111,7 +111,9 @@ record VerdictRule(Job job, JobOutcomes.OfUnit own, Instant now, Facts facts) {
 
     /** What had not succeeded in a backup may have been repaired in the time that is lost. */
     private Verdict unlessRestored(OutcomeRecord record, VerdictState state, String reason) {
-        return isRestored(record) ? verdict(VerdictState.UNKNOWN, Verdict.EXPIRED) : verdict(state, reason);
+        return isRestored(record) || record.reason().code().equals(Verdict.EXPIRED)
+                ? verdict(VerdictState.UNKNOWN, Verdict.EXPIRED)
+                : verdict(state, reason);
     }
 
     private boolean isRestored(OutcomeRecord record) {

@@ -154,8 +154,9 @@ class BackfillTest {
                         .state()
                         .with()
                         .lastNumber(before.lastNumber())
+                        .lastOutcome(Instant.EPOCH)
                         .build())
-                .isEqualTo(before);
+                .isEqualTo(before.with().lastOutcome(Instant.EPOCH).build());
     }
 
     @Test

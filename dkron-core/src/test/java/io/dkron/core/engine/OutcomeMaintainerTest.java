@@ -48,7 +48,7 @@ class OutcomeMaintainerTest {
     }
 
     @Test
-    void p46WhatAnOlderLeaderRanOutlastsEditsAndExpiryOnceItIsImported() {
+    void p51WhatAnOlderLeaderRanOutlastsEditsAndExpiryOnceItIsImported() {
         days.runs.save("extract", daily(2));
         days.runs.save("left", AFTER_EXTRACT);
         days.failing.addAll(List.of("left 03-03", "left 03-04"));
@@ -129,7 +129,7 @@ class OutcomeMaintainerTest {
 
     @ParameterizedTest
     @CsvSource({"100,success failed", "1,unknown unknown"})
-    void p46AStoredFailureIsUnknownIfAnOlderLeaderMayHaveRepairedIt(int kept, String expected) {
+    void p51AStoredFailureIsUnknownIfAnOlderLeaderMayHaveRepairedIt(int kept, String expected) {
         days.runs.save("extract", daily(2), "'keep':{'runs':" + kept + ",'failures':" + kept + "}");
         days.failing.addAll(List.of("extract 03-02", "extract 03-03"));
         pipeline.until(3, 9);
@@ -167,7 +167,7 @@ class OutcomeMaintainerTest {
     }
 
     @Test
-    void p46OldSuccessesGoAndUndoneWorkStaysRepairable() {
+    void p51OldSuccessesGoAndUndoneWorkStaysRepairable() {
         hourly(520);
 
         pipeline.maintain(Long.MAX_VALUE);
@@ -180,7 +180,7 @@ class OutcomeMaintainerTest {
     }
 
     @Test
-    void p46BeyondTheStoresLimitDoneWorkGoesFirst() {
+    void p51BeyondTheStoresLimitDoneWorkGoesFirst() {
         hourly(100);
 
         pipeline.maintain(30_000);

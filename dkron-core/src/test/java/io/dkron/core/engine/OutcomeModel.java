@@ -1,6 +1,7 @@
 package io.dkron.core.engine;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +31,13 @@ final class OutcomeModel {
     /** @param since when the job was created, and {@code moved} when it got this parent */
     private record Edge(String parent, int since, int moved) {}
 
+    /** @param parent the job's at that time */
+    private record Mark(int at, Optional<String> parent) {}
+
     private final Map<String, Edge> edges = new HashMap<>(); // by the follower
     private final List<Process> processes = new ArrayList<>();
     private final Map<Process, Integer> ends = new HashMap<>();
-    private final Map<Process, Integer> marks = new HashMap<>();
+    private final Map<Process, Mark> marks = new HashMap<>();
     private int events;
     private int lastRestore;
     private int lastLoss;
@@ -54,7 +58,7 @@ final class OutcomeModel {
     }
 
     void marked(String job, String work) {
-        marks.put(last(job, work).orElseThrow(), nextEvent());
+        marks.put(last(job, work).orElseThrow(), new Mark(nextEvent(), parentOf(job)));
     }
 
     void restored() {
@@ -139,8 +143,12 @@ final class OutcomeModel {
         }
         String above = nearest;
         boolean wasOver = processesOf(work).stream()
-                .filter(process -> process.job().equals(above) || process.started() < edge.since())
-                .allMatch(process -> marks.getOrDefault(process, ends.get(process)) < edge.since());
+                        .filter(process -> process.job().equals(above) || process.started() < edge.since())
+                        .allMatch(process -> ends.get(process) < edge.since())
+                && last(above, work)
+                        .map(marks::get)
+                        .filter(mark -> mark.at() > edge.since())
+                        .isEmpty();
         return wasOver && state(above, work).equals("success") ? "not_needed" : "not_reached";
     }
 
@@ -152,12 +160,28 @@ final class OutcomeModel {
 
     /** By the job whose result it got, which an edit may have replaced as its parent since. A mark takes the present results. */
     private boolean isStale(Process process) {
-        int since = marks.getOrDefault(process, 0);
-        return writerOf(process)
-                .filter(writer -> state(writer.job(), process.work()).equals("stale")
-                        || last(writer.job(), process.work())
-                                .filter(newest -> !newest.equals(writer) && newest.started() > since)
+        Optional<Mark> mark = Optional.ofNullable(marks.get(process));
+        Optional<String> parent =
+                mark.isPresent() ? mark.get().parent() : writerOf(process).map(Process::job);
+        int used = mark.map(Mark::at).or(process::input).orElse(0);
+        return parent.filter(job -> state(job, process.work()).equals("stale")
+                        || last(job, process.work())
+                                .filter(newest -> newest.started() > used)
                                 .isPresent())
+                .isPresent();
+    }
+
+    /** Whether starting that work from the first job would repeat a success that no undone job needs or starts. */
+    boolean hasOtherSuccess(Collection<String> jobs, String work) {
+        List<String> undone = jobs.stream().filter(job -> !isDone(job, work)).toList();
+        return jobs.stream()
+                .filter(job -> state(job, work).equals("success"))
+                .anyMatch(job -> undone.stream().noneMatch(other -> isAbove(job, other) || isAbove(other, job)));
+    }
+
+    boolean isAbove(String job, String other) {
+        return parentOf(other)
+                .filter(parent -> parent.equals(job) || isAbove(job, parent))
                 .isPresent();
     }
 }

@@ -525,6 +525,7 @@ final class OutcomeSimulation {
         }
         undone.stream()
                 .filter(cell -> !model.isDone(cell.job(), cell.work()))
+                .filter(cell -> !hasStagingFile() || !model.hasOtherSuccess(jobs, cell.work()))
                 .forEach(cell -> violation(3, cell.work(), cell.job() + " was not repaired"));
     }
 
@@ -537,10 +538,6 @@ final class OutcomeSimulation {
         return (isFirstRun || hasStagingFile())
                 && undone.stream()
                         .filter(other -> other.work().equals(cell.work()))
-                        .anyMatch(other -> Stream.iterate(
-                                        model.parentOf(other.job()),
-                                        Optional::isPresent,
-                                        parent -> model.parentOf(parent.orElseThrow()))
-                                .anyMatch(Optional.of(cell.job())::equals));
+                        .anyMatch(other -> model.isAbove(cell.job(), other.job()));
     }
 }

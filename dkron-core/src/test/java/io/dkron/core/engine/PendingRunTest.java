@@ -6,7 +6,9 @@ import io.dkron.core.cluster.MemberStatus;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
 import io.dkron.core.execution.PendingRun;
+import io.dkron.core.execution.RunInput;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
@@ -18,6 +20,7 @@ import io.dkron.core.time.Nanos;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +43,8 @@ class PendingRunTest {
         String uid = bench.job("a").state().uid();
         assertThat(pending())
                 .containsExactly(
-                        new PendingRun(new JobName("a"), uid, Trigger.SCHEDULE, "due:" + Nanos.of(DUE), DUE, ""));
+                        new PendingRun(new JobName("a"), uid, Trigger.SCHEDULE, "due:" + Nanos.of(DUE), DUE, "")
+                                .withInput(RunInput.NONE.withUnit(WorkUnit.of(DUE, ZoneOffset.UTC, false))));
         assertThat(bench.executions("a")).isEmpty();
         assertThat(bench.all(Effect.Commit.class)).hasSize(commits);
     }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Edits, expiry and restores leave the past as it was. */
@@ -45,7 +46,7 @@ class StoredOutcomeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"'schedule':'0 0 2 * * *'", "'schedule':'@hourly'", "'schedule':'@manually'"})
-    void p46AHealthyJobOutsideAPipelineWritesNoOutcome(String schedule) {
+    void p51AHealthyJobOutsideAPipelineWritesNoOutcome(String schedule) {
         days.runs.save("extract", schedule);
         pipeline.until(2, 1);
         pipeline.during(() -> bench.run("extract"));
@@ -57,7 +58,7 @@ class StoredOutcomeTest {
     }
 
     @Test
-    void p46AFiringThatRepeatsAFailedDateIsStored() {
+    void p51AFiringThatRepeatsAFailedDateIsStored() {
         days.runs.save("extract", daily(2), SHORT);
         days.failing.add("extract 03-02");
         pipeline.until(2, 9);
@@ -69,14 +70,28 @@ class StoredOutcomeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {BY_DAY, "'join':'all'"})
-    void aJoinKeepsItsDaysThroughAChangeOfZone(String join) {
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "'join_period':'day' | 2 | America/New_York | true",
+                "'join_period':'day' | 2 | Asia/Tokyo | false",
+                "'join_period':'day' | 20 | UTC | false",
+                "'join':'all' | 2 | America/New_York | true",
+                "'join':'all' | 2 | America/New_York | false",
+                "'join':'all' | 2 | Asia/Tokyo | false",
+                "'join':'all' | 20 | UTC | true",
+                "'join':'all' | 0 | UTC | false"
+            })
+    void aJoinKeepsItsDaysThroughAChangeOfZoneOrTime(String join, int hour, String zone, boolean expired) {
         pipeline.diamond(join);
         days.failing.addAll(List.of("left 03-03", "rates 03-04", "publish 03-05"));
         pipeline.until(6, 9);
-        days.runs.save("extract", daily(2), NEW_YORK);
-        days.runs.save("rates", daily(3), NEW_YORK);
-        store.expireChainRuns();
+        days.runs.save("extract", daily(hour), "'timezone':'" + zone + "'");
+        days.runs.save("rates", daily(hour + 1), "'timezone':'" + zone + "'");
+        if (expired) {
+            store.expireChainRuns();
+        }
 
         assertThat(pipeline.repair(2, 6))
                 .containsExactlyInAnyOrder(
@@ -96,7 +111,9 @@ class StoredOutcomeTest {
                             "left",
                             "" + pipeline.last("left", day).orElseThrow().number());
         }
-        assertThat(row("publish")).containsExactly("2 success", "3 success", "4 success", "5 success", "6 success");
+        assertThat(row("publish")).containsSequence("2 success", "3 success", "4 success", "5 success", "6 success");
+        pipeline.until(9, 23);
+        assertThat(pipeline.repair(2, 9)).isEmpty();
     }
 
     @Test
@@ -231,7 +248,7 @@ class StoredOutcomeTest {
     }
 
     @Test
-    void p46AResumeThatWasPlannedBeforeASuccessIsRefused() {
+    void p51AResumeThatWasPlannedBeforeASuccessIsRefused() {
         days.runs.save("extract", daily(2));
         days.runs.save("left", AFTER_EXTRACT);
         days.failing.add("left 03-02");
@@ -268,6 +285,24 @@ class StoredOutcomeTest {
 
         assertThat(ran).containsExactly("extract 03-03", "other 03-02", "left 03-03");
         assertThat(pipeline.repair(2, 3)).containsExactly("extract 03-02", "left 03-02");
+    }
+
+    @Test
+    void aDayOfHoursIsJoinedOnceAfterItsMinuteHasChanged() {
+        days.runs.save("extract", "'schedule':'0 0 0/6 * * *'");
+        days.runs.save("join", AFTER_EXTRACT, BY_DAY);
+        pipeline.until(2, 7);
+        pipeline.outageUntil(3, 13);
+        days.failing.add("extract 03-03");
+        pipeline.until(3, 23);
+        days.runs.save("extract", "'schedule':'0 30 0/6 * * *'");
+
+        List<String> ran = pipeline.repair(2, 3);
+
+        assertThat(ran).filteredOn(run -> run.startsWith("extract")).hasSize(6);
+        assertThat(ran).containsOnlyOnce("join 03-02", "join 03-03");
+        assertThat(pipeline.plan(2, 3, Caller.SYSTEM))
+                .isEqualTo(new RepairPlan(List.of(), List.of(), List.of(), List.of()));
     }
 
     @ParameterizedTest

@@ -57,15 +57,22 @@ class UpgradeRoundTripIT {
 
             changeVersion(Distribution.home());
             runPipelineAndTasks("upgraded");
+            runDay("2026-03-02", true);
+            runDay("2026-03-03", false);
+            saveFetch("America/New_York");
             assertThat(work.usedFeatures())
                     .as("no new feature comes into use by itself")
                     .isSubsetOf(releasedFeatures);
 
             changeVersion(released);
             runPipelineAndTasks("back");
+            work.save("check", "echo $DKRON_SCHEDULED_DATE >> check", "{\"parent_job\": \"fetch\"}");
+            saveSend("check");
+            runDay("2026-03-04", false);
 
             changeVersion(Distribution.home());
             runPipelineAndTasks("again");
+            assertARepairSendsEachDayOnce();
 
             work.finish();
             work.eventually("the last staged task").until(() -> successfulTasks("staged") == STAGES);
@@ -87,6 +94,45 @@ class UpgradeRoundTripIT {
         work.save("staged", StagedCluster.staged("staged", "$(cat \"$DKRON_PAYLOAD\")"), "{\"tasks\": {}}");
         work.save("tick", "echo $DKRON_SCHEDULED_AT >> tick", """
                 {"schedule": "* * * * * *", "misfire": "all", "misfire_limit": 1000, "misfire_grace": "15m"}""");
+        saveFetch("UTC");
+        saveSend("fetch");
+    }
+
+    /** Its schedule has ended, so only the test starts it. */
+    private void saveFetch(String zone) {
+        work.save("fetch", "true", """
+                {"schedule": "0 0 2 * * *", "timezone": "%s", "expires_at": "2026-04-01T00:00:00Z"}""".formatted(zone));
+    }
+
+    private void saveSend(String parent) {
+        work.save(
+                "send",
+                "[ ! -e broken ] && echo $DKRON_SCHEDULED_DATE >> send",
+                "{\"timezone\": \"\", \"parent_job\": \"" + parent + "\"}");
+    }
+
+    private void runDay(String day, boolean succeeds) throws IOException {
+        if (!succeeds) {
+            Files.createFile(folder.resolve("broken"));
+        }
+        int before = work.states("/v1/chain-runs?job=fetch").size();
+        String time = day.equals("2026-03-04") ? "T07:00:00Z" : "T02:00:00Z"; // 02:00 in the zone of that day
+        work.send("POST", "/v1/jobs/fetch/run", "{\"at\":\"" + day + time + "\"}");
+        work.eventually("the run for " + day)
+                .untilAsserted(() -> assertThat(work.states("/v1/chain-runs?job=fetch"))
+                        .hasSize(before + 1)
+                        .doesNotContain("running"));
+        Files.deleteIfExists(folder.resolve("broken"));
+    }
+
+    private void assertARepairSendsEachDayOnce() {
+        work.send("POST", "/v1/jobs/fetch/repairs", "{\"from\":\"2026-03-02\",\"to\":\"2026-03-04\"}");
+        work.eventually("the repair").untilAsserted(() -> {
+            assertThat(work.states("/v1/jobs/send/instants?from=2026-03-02&to=2026-03-04"))
+                    .containsExactly("success", "success", "success");
+            assertThat(written("send")).containsExactlyInAnyOrder("2026-03-02", "2026-03-03", "2026-03-04");
+            assertThat(written("check")).containsExactlyInAnyOrder("2026-03-03", "2026-03-04");
+        });
     }
 
     /** Both versions lead while the cluster is mixed. Tasks that the old version accepted wait for the new one. */

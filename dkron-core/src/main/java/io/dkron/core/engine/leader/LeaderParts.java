@@ -54,6 +54,7 @@ import io.dkron.core.engine.request.SecretHooks;
 import io.dkron.core.engine.request.SuspensionRequests;
 import io.dkron.core.engine.run.BlockedWorkRule;
 import io.dkron.core.engine.run.MissRecorder;
+import io.dkron.core.engine.run.OutcomeMaintenanceWriter;
 import io.dkron.core.engine.run.OutcomeRecorder;
 import io.dkron.core.engine.run.RepairRecorder;
 import io.dkron.core.engine.run.Retention;
@@ -113,6 +114,7 @@ final class LeaderParts {
     final ApplicationRegistry applications;
     final WorkerCoordinator workers;
     final OutcomeRecorder outcomes;
+    final OutcomeMaintenanceWriter outcomeMaintenance;
     final ChainRunner chains;
     final PeriodRegistry periods;
     final BackfillRunner backfills;
@@ -205,7 +207,8 @@ final class LeaderParts {
         BackfillRegistry registry = new BackfillRegistry(
                 commits, takeover.records(StoredKinds.BACKFILLS), takeover.records(StoredKinds.BACKFILL_PLANS));
         backfills = new BackfillRunner(registry, jobs, commits, admission);
-        outcomes = new OutcomeRecorder(takeover, jobs, commits, runs.numbers());
+        outcomeMaintenance = new OutcomeMaintenanceWriter(takeover, commits);
+        outcomes = new OutcomeRecorder(takeover, jobs, commits, runs.numbers(), outcomeMaintenance);
         chains = new ChainRunner(
                 takeover, jobs, commits, sizes, admission, lifecycle, periods, backfills, outcomes, feature);
         jobs.connect(chains);

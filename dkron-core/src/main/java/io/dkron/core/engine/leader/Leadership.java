@@ -85,6 +85,7 @@ final class Leadership {
                                 parts.quarantines,
                                 parts.alerts,
                                 parts.stalls, // leaves out what those alerts report
+                                parts.outcomeMaintenance,
                                 new RequestExpirer(parts.commits, parts.memory)))
                 .toList();
     }
@@ -160,7 +161,7 @@ final class Leadership {
         } else if (event instanceof Event.Forget forget) {
             forget(forget.keys());
         } else if (event instanceof Event.MaintainOutcomes maintain) {
-            parts.outcomes.maintain(maintain);
+            parts.outcomeMaintenance.add(maintain);
         } else if (event instanceof Event.Beat) {
             parts.commits.beat();
         } else if (!HANDLED_BY_ENGINE.contains(event.getClass())) {

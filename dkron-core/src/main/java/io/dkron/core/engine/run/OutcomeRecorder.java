@@ -3,7 +3,6 @@ package io.dkron.core.engine.run;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.StepState;
-import io.dkron.core.engine.Event;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.Takeover;
 import io.dkron.core.engine.commit.Writes;
@@ -18,9 +17,7 @@ import io.dkron.core.execution.Trigger;
 import io.dkron.core.execution.UsedRun;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.MissedFirings;
-import io.dkron.core.kind.StoredKind;
 import io.dkron.core.outcome.OutcomeEntry;
-import io.dkron.core.outcome.OutcomeMarker;
 import io.dkron.core.outcome.OutcomeRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,12 +27,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Stores the outcome of each run, mark and decision not to run, in the step that decides it (protocol P46). It reads nothing.
+ * Stores the outcome of each run, mark and decision not to run, in the step that decides it (protocol P51). It reads nothing.
  * It remembers the latest successes only to refuse a resume or mark that was planned before them; a new leader starts without any.
  */
 public final class OutcomeRecorder implements RunListener, LeaderTask {
     private static final int REMEMBERED = 10_000;
-    private static final int MARKER_INTERVAL = 1_000;
 
     /** An edit can move the firing of a date by a day, and its zone by another. */
     private static final Duration DATE_MARGIN = Duration.ofDays(2);
@@ -45,20 +41,19 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
     private final Jobs jobs;
     private final Writes writes;
     private final RunNumbers numbers;
+    private final OutcomeMaintenanceWriter maintenance;
     private final Optional<Instant> restored;
     private final Map<UnitKey, Long> successes = new LinkedHashMap<>(); // versions, the oldest first
-    private OutcomeMarker marker;
-    private int uncounted;
     private Instant now;
 
-    public OutcomeRecorder(Takeover takeover, Jobs jobs, Writes writes, RunNumbers numbers) {
+    public OutcomeRecorder(
+            Takeover takeover, Jobs jobs, Writes writes, RunNumbers numbers, OutcomeMaintenanceWriter maintenance) {
+        this.maintenance = maintenance;
         this.jobs = jobs;
         this.writes = writes;
         this.numbers = numbers;
         now = takeover.record().beat();
         restored = takeover.single(StoredKinds.RESTORED);
-        marker = OutcomeMarker.in(
-                takeover.single(StoredKinds.OUTCOME_MARKER), takeover.record().term(), now);
     }
 
     /** It only notes the time, which the code that decides steps does not pass on. */
@@ -175,7 +170,9 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
 
     private void put(JobEntry entry, OutcomeRecord outcome) {
         String uid = entry.state().uid();
-        writes.put(StoredKinds.OUTCOMES, OutcomeEntry.prefixOf(uid) + outcome.key(), outcome.storable());
+        String name = OutcomeEntry.prefixOf(uid) + outcome.key();
+        writes.put(StoredKinds.OUTCOMES, name, outcome.storable());
+        maintenance.written(name);
         if (outcome.run().isPresent() || !entry.definition().hasParents()) { // spares a follower a write of its job
             noteInJob(entry, outcome.unit());
         }
@@ -184,10 +181,6 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
             if (successes.size() > REMEMBERED) {
                 successes.remove(successes.keySet().iterator().next());
             }
-        }
-        if (++uncounted == MARKER_INTERVAL) {
-            store(marker.plus(uncounted));
-            uncounted = 0;
         }
     }
 
@@ -198,29 +191,6 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
                 .isEmpty()) {
             entry.set(entry.state().with().lastOutcome(unit.at()));
             writes.put(entry.job());
-        }
-    }
-
-    private void store(OutcomeMarker changed) {
-        marker = changed;
-        writes.put(StoredKinds.OUTCOME_MARKER, StoredKind.SINGLE, changed);
-    }
-
-    /** Stores what the importer or the cleanup has found, each record in a step of its own. */
-    public void maintain(Event.MaintainOutcomes event) {
-        if (event.term() != marker.term()) {
-            return; // what came before it may be lost
-        }
-        event.puts().forEach((name, entry) -> {
-            writes.put(StoredKinds.OUTCOMES, name, entry);
-            writes.endStep();
-        });
-        event.deletes().forEach(name -> {
-            writes.delete(StoredKinds.OUTCOMES, name);
-            writes.endStep();
-        });
-        if (event.imported()) {
-            store(marker.imported());
         }
     }
 }
