@@ -41,6 +41,7 @@ public final class StoreRestorer {
             StoredKinds.ACCOUNTS,
             StoredKinds.APPLICATIONS,
             StoredKinds.DECLARATIONS,
+            StoredKinds.DISMISSALS,
             StoredKinds.HISTORY,
             StoredKinds.CLOSED_DAYS,
             StoredKinds.CLOSED_HOURS,

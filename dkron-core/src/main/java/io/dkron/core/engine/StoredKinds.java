@@ -27,6 +27,7 @@ import io.dkron.core.feature.Feature;
 import io.dkron.core.history.Change;
 import io.dkron.core.history.ChangeRecords;
 import io.dkron.core.hook.HookLog;
+import io.dkron.core.job.Dismissal;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
@@ -364,6 +365,13 @@ public final class StoredKinds {
                     LEADER_STATE,
                     Codec.of(at -> TEXT.write(at.toString()), value -> Instant.parse(TEXT.read(value))))
             .readAtTakeover());
+
+    /** One for a job at most. An older server ignores these and lists no undone work, so they need no feature. */
+    public static final StoredKind<Dismissal> DISMISSALS = register(
+            StoredKind.of("dismissal", "_dkron/dismissals/", USER_DATA, Codec.of(Dismissal::write, Dismissal::read))
+                    .namedBy(dismissal -> dismissal.job().value())
+                    .ifDamaged("hides no undone work")
+                    .managedBy(Role.RUN, Limit.NONE));
 
     private StoredKinds() {}
 

@@ -148,6 +148,16 @@ class StoreRestorerTest {
     }
 
     @Test
+    void theDismissalOfADeletedJobIsNoDataToRefuseARestoreFor() throws IOException {
+        add(job("restored"));
+        put("_dkron/dismissals/deleted");
+
+        restore(false);
+
+        assertThat(content()).containsKey("jobs/restored").doesNotContainKey("_dkron/dismissals/deleted");
+    }
+
+    @Test
     void aClusterWithDataIsRefusedAndUnchangedUnlessItIsToBeReplaced() throws IOException {
         add(job("restored"));
         for (String path : List.of("jobs/a", "_dkron/calendars/a", "_dkron/secrets/a", "_dkron/later/a")) {

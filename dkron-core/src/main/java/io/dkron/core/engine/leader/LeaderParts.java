@@ -39,6 +39,7 @@ import io.dkron.core.engine.request.ChainRunRequests;
 import io.dkron.core.engine.request.ChangeTargets;
 import io.dkron.core.engine.request.CommandHandlers;
 import io.dkron.core.engine.request.CordonHooks;
+import io.dkron.core.engine.request.DismissalHooks;
 import io.dkron.core.engine.request.HookRequests;
 import io.dkron.core.engine.request.JobRequests;
 import io.dkron.core.engine.request.KeyQuotaPolicy;
@@ -262,6 +263,7 @@ final class LeaderParts {
                         new SecretHooks(members),
                         new PoolHooks(jobs, queue, runs.orphans()),
                         new CordonHooks(maintenance),
+                        new DismissalHooks(jobs, records),
                         new CalendarHooks(commits, jobs, firing)));
         requests = requests(
                 sizes,

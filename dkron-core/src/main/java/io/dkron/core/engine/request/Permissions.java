@@ -8,6 +8,7 @@ import io.dkron.core.engine.CommandType;
 import io.dkron.core.engine.CommandTypes;
 import io.dkron.core.engine.Event;
 import io.dkron.core.engine.Outcome;
+import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.job.Removal;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -56,6 +57,8 @@ public final class Permissions {
             return Optional.empty(); // the handler knows which jobs it concerns
         } else if ((asked instanceof Event.Suspend || asked instanceof Event.Resume) && caller.may(Role.RUN)) {
             return Optional.empty(); // the handler compares the suspension's scope with the grants
+        } else if (asked instanceof Event.ChangeRecord record && record.change().kind() == StoredKinds.DISMISSALS) {
+            return known(caller, Role.RUN, new JobName(record.change().name()));
         }
         CommandType<?> type = CommandTypes.of(asked);
         Role needed = type.role(asked);
