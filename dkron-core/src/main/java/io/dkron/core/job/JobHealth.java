@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -7,6 +8,8 @@ import java.util.stream.Stream;
 
 /** What a job's state says about its health, so that overview, list and metrics agree. Pure. */
 public final class JobHealth {
+    private static final Duration MISS_NOTABLE_FOR = Duration.ofDays(1);
+
     private JobHealth() {}
 
     /** Whether the job is enabled and its last result is a failure on any node. A cancelled run is no result. */
@@ -33,6 +36,15 @@ public final class JobHealth {
                 && !job.definition().disabledOrRetired()
                 && lastMiss(job.state()).isPresent()
                 && (recent.isEmpty() || missedAfter(job, recent.size() - 1) > 0);
+    }
+
+    /** The last miss of an enabled job, if it is of the last day or the job has not run since. */
+    public static Optional<MissedFirings> notableMiss(Job job, Instant now) {
+        if (job.definition().disabledOrRetired()) {
+            return Optional.empty();
+        }
+        return lastMiss(job.state())
+                .filter(miss -> isMissed(job) || missedAt(job, miss).isAfter(now.minus(MISS_NOTABLE_FOR)));
     }
 
     /** About when the last of these runs came to count as missed. A period does at the end of the next one. */

@@ -5,7 +5,6 @@ import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobHealth;
 import io.dkron.core.job.MissedFirings;
 import io.dkron.core.json.JsonOut;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
@@ -16,19 +15,13 @@ import java.util.Optional;
  * @param miss its newest record of missed runs
  */
 record MissedJob(Job job, MissedFirings miss, boolean ranSince) {
-    private static final Duration SHOWN_FOR = Duration.ofDays(1);
-
     /** Jobs that have not run since come first, then the newest misses. */
     static final Comparator<MissedJob> MOST_URGENT_FIRST = Comparator.comparing(MissedJob::ranSince)
             .thenComparing(missed -> missed.miss().last(), Comparator.reverseOrder())
             .thenComparing(missed -> missed.job().name());
 
     static Optional<MissedJob> of(Job job, Instant now) {
-        return JobHealth.lastMiss(job.state())
-                .filter(miss -> !job.definition().disabledOrRetired())
-                .map(miss -> new MissedJob(job, miss, !JobHealth.isMissed(job)))
-                .filter(missed -> !missed.ranSince()
-                        || JobHealth.missedAt(job, missed.miss()).isAfter(now.minus(SHOWN_FOR)));
+        return JobHealth.notableMiss(job, now).map(miss -> new MissedJob(job, miss, !JobHealth.isMissed(job)));
     }
 
     JsonOut writeFields(JsonOut json) {
