@@ -90,6 +90,27 @@ class TasksIT {
     }
 
     @Test
+    void theOverviewListsFailedTasksUntilTheyAreDismissedAndAgainAfterANewFailure() {
+        save("false", "'tasks':{}");
+        status("PUT", TASKS + "/a", "{}");
+        await().atMost(TIMEOUT).until(this::hasFailedTasksInOverview);
+
+        assertThat(status("POST", "jobs/task-remind/dismissals/tasks", "")).isEqualTo(200);
+        assertThat(hasFailedTasksInOverview()).isFalse();
+        assertThat(get(TASKS + "/a").path("state").asText()).isEqualTo("failed");
+
+        status("PUT", TASKS + "/b", "{}");
+        await().atMost(TIMEOUT).until(this::hasFailedTasksInOverview);
+    }
+
+    private boolean hasFailedTasksInOverview() {
+        return get("overview?explain")
+                .path("failed_tasks")
+                .findValuesAsText("name")
+                .contains("task-remind");
+    }
+
+    @Test
     void aFailedTaskKeepsItsErrorAndPayloadAndCanBeRetried() throws IOException {
         save("echo attempt $DKRON_ATTEMPT; test -e " + folder + "/mended", "'tasks':{},'retries':1");
         status("PUT", TASKS + "/a", "{'payload':[1]}");

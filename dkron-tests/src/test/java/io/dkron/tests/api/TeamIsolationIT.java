@@ -378,4 +378,30 @@ class TeamIsolationIT {
                                         .asInt()
                                 == 0);
     }
+
+    @Test
+    void undoneDaysNameOnlyVisibleJobsAndAreDismissedOnlyWhereTheCallerMayRun() {
+        created.add("/v1/jobs/" + HIDDEN + "?cascade=true");
+        expect(201, as(admin, "POST", "/v1/jobs", job(HIDDEN, "legal", "").replace("@yearly", "@manually")));
+        expect(201, save(admin, "iso-load", "shop", "'parent_job':'" + HIDDEN + "'"));
+        expect(201, save(admin, "iso-publish", "shop", "'parent_job':'iso-load'"));
+        String token = token("iso-undone", "'grants':['run:iso-load','read:iso-publish']");
+        expect(200, as(admin, "POST", "/v1/jobs/" + HIDDEN + "/run", ""));
+        await().untilAsserted(() -> assertThat(undone(token)).contains("[\"iso-load\",\"iso-publish\"]"));
+        assertThat(undone(token)).doesNotContain(HIDDEN);
+
+        expect(403, as(token, "POST", "/v1/jobs/iso-publish/dismissals/days", ""));
+        Api.Answer dismissed = expect(200, as(token, "POST", "/v1/jobs/iso-load/dismissals/days", ""));
+
+        assertThat(dismissed.json().path("left")).hasToString("[\"iso-publish\"]");
+        assertThat(undone(admin)).contains("[\"" + HIDDEN + "\",\"iso-publish\"]");
+        assertThat(as(admin, "GET", "/v1/audit?kind=dismissal", "").text()).contains("iso-load", "iso-undone");
+    }
+
+    private static String undone(String token) {
+        return as(token, "GET", "/v1/overview?explain", "")
+                .json()
+                .path("undone")
+                .toString();
+    }
 }

@@ -71,6 +71,9 @@ public class OverviewResource {
     @Inject
     private SituationService situations;
 
+    @Inject
+    private UndoneWorkRenderer undoneWork;
+
     /**
      * The optional parts of the answer: results over time, and the maximum lengths of two lists. A list with 0 is left
      * out.
@@ -87,12 +90,12 @@ public class OverviewResource {
                 in.number("broken", 1, MOST_BROKEN, 0),
                 in.number("owners", 1, MOST_OWNERS, 0));
         in.check();
-        return call.ok(Rendered.json(json ->
-                        overview(json, wanted, JobVisibility.of(call, jobs), new SituationRenderer(call, situations))))
-                .build();
+        return call.ok(Rendered.json(json -> overview(json, wanted, call))).build();
     }
 
-    private void overview(JsonOut json, Wanted wanted, JobVisibility sight, SituationRenderer explained) {
+    private void overview(JsonOut json, Wanted wanted, Call call) {
+        JobVisibility sight = JobVisibility.of(call, jobs);
+        SituationRenderer explained = new SituationRenderer(call, situations);
         List<Job> all = jobs.list(sight.within(JobQuery.ALL)).jobs().stream()
                 .map(CatalogJob::job)
                 .toList();
@@ -121,6 +124,9 @@ public class OverviewResource {
                         .filter(each -> each.state() == ExecutionState.WAITING)
                         .count());
         explained.writeSummary(json, all);
+        if (call.query().flag("explain")) {
+            undoneWork.write(json, call.caller(), sight);
+        }
         members(json);
         cluster(json);
         wanted.range().ifPresent(range -> results(json.name("results"), range, all));

@@ -21,7 +21,7 @@ paths:
         - name: explain
           in: query
           schema: {type: string}
-          description: if present, adds situations, queued, held, and the situation of each listed job
+          description: if present, adds situations, queued, held, undone, failed_tasks, and the situation of each listed job
       responses:
         '200':
           description: overview
@@ -114,6 +114,43 @@ paths:
                             success: {type: integer}
                             failed: {type: integer}
                             cancelled: {type: integer}
+                  undone:
+                    type: object
+                    description: 'only with explain: pipelines with undone days in the last 30 that are not dismissed'
+                    properties:
+                      total: {type: integer}
+                      complete: {type: boolean, description: false if some pipelines were not checked}
+                      jobs:
+                        type: array
+                        description: at most 20
+                        items:
+                          type: object
+                          properties:
+                            name: {type: string, description: the pipeline's first job}
+                            owner: {type: string}
+                            may_dismiss: {type: boolean, description: whether the caller may run one of undone_jobs}
+                            runnable_job:
+                              type: string
+                              description: the job to name in a repair or dismissal; absent if the caller may run none
+                            undone_jobs: {type: array, items: {type: string}}
+                            days: {type: array, items: {type: string, format: date}, description: oldest first}
+                            states: {type: array, items: {type: string}, description: of the undone verdicts}
+                  failed_tasks:
+                    type: object
+                    description: 'only with explain: jobs with failed tasks that are not dismissed'
+                    properties:
+                      total: {type: integer}
+                      complete: {type: boolean, description: false if some dismissed jobs were not checked}
+                      jobs:
+                        type: array
+                        description: at most 20
+                        items:
+                          type: object
+                          properties:
+                            name: {type: string}
+                            owner: {type: string}
+                            may_dismiss: {type: boolean}
+                            count: {type: integer, format: int64}
                   broken:
                     type: object
                     description: 'only with broken: enabled jobs whose last ended run failed'
@@ -339,8 +376,41 @@ paths:
           description: OK
           content: {application/json: {schema: {$ref: '#/components/schemas/Report'}}}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/jobs/{job}/dismissals/days:
+    post:
+      operationId: dismissUndoneDays
+      summary: Take the undone days of a job's pipeline off the overview
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+      responses:
+        '200':
+          description: done
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DismissalResult'}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/jobs/{job}/dismissals/tasks:
+    post:
+      operationId: dismissFailedTasks
+      summary: Take a job's failed tasks off the overview
+      x-role: run
+      parameters:
+        - $ref: '#/components/parameters/JobInPath'
+      responses:
+        '200':
+          description: done
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DismissalResult'}
+        default: {$ref: '#/components/responses/Problem'}
 components:
   schemas:
+    DismissalResult:
+      type: object
+      properties:
+        dismissed: {type: array, items: {type: string}, description: jobs that are not listed until something new fails}
+        left: {type: array, items: {type: string}, description: jobs that stay listed since the caller may not run them}
     ReportRow:
       type: object
       properties:

@@ -76,6 +76,14 @@ public record TaskService(RecordCache cache, Store store, Keys keys, LeaderRoute
                         .isEmpty();
     }
 
+    /** Whether a task that is still failed has failed after that time. Reads at most one entry. */
+    public boolean hasFailedAfter(Job job, Instant time) {
+        String prefix = StoredKinds.TASK_INDEX.prefix(keys) + names(job).index(TaskState.FAILED);
+        return !store.list(prefix, prefix + TaskNames.positionAfter(time), 1)
+                .entries()
+                .isEmpty();
+    }
+
     /** With the due times of up to {@code limit} tasks. */
     TaskBacklog backlog(TaskTotals totals, int limit) {
         if (totals.count(TaskState.SCHEDULED) == totals.held()) {
