@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
@@ -60,6 +61,9 @@ public final class StatusCommand extends ApiCommand {
         for (Map<String, Object> alert : Fields.objects(Fields.list(overview, "stalled"))) {
             rows.add(row("Stalled", Fields.text(alert, "job") + " " + Fields.text(alert, "text")));
         }
+        lines(Fields.object(overview, "undone"), StatusCommand::undone).forEach(line -> rows.add(row("Undone", line)));
+        lines(Fields.object(overview, "failed_tasks"), StatusCommand::failedTasks)
+                .forEach(line -> rows.add(row("Failed tasks", line)));
         List<String> cordoned =
                 nodes.stream().filter(NodeRow::cordoned).map(NodeRow::name).toList();
         if (!cordoned.isEmpty()) {
@@ -103,6 +107,39 @@ public final class StatusCommand extends ApiCommand {
             lines.add(more + " more; see dkron job list");
         }
         return lines;
+    }
+
+    /** A line for each entry of a list of undone work, and for what the list lacks. An older server sends no list. */
+    private static List<String> lines(Map<String, Object> list, Function<Map<String, Object>, String> format) {
+        List<String> lines = new ArrayList<>();
+        Fields.objects(Fields.list(list, "jobs")).forEach(entry -> lines.add(format.apply(entry)));
+        int more = lines.isEmpty() ? 0 : Integer.parseInt(Fields.number(list, "total")) - lines.size();
+        if (more > 0) {
+            lines.add(more + " more");
+        }
+        if (Boolean.FALSE.equals(list.get("complete"))) {
+            lines.add("not all jobs were checked, so this list may be incomplete");
+        }
+        return lines;
+    }
+
+    private static String undone(Map<String, Object> entry) {
+        String name = Fields.text(entry, "name");
+        List<String> days = Fields.strings(entry, "days");
+        return "%s: %d %s (%s); dkron chain repair %s --from %s --to %s"
+                .formatted(
+                        name,
+                        days.size(),
+                        days.size() == 1 ? "day" : "days",
+                        String.join(", ", Fields.strings(entry, "states")).replace('_', ' '),
+                        entry.getOrDefault("runnable_job", name),
+                        days.get(0),
+                        days.get(days.size() - 1));
+    }
+
+    private static String failedTasks(Map<String, Object> entry) {
+        String name = Fields.text(entry, "name");
+        return name + ": " + Fields.number(entry, "count") + "; dkron task list " + name + " --state failed";
     }
 
     private static String quarantined(Map<String, Object> entry) {

@@ -35,7 +35,8 @@ import picocli.CommandLine.Spec;
             ChainCommand.Cancel.class,
             ChainCommand.Mark.class,
             ChainGridCommand.class,
-            ChainRepairCommand.class
+            ChainRepairCommand.class,
+            DismissCommand.Days.class
         })
 public final class ChainCommand implements Callable<Integer> {
     @Spec

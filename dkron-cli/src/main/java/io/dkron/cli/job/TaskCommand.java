@@ -30,6 +30,7 @@ import picocli.CommandLine.Parameters;
             TaskRunCommand.class,
             TaskCommand.Cancel.class,
             TaskCommand.Retry.class,
+            DismissCommand.Tasks.class,
             TaskDeleteEndedCommand.class
         })
 public final class TaskCommand {

@@ -49,6 +49,33 @@ class ClusterCommandsTest extends CommandTest {
     }
 
     @Test
+    void statusNamesUndoneWorkAndStillSucceeds() {
+        server.answerNext(200, JSON, """
+                {"jobs":{"total":3},"running":0,"cluster":{"node":"s1","leader":"s1","store_status":"ok","spare_servers":0},
+                 "undone":{"total":3,"complete":false,"jobs":[{"name":"extract","runnable_job":"load",
+                   "days":["2026-03-02","2026-03-05"],"states":["failed","not_reached"]}]},
+                 "failed_tasks":{"total":1,"complete":true,"jobs":[{"name":"mail","count":7}]}}
+                """).answerNext(200, JSON, MEMBERS);
+
+        assertThat(dkron("status").ends(0).out()).containsIgnoringWhitespaces("""
+                Undone: extract: 2 days (failed, not reached); dkron chain repair load --from 2026-03-02 --to 2026-03-05
+                Undone: 2 more
+                Undone: not all jobs were checked, so this list may be incomplete
+                Failed tasks: mail: 7; dkron task list mail --state failed
+                As seen by: s1
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"chain, days", "task, tasks"})
+    void aDismissalSaysWhatStaysListed(String group, String kind) {
+        server.answerNext(200, JSON, "{\"dismissed\":[\"load\"],\"left\":[\"publish\"]}");
+
+        assertThat(dkron(group, "dismiss", "load").ends(0).out()).contains("new fails: load", "run for them: publish");
+        assertThat(server.writes()).containsExactly("POST /v1/jobs/load/dismissals/" + kind);
+    }
+
+    @Test
     void statusFailsWithoutALeader() {
         cluster("", -1);
 
