@@ -75,6 +75,12 @@ test('a hanging run and its alert are one problem, and other alerts are late', (
     assert.deepEqual(groupProblems({}, []), []);
 });
 
+test('a list of undone work that is not complete is shown even if it is empty', () => {
+    const kinds = (complete) => groupProblems({ undone: { total: 0, complete, jobs: [] }, failed_tasks: { total: 1, jobs: [{ name: 'a' }] } }, []).map(({ kind }) => kind);
+    assert.deepEqual(kinds(true), ['tasks']);
+    assert.deepEqual(kinds(false), ['undone', 'tasks']);
+});
+
 test('a quarantine has the first group, and does not count as late', () => {
     const groups = groupProblems({}, [{ job: 'a', kind: 'done_by' }, { job: 'b', kind: 'quarantine' }]);
     assert.deepEqual(groups.map(({ kind, problems }) => [kind, problems.map(({ name }) => name)]), [['quarantined', ['b']], ['late', ['a']]]);

@@ -14,8 +14,8 @@ import { say } from './words.js';
  * @typedef {{id: string, changes: {field: string, before: unknown, after: unknown}[]}} Revision
  */
 
-const KINDS = ['job', 'run', 'executions', 'alert', 'calendar', 'pool', 'secret', 'user', 'token', 'session', 'login', 'member', 'cordon', 'suspension', 'application', 'raft', 'cluster'];
-const JOB_KINDS = ['job', 'run', 'executions', 'alert'];
+const KINDS = ['job', 'run', 'executions', 'alert', 'dismissal', 'calendar', 'pool', 'secret', 'user', 'token', 'session', 'login', 'member', 'cordon', 'suspension', 'application', 'raft', 'cluster'];
+const JOB_KINDS = ['job', 'run', 'executions', 'alert', 'dismissal'];
 const COLUMNS = ['time', 'caller', 'action', 'detail'];
 const HOUR = 3_600_000;
 /** @type {Record<string, number>} */

@@ -1,6 +1,6 @@
 // What needs attention: failing, missed, hanging, late and held jobs, each with its cause and the next steps.
 
-import { alertPage, jobPage, listPage, readList, runPage } from './address.js';
+import { alertPage, jobPage, listPage, pipelinePage, readList, runPage, tasksPage } from './address.js';
 import { acknowledge, isSeen } from './alert-banner.js';
 import { causeNode } from './cause.js';
 import { needsLeader } from './cluster.js';
@@ -23,7 +23,7 @@ import { number, say, sayCount } from './words.js';
 
 const FOLDED_ROWS = 4;
 const HOLD_LINKS = 2;
-const FAILED_DAYS = 3;
+const MAX_NAMED = 3;
 
 /** @type {Record<string, {look: string, icon: string, parts: (problem: Problem) => RowParts, all?: string}>} */
 const KINDS = {
@@ -32,6 +32,8 @@ const KINDS = {
     stalled: { look: 'failed', icon: 'missed', parts: alertParts },
     failed: { look: 'failed', icon: 'failed', parts: failedParts, all: runsPage({ state: 'failed', range: '7d' }) },
     not_reached: { look: 'missed', icon: 'never', parts: heldParts, all: '/ui/jobs?status=not_reached' },
+    undone: { look: 'missed', icon: 'missed', parts: undoneParts },
+    tasks: { look: 'failed', icon: 'failed', parts: failedTaskParts },
     backfills: { look: 'failed', icon: 'failed', parts: backfillParts },
     queued: { look: 'waiting', icon: 'waiting', parts: heldParts, all: '/ui/jobs?status=queued' },
     waiting: { look: 'waiting', icon: 'waiting', parts: heldParts, all: '/ui/jobs?status=waiting' },
@@ -98,10 +100,11 @@ class ProblemGroup {
         setNodes(this.#list, [...this.#rows.values()]);
         setText(this.#count, number(total));
         this.#more.hidden = problems.length <= FOLDED_ROWS;
-        this.#more.parentElement.hidden = this.#more.hidden && total <= problems.length;
         this.#more.setAttribute('aria-expanded', String(this.#unfolded));
         setText(this.#more, this.#unfolded ? say('overview.fewer') : say('overview.more', number(problems.length - FOLDED_ROWS)));
-        setText(this.#rest, total > problems.length ? sayCount('overview.unlisted', total - problems.length) : '');
+        const rest = [total > problems.length && sayCount('overview.unlisted', total - problems.length), group.complete === false && say('overview.unchecked')].filter(Boolean);
+        setText(this.#rest, rest.join(' '));
+        this.#more.parentElement.hidden = this.#more.hidden && rest.length === 0;
         this.#more.onclick = () => {
             this.#unfolded = !this.#unfolded;
             this.show(group);
@@ -188,14 +191,51 @@ function heldParts(job) {
     return { href: jobPage(name), cause: bdi(hold.message), when: hold.since && timeOf('overview.failed.since', hold.since), links: links.length > 0 ? links : [jobLink(name)] };
 }
 
+/** @param {string} day */
+function dayWords(day) {
+    return dateWords(day, { dateStyle: 'medium' });
+}
+
+/** @param {string[]} names @param {string} separator */
+function firstOf(names, separator) {
+    return names.slice(0, MAX_NAMED).join(separator) + (names.length > MAX_NAMED ? ` ${sayCount('names.more', names.length - MAX_NAMED)}` : '');
+}
+
+/** @param {Problem} pipeline */
+function undoneParts(pipeline) {
+    const { name, runnable_job: job = name, days, states, undone_jobs: jobs } = pipeline;
+    const href = pipelinePage({ job });
+    return {
+        href,
+        cause: [sayCount('overview.undone.days', days.length, firstOf(days.map(dayWords), '; ')),
+            el('span', { class: 'muted below' }, states.map(statusWord).join(', '), ': ', bdi(firstOf(jobs, ', ')))],
+        when: [say('overview.undone.newest'), ' ', dayWords(days.at(-1))],
+        links: [smallLink(href, say('overview.undone.open')), ...dismissButton(pipeline, 'days')],
+    };
+}
+
+/** @param {Problem} job */
+function failedTaskParts(job) {
+    const href = tasksPage(job.name, { state: 'failed' });
+    return { href, cause: sayCount('overview.tasks.failed', job.count), when: null, links: [smallLink(href, say('situation.show.tasks')), ...dismissButton(job, 'tasks')] };
+}
+
+/** @param {Problem} entry @param {'days'|'tasks'} kind @returns {HTMLElement[]} none if the caller may not dismiss it */
+function dismissButton(entry, kind) {
+    const click = async () => {
+        const { confirmDismissal } = await import(`./overview-dismiss.js`); // backticks: not preloaded
+        confirmDismissal(entry, kind, () => document.dispatchEvent(new Event('dk-dismissed')));
+    };
+    return entry.may_dismiss ? [needsLeader(el('button', { type: 'button', class: 'button small', on: { click } }, say('overview.dismiss')))] : [];
+}
+
 /** @param {Problem} backfill */
 function backfillParts({ name, id, failed, total, since }) {
     const href = `${jobPage(name)}?backfill=${encodeURIComponent(id)}`;
     const days = [...new Set(/** @type {string[]} */ (failed).map((time) => time.slice(0, 10)))].sort();
-    const named = days.slice(0, FAILED_DAYS).map((day) => dateWords(day, { dateStyle: 'medium' })).join('; ');
     return {
         href,
-        cause: [say('overview.backfill.days', named), days.length > FAILED_DAYS ? ` ${sayCount('names.more', days.length - FAILED_DAYS)}` : null,
+        cause: [say('overview.backfill.days', firstOf(days.map(dayWords), '; ')),
             el('span', { class: 'muted below' }, sayCount('overview.backfill.runs', total, number(failed.length)))],
         when: timeOf('overview.backfill.started', since),
         links: [smallLink(href, say('situation.show.backfill'))],

@@ -58,6 +58,7 @@ class Overview extends Page {
     prepare() {
         this.reloadEvery(IDLE_REFRESH);
         document.addEventListener('dk-cluster', () => this.data && this.#cluster());
+        document.addEventListener('dk-dismissed', () => this.reload());
     }
 
     show(data) {
