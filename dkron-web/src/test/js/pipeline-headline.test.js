@@ -1,8 +1,8 @@
 // What the headline of a pipeline says.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { newestUndone } from '../../main/webapp/assets/js/grid-model.js';
-import { headlineVerdict } from '../../main/webapp/assets/js/pipeline-model.js';
+import { columnsOf, newestUndone } from '../../main/webapp/assets/js/grid-model.js';
+import { headlineVerdict, leadingVerdict } from '../../main/webapp/assets/js/pipeline-model.js';
 
 const day = (date, state, more = {}) => ({ at: `2026-03-0${date}T01:00:00Z`, day: `2026-03-0${date}`, state, ...more });
 const row = (name, ...instants) => ({ name, timezone: 'Europe/Berlin', instants });
@@ -25,6 +25,28 @@ test('no state but success and not needed passes for done', () => {
     for (const state of ['failed', 'missed', 'not_reached', 'stale', 'cancelled', 'unknown', 'running', 'waiting', 'of-a-newer-server']) {
         assert.equal(headlineVerdict({ state: 'success' }, newestUndone([row('a', day(2, state))])).state, state);
     }
+});
+
+test('days before the first record of a job leave the newest day done, but a gap after it does not', () => {
+    const none = (date) => day(date, 'unknown', { reason: 'no-record' });
+    assert.equal(newestUndone([row('a', day(2, 'success')), row('new', none(1), none(2))]), undefined);
+    assert.equal(newestUndone([row('new', none(1), day(2, 'waiting'))]).state, 'waiting');
+    assert.equal(newestUndone([row('a', day(1, 'success'), none(2))]).state, 'unknown');
+});
+
+test('both units of an instant count, and share the column of their day', () => {
+    const rows = [row('a', day(1, 'success'), day(2, 'failed', { unit: 'x' }), day(2, 'success', { unit: 'y' }))];
+    assert.equal(newestUndone(rows).unit, 'x');
+    assert.equal(columnsOf(rows).byDay, true);
+    assert.deepEqual(columnsOf(rows).columns.map(({ cells }) => cells.get('a').length), [1, 2]);
+});
+
+test('the newest day comes before a run that has ended for another day', () => {
+    const failed = day(2, 'failed', { chain_run: '7' });
+    assert.equal(leadingVerdict({ id: '8', state: 'failed' }, failed), failed);
+    assert.equal(leadingVerdict({ id: '8', state: 'failed' }, day(2, 'missed')).state, 'missed');
+    assert.equal(leadingVerdict({ id: '7', state: 'failed' }, failed), undefined);
+    assert.equal(leadingVerdict({ id: '8', state: 'running' }, failed), undefined);
 });
 
 test('a chain run that did not succeed speaks for itself, and a day without any does not', () => {

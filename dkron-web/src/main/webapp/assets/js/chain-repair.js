@@ -17,11 +17,12 @@ import { say, sayCount } from './words.js';
  */
 
 const MAX_OTHERS = 5; // lines, and days in a line, of what does not run
-const OPTIONAL = ['unknown', 'cancelled'];
+/** What `include` accepts, by the state of what a plan leaves. */
+const OPTIONAL = { unknown: 'unknown', cancelled: 'cancelled', not_needed: 'added' };
 
 /**
  * @param {string} job any of the pipeline
- * @param {{from: string, to: string, instants: string[]}} selection
+ * @param {{from: string, to: string, instants?: string[]}} selection
  * @param {Zones} zones
  * @param {HTMLElement} button
  * @param {() => void} started
@@ -38,7 +39,7 @@ export async function confirmRepair(job, selection, zones, button, started) {
         note('done', say('repair.nothing'));
         return;
     }
-    const boxes = OPTIONAL.filter((state) => plan.left.some((item) => item.state === state)).map((state) => el('input', { type: 'checkbox', value: state }));
+    const boxes = Object.entries(OPTIONAL).filter(([state]) => plan.left.some((item) => item.state === state)).map(([, value]) => el('input', { type: 'checkbox', value }));
     const included = () => boxes.filter((box) => box.checked).map((box) => box.value);
     let shown = plan;
     const show = (/** @type {Plan} */ newer) => {

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{at: string, day: string, state: string, reason?: string, chain_run?: string, execution?: string, started_at?: string,
- *     finished_at?: string, marked?: string, groups?: string[]}} Verdict
+ *     finished_at?: string, marked?: string, unit?: string, groups?: string[]}} Verdict
  * @typedef {{name: string, timezone: string, instants: Verdict[]}} Row
  * @typedef {{key: string, at: string, day: string, cells: Map<string, Verdict[]>}} Column
  * @typedef {Verdict & {job: string, zone: string}} Undone
@@ -27,6 +27,11 @@ function worstOf(verdicts) {
     return [...verdicts].sort((a, b) => rank(b) - rank(a))[0];
 }
 
+/** Each instant once: verdicts that differ only in their unit share one. @param {Verdict[]} verdicts */
+export function timesOf(verdicts) {
+    return [...new Set(verdicts.map(({ at }) => at))];
+}
+
 /** What a cell shows: the worst of its verdicts, and how many have that state. @param {Verdict[]} verdicts at least one */
 export function cellOf(verdicts) {
     const verdict = /** @type {Verdict} */ (worstOf(verdicts));
@@ -40,7 +45,8 @@ export function cellOf(verdicts) {
  */
 export function perDay(rows) {
     const rates = rows.map(({ instants }) => {
-        const gaps = instants.slice(1).map(({ at }, i) => Date.parse(at) - Date.parse(instants[i].at)).sort((a, b) => a - b);
+        const times = timesOf(instants).map(Date.parse);
+        const gaps = times.slice(1).map((at, i) => at - times[i]).sort((a, b) => a - b);
         const regular = gaps.filter((gap) => gap % MINUTE === 0);
         const usual = regular[Math.floor(regular.length / 4)]; // neither a pause over night, nor a single run for an odd time
         return regular.length > gaps.length / 2 ? Math.round(DAY / usual) : 0;
@@ -75,14 +81,17 @@ export function withStepTimes(rows, runs) {
 }
 
 /**
- * A job's last verdict, or all of its day. While the last one waits, the one before it counts too.
+ * A job's last verdict, or all of its day. While the last one waits, the one before it counts too. Those before the job's
+ * first record do not, since the job may not have existed then.
  * @param {Verdict[]} instants
  * @param {boolean} folded
  */
 function newestOf(instants, folded) {
-    const last = instants.slice(instants.at(-1)?.state === 'waiting' ? -2 : -1);
+    const first = instants.findIndex(({ reason }) => reason !== 'no-record');
+    const recorded = first < 0 ? [] : instants.slice(first);
+    const last = timesOf(recorded).slice(recorded.at(-1)?.state === 'waiting' ? -2 : -1);
     // A frequent job keeps less than a day of its successes.
-    return instants.filter((verdict) => last.includes(verdict) || (folded && verdict.day === instants.at(-1)?.day && !FORGOTTEN.includes(verdict.reason ?? '')));
+    return recorded.filter((verdict) => last.includes(verdict.at) || (folded && verdict.day === instants.at(-1)?.day && !FORGOTTEN.includes(verdict.reason ?? '')));
 }
 
 /**
@@ -98,7 +107,7 @@ export function newestUndone(rows) {
 
 /** @param {Row} row */
 export function hasSeveralADay({ instants }) {
-    return new Set(instants.map(({ day }) => day)).size < instants.length;
+    return new Set(instants.map(({ day }) => day)).size < timesOf(instants).length;
 }
 
 /**

@@ -4,7 +4,7 @@ import { may } from './account.js';
 import { actionButton } from './actions.js';
 import { pipelinePage, runPage } from './address.js';
 import { bdi, el, setChildren } from './dom.js';
-import { cellOf, columnsOf, hasSeveralADay, instantsOf, perDay } from './grid-model.js';
+import { cellOf, columnsOf, hasSeveralADay, instantsOf, perDay, timesOf } from './grid-model.js';
 import { readColumns, readDay } from './grid-reader.js';
 import { took } from './pipeline-runs.js';
 import { chip, lookOf, statusIcon, statusWord } from './status.js';
@@ -21,7 +21,7 @@ import { number, say, sayCount } from './words.js';
 const MAX_ROWS = 200;
 const MAX_ROOMY_ROWS = 8; // with more, the cells are small and have no duration below them, so that all fit on the first screen
 const SIZES = ['30', '90'];
-const EXPLAINED = ['expired', 'no-record', 'parent-expired', 'lost', 'rollback', 'inactive', 'schedule'];
+const EXPLAINED = ['expired', 'no-record', 'parent-expired', 'lost', 'rollback', 'inactive', 'schedule', 'added'];
 /** @type {Record<string, [number, number]>} rows and columns to move by */
 const MOVES = { ArrowUp: [-1, 0], ArrowDown: [1, 0], ArrowLeft: [0, -1], ArrowRight: [0, 1] };
 
@@ -86,10 +86,15 @@ export class PipelineGrid {
     }
 
     /** @param {HTMLElement} button */
-    async #startRepair(button) {
+    #startRepair(button) {
         const chosen = this.#columns.filter(({ key }) => this.#selected.has(key));
+        return this.repair(instantsOf(chosen.length > 0 ? chosen : this.#columns), button);
+    }
+
+    /** Asks first. @param {{from: string, to: string, instants?: string[]}} selection @param {HTMLElement} button */
+    async repair(selection, button) {
         const { confirmRepair } = await import(`./chain-repair.js`); // backticks: not preloaded
-        await confirmRepair(this.#job, instantsOf(chosen.length > 0 ? chosen : this.#columns), this.#zones, button, () => {
+        await confirmRepair(this.#job, selection, this.#zones, button, () => {
             this.#selected.clear();
             this.#reload();
         });
@@ -111,6 +116,9 @@ export class PipelineGrid {
         this.#showTools(perDay(rows) > 0);
         this.#frame.classList.toggle('dense', rows.length > MAX_ROOMY_ROWS);
         this.#note.textContent = columns.length === 0 ? say('grid.none') : rows.length > MAX_ROWS ? sayCount('chain.more', rows.length - MAX_ROWS) : say('grid.help');
+        if (rows.some(({ instants }) => instants.some(({ state, reason }) => state === 'not_needed' && reason === 'added'))) {
+            this.#note.append(' ', say('grid.added'));
+        }
         const states = [...new Set(rows.flatMap(({ instants }) => instants.map(stateOf)))].sort();
         setChildren(this.#legend, String(states), () => states.map((state) => chip(state)));
         const time = (/** @type {number|null} */ at) => (day ? clock(at, zone).replace(/:00$/, '') : stamp(at, Date.now(), zone));
@@ -151,7 +159,7 @@ export class PipelineGrid {
                 this.#columns.map(({ cells }, i) => {
                     const verdicts = cells.get(name) ?? [];
                     return el('td', { class: shown && verdicts.some(({ chain_run: run }) => run === shown) ? 'chosen' : null },
-                        verdicts.length > 1 ? foldedCell(name, verdicts, labels[i]) : verdicts.map((verdict) => cell(name, verdict, labels[i])));
+                        timesOf(verdicts).length > 1 ? foldedCell(name, verdicts, labels[i]) : verdicts.map((verdict) => cell(name, verdict, labels[i])));
                 })))));
     }
 
@@ -178,6 +186,12 @@ export class PipelineGrid {
         }
         event.preventDefault();
         const [down, right] = MOVES[event.key];
+        const inCell = /** @type {HTMLElement[]} */ ([...from.querySelectorAll('[data-focus]')]);
+        const sibling = inCell[inCell.indexOf(/** @type {HTMLElement} */ (event.target)) + down + right];
+        if (sibling) { // another unit of the same instant
+            sibling.focus();
+            return;
+        }
         const { rows } = /** @type {HTMLTableElement} */ (from.closest('table'));
         const row = /** @type {HTMLTableRowElement} */ (from.parentElement).rowIndex;
         for (let step = 1, next; (next = rows[row + step * down]?.cells[from.cellIndex + step * right]); step++) {
@@ -197,13 +211,13 @@ function stateOf({ state, marked }) {
 
 /** @param {string} name of the job @param {Verdict} verdict @param {string} column its heading */
 function cell(name, verdict, column) {
-    const { at, reason = '', marked, chain_run: run, execution } = verdict;
+    const { at, unit = '', reason = '', marked, chain_run: run, execution } = verdict;
     const state = stateOf(verdict);
-    const words = plain([`${name}, ${column}: ${statusWord(state)}`, marked, EXPLAINED.includes(reason) && say(`grid.reason.${reason}`), took(verdict)].filter(Boolean).join(', '));
+    const words = plain([`${name}, ${column}: ${statusWord(state)}`, unit, marked, EXPLAINED.includes(reason) && say(`grid.reason.${reason}`), took(verdict)].filter(Boolean).join(', '));
     const href = run ? pipelinePage({ run, step: name, ...gridPlace() }) : execution && runPage(name, execution);
     return [
         el(href ? 'a' : 'span', { class: `state-square is-${lookOf(state)}`, href, role: href ? null : 'img', title: words, 'aria-label': words, tabindex: '-1',
-            'data-state': state, 'data-focus': `cell ${at} ${name}` }, statusIcon(state)),
+            'data-state': state, 'data-focus': `cell ${at} ${name} ${unit}`.trim() }, statusIcon(state)),
         took(verdict) ? el('span', { class: 'muted took', 'aria-hidden': 'true' }, took(verdict)) : null,
     ];
 }

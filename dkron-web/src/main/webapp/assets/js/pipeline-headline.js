@@ -3,7 +3,7 @@
 import { findChainRun, nullIfDeleted } from './chain-resume.js';
 import { newestUndone } from './grid-model.js';
 import { readColumns } from './grid-reader.js';
-import { headlineVerdict, notableRun } from './pipeline-model.js';
+import { leadingVerdict, notableRun } from './pipeline-model.js';
 
 /**
  * @typedef {import('./pipeline-model.js').ChainRun} ChainRun
@@ -18,7 +18,7 @@ export async function readUndone(job, signal) {
 }
 
 /**
- * The notable chain run, but in place of a success the one that left the newest day undone.
+ * The notable chain run, but in place of a success or a run for another day the one that left the newest day undone.
  * @param {import('./pipeline-model.js').Pipeline} pipeline
  * @param {ChainRun[]} runs the recent ones, from which a backfill can have pushed that one
  * @param {Undone|undefined} undone
@@ -27,6 +27,6 @@ export async function readUndone(job, signal) {
  */
 export async function readHeadlineRun(pipeline, runs, undone, signal) {
     const notable = notableRun(pipeline, runs);
-    const id = headlineVerdict(notable, undone)?.chain_run;
+    const id = leadingVerdict(notable, undone)?.chain_run;
     return (id ? runs.find((run) => run.id === id) ?? await findChainRun(id, signal) : null) ?? notable;
 }

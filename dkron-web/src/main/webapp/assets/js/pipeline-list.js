@@ -8,7 +8,7 @@ import { readZone } from './job-zones.js';
 import { ListPage, emptyState, queryOf } from './list-page.js';
 import { table } from './panels.js';
 import { readHeadlineRun, readUndone } from './pipeline-headline.js';
-import { headlineVerdict, isResumable, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
+import { isResumable, leadingVerdict, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
 import { pipelineName, readRuns, runStrip, took } from './pipeline-runs.js';
 import { resumeLink } from './situation.js';
 import { chip, statusWord } from './status.js';
@@ -77,7 +77,7 @@ async function readRow(pipeline, signal) {
 /** @param {Row} row */
 function headline({ last, undone, zone }) {
     const below = (/** @type {string} */ job, /** @type {string} */ state) => el('span', { class: 'below' }, bdi(job), `: ${statusWord(state)}`);
-    const verdict = headlineVerdict(last, undone);
+    const verdict = leadingVerdict(last, undone);
     if (verdict) {
         return [chip(verdict.state), ' ', instantNode(Number(instant(verdict.at)), verdict.zone), below(verdict.job, verdict.state)];
     }
@@ -96,7 +96,7 @@ function row({ pipeline, runs, last, undone, zone }) {
                 suspended > 0 ? `, ${say('pipelines.suspended', number(suspended))}` : null)],
         headline({ pipeline, runs, last, undone, zone }),
         last && runStrip(runs, zone),
-        last && isResumable(last) && resumeLink(last.id),
+        last && isResumable(last) && !leadingVerdict(last, undone) && resumeLink(last.id),
     ];
     return el('tr', { role: 'row' }, cells.map((cell, i) => el('td', { role: 'cell', class: `c-${COLUMNS[i]}` }, cell)));
 }

@@ -88,6 +88,20 @@ export function headlineVerdict(run, undone) {
     return !run || run.state === 'success' ? undone : undefined;
 }
 
+/** @param {import('./grid-model.js').Undone|undefined} verdict */
+export function needsRepair(verdict) {
+    return ['failed', 'missed', 'not_reached', 'stale'].includes(verdict?.state ?? '');
+}
+
+/**
+ * Like headlineVerdict, where nobody has chosen the chain run. The newest day then also comes before a run that has ended for another day.
+ * @param {ChainRun|null|undefined} run
+ * @param {import('./grid-model.js').Undone} [undone] of the newest day
+ */
+export function leadingVerdict(run, undone) {
+    return needsRepair(undone) && run?.state !== 'running' && run?.id !== undone?.chain_run ? undone : headlineVerdict(run, undone);
+}
+
 /** The step that says most about the chain run's state. @param {ChainRun} run */
 export function notableStep({ jobs }) {
     return jobs.find(({ state }) => state === 'failed') ?? jobs.find(isBroken) ?? jobs.find(({ state }) => state === 'running' || state === 'queued');

@@ -15,7 +15,7 @@ import { Page } from './page.js';
 import { PipelineGraph, loadDagre } from './pipeline-graph.js';
 import { PipelineGrid, gridPlace, readGrid } from './pipeline-grid.js';
 import { readHeadlineRun, readUndone } from './pipeline-headline.js';
-import { headlineVerdict, isResumable, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
+import { headlineVerdict, isResumable, leadingVerdict, needsRepair, notableStep, rootsOf, stepsOf } from './pipeline-model.js';
 import { pipelineName, readRuns, runStrip, took } from './pipeline-runs.js';
 import { StepPanel, readDetails } from './pipeline-step.js';
 import { timeline } from './pipeline-timeline.js';
@@ -29,7 +29,7 @@ import { say, sayCount } from './words.js';
  * @typedef {import('./pipeline-model.js').Step} Step
  * @typedef {import('./grid-model.js').Undone} Undone
  * @typedef {{roots: string[], runs: ChainRun[], run: ChainRun|null, steps: Step[], details: import('./pipeline-step.js').Details,
- *     grid: import('./grid-model.js').Row[], undone?: Undone, zone: string, dagre: unknown}} Data
+ *     grid: import('./grid-model.js').Row[], undone?: Undone, chosen: boolean, zone: string, dagre: unknown}} Data
  */
 
 const RUNS = 20;
@@ -83,12 +83,12 @@ export class PipelinePage extends Page {
         const pipeline = found?.[0] ?? { jobs: [] };
         const runs = recent ?? [];
         const undone = gridPlace().to || gridPlace().day ? await readUndone(job, signal) : newestUndone(grid ?? []);
-        const run = named ?? runs.find(({ jobs }) => jobs.some(({ name, state }) => name === given.step && state !== 'deferred'))
-            ?? await readHeadlineRun(pipeline, runs, undone, signal) ?? null;
+        const chosen = named ?? runs.find(({ jobs }) => jobs.some(({ name, state }) => name === given.step && state !== 'deferred'));
+        const run = chosen ?? await readHeadlineRun(pipeline, runs, undone, signal) ?? null;
         const steps = stepsOf(pipeline, run);
         const step = [given.step, run && notableStep(run)?.name, run?.jobs[0].name, job].flatMap((name) => steps.find((each) => each.name === name) ?? [])[0];
         return step ? {
-            roots: found ? rootsOf(pipeline) : [job], runs, run, steps, grid: grid ?? [], undone, dagre,
+            roots: found ? rootsOf(pipeline) : [job], runs, run, steps, grid: grid ?? [], undone, chosen: Boolean(chosen), dagre,
             details: await readDetails(run, step, signal), zone: (await readZone(run?.root ?? steps[0].name, signal)).zone,
         } : null;
     }
@@ -117,7 +117,7 @@ export class PipelinePage extends Page {
         }
         keepFocus();
         setChildren(this.querySelector('h1'), String(roots), () => pipelineName(roots));
-        setChildren(this.#head, JSON.stringify([run, data.undone]), () => this.#headline(data));
+        setChildren(this.#head, JSON.stringify([run, data.undone, data.chosen]), () => this.#headline(data));
         this.#recent.hidden = !run;
         setChildren(this.#recent, JSON.stringify([run, data.undone, runs.map(({ id, state }) => id + state)]), () => (run ? [
             headlineVerdict(run, data.undone) ? el('p', {}, say('pipelines.otherSuccess'), ' ', runWords(run, zone)) : [],
@@ -133,18 +133,26 @@ export class PipelinePage extends Page {
     }
 
     /** @param {Data} data */
-    #headline({ run, steps, undone, zone }) {
-        const verdict = headlineVerdict(run, undone);
+    #headline({ run, steps, undone, chosen, zone }) {
+        const verdict = chosen ? headlineVerdict(run, undone) : leadingVerdict(run, undone);
         if (verdict) {
-            return undoneHead(verdict);
+            return [undoneHead(verdict), needsRepair(verdict) && may('run') ? this.#repairButton(verdict.day) : []].flat();
         }
-        return run ? this.#runHead(run, zone) : el('p', { class: 'muted' }, say(steps.length > 1 ? 'pipelines.noRun' : 'pipelines.usage'));
+        return run ? this.#runHead(run, zone, chosen || Boolean(undone)) : el('p', { class: 'muted' }, say(steps.length > 1 ? 'pipelines.noRun' : 'pipelines.usage'));
     }
 
-    /** @param {ChainRun} run @param {string} zone */
-    #runHead(run, zone) {
+    /** @param {string} day */
+    #repairButton(day) {
+        const repair = actionButton('run', say('pipelines.repairDay'), (/** @type {HTMLElement} */ button) => this.#grid.repair({ from: day, to: day }, button));
+        repair.classList.add('primary');
+        repair.dataset.focus = 'repair';
+        return repair;
+    }
+
+    /** @param {ChainRun} run @param {string} zone @param {boolean} primary whether a resume is the main action */
+    #runHead(run, zone, primary) {
         const resume = actionButton('run', say('chain.resume'), () => confirmResume(run, () => this.reload()));
-        resume.classList.add('primary');
+        resume.classList.toggle('primary', primary);
         resume.dataset.focus = 'resume';
         const cancel = actionButton('stop', say('chain.cancel'), (/** @type {HTMLElement} */ button) => confirmCancel(run, button, () => this.reload()));
         cancel.dataset.focus = 'cancel';
