@@ -1,5 +1,6 @@
 package io.dkron.core.undone;
 
+import io.dkron.core.backfill.Backfill;
 import io.dkron.core.job.Dismissal;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobHealth;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,6 +29,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -34,7 +37,7 @@ import java.util.stream.Stream;
  * Finds the pipelines that have undone days. Each server has one. Thread-safe; methods throw what the {@link Source} throws.
  *
  * <p>Verdicts cost reads of the store, and dashboards ask every few seconds. So it looks only at pipelines in which a job's
- * state shows recent trouble, and caches what it has read until one of their jobs changes. A request reads for a limited time,
+ * state shows recent trouble or a backfill, and caches what it has read until one of their jobs changes. A request reads for a limited time,
  * and the next one goes on from there. The cache holds whole pipelines and is the same for all callers; visibility and
  * dismissals are applied afterwards. A restart only empties it.
  */
@@ -54,6 +57,7 @@ public final class UndonePipelineFinder {
     public record Source(
             Function<JobName, Optional<Job>> jobs,
             Function<JobName, List<JobName>> dependents,
+            Supplier<Collection<Backfill>> backfills,
             Function<List<Job>, Map<JobName, UndoneDays>> reader) {}
 
     /**
@@ -71,7 +75,7 @@ public final class UndonePipelineFinder {
     }
 
     /**
-     * @param entries those with the most recent trouble first
+     * @param entries those with a backfill first, then by their most recent trouble
      * @param complete false if a limit left some pipelines unchecked
      */
     public record Result(List<Entry> entries, boolean complete) {}
@@ -124,16 +128,22 @@ public final class UndonePipelineFinder {
 
     private List<List<Job>> candidates(Stream<Job> all, Predicate<Job> visible, Instant now) {
         Instant since = now.minus(WINDOW);
+        Stream<Job> backfilled = source.backfills().get().stream() // their runs leave no times in a job's state
+                .filter(backfill -> backfill.createdAt().isAfter(since))
+                .flatMap(backfill -> source.jobs().apply(backfill.job()).stream());
         Stream<Job> troubled = all.flatMap(
                         job -> lastTrouble(job).filter(since::isBefore).stream().map(time -> Map.entry(job, time)))
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .map(Map.Entry::getKey);
-        return pipelinesOf(troubled, any -> true)
-                .filter(pipeline ->
-                        pipeline.size() > 1 || pipeline.get(0).state().lastDue().isPresent())
+        return pipelinesOf(Stream.concat(backfilled, troubled), any -> true)
+                .filter(pipeline -> pipeline.size() > 1 || isScheduled(pipeline.get(0)))
                 .filter(pipeline -> pipeline.stream().anyMatch(visible))
                 .limit(MAX_PIPELINES + 1)
                 .toList();
+    }
+
+    private static boolean isScheduled(Job job) {
+        return job.state().lastDue().isPresent() || job.state().next().isPresent();
     }
 
     /** When the job last failed, missed a run, or ran for an older instant or without its followers. */

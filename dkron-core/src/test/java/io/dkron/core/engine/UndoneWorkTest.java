@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
+import io.dkron.core.backfill.Backfill;
 import io.dkron.core.job.Dismissal;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -31,7 +32,8 @@ class UndoneWorkTest {
     private final PipelineBench days = pipeline.days;
     private final Bench bench = pipeline.bench;
     private final UndonePipelineFinder finder = new UndonePipelineFinder(
-            new UndonePipelineFinder.Source(name -> bench.find(name.value()), this::dependents, this::read),
+            new UndonePipelineFinder.Source(
+                    name -> bench.find(name.value()), this::dependents, this::backfills, this::read),
             () -> bench.now);
     private int reads;
     private Duration readTakes = Duration.ZERO;
@@ -43,6 +45,11 @@ class UndoneWorkTest {
     private List<JobName> dependents(JobName parent) {
         return jobs().filter(job -> job.definition().parents().contains(parent))
                 .map(Job::name)
+                .toList();
+    }
+
+    private List<Backfill> backfills() {
+        return jobs().flatMap(job -> pipeline.reader.backfills(job.state().uid()).earlier().stream())
                 .toList();
     }
 
@@ -102,6 +109,15 @@ class UndoneWorkTest {
 
         bench.now = bench.now.plus(Duration.ofDays(30));
         assertThat(listed()).isEmpty();
+    }
+
+    @Test
+    void aDayThatFailedInABackfillIsListed() {
+        bench.pass(Duration.between(bench.now, march(5, 9)));
+        savePipeline("load 03-03");
+        pipeline.during(() -> pipeline.backfill("extract", 2, 4, "'chain':true"));
+
+        assertThat(listed()).containsExactly("extract [load, publish] [3]");
     }
 
     @Test

@@ -248,6 +248,32 @@ class GridIT {
         visitor.heardNoComplaint();
     }
 
+    @Test
+    void theOverviewListsUndoneDaysUntilTheyAreDismissedAndTheMainButtonRepairsTheNewestDay() throws IOException {
+        jobs.save(step("day-extract", "0 0 2 * * *", "true"));
+        jobs.save(step("day-orders", "", "true").put("parent_job", "day-extract"));
+        breakOn("day-orders", 2);
+        backfill("day-extract", 2, 0);
+        api.post("/v1/jobs/day-extract/run", "{\"alone\":true}");
+        awaitVerdict("day-orders", 0, "stale");
+
+        Locator entry = visitor.open("/ui/").at("[aria-labelledby=h-undone] .problem:has-text('day-extract')");
+        assertThat(entry).containsText("2 days are undone");
+        visitor.photograph("overview-undone");
+        entry.locator("button:text-is('Dismiss')").click();
+        visitor.at("dialog button[type=submit]").click();
+        assertThat(entry).hasCount(0);
+
+        visitor.open("/ui/pipelines?job=day-extract");
+        assertThat(visitor.at(".chain-run .chip")).hasText("stale");
+        visitor.photograph("grid-newest-day");
+        visitor.at(".chain-run .primary").click();
+        visitor.at("dialog button[type=submit]").click();
+        awaitVerdict("day-orders", 0, "success");
+        assertThat(cells("failed")).hasCount(1);
+        visitor.heardNoComplaint();
+    }
+
     private void rerun(int daysAgo, String mode) {
         Instant at = today.minusDays(daysAgo).atTime(2, 0).atZone(zone).toInstant();
         api.post("/v1/jobs/day-extract/run", "{\"at\":\"%s\",\"params\":{\"mode\":\"%s\"}}".formatted(at, mode));

@@ -59,6 +59,7 @@ public class UndoneWorkRenderer {
             new UndonePipelineFinder.Source(
                     name -> jobs.find(name).map(CatalogJob::job),
                     name -> jobs.find(name).map(CatalogJob::dependents).orElse(List.of()),
+                    () -> records.all(StoredKinds.BACKFILLS).values(),
                     pipeline -> new UndoneDayReader(situations.verdicts(), Instant.now()).read(pipeline)),
             InstantSource.system());
     private final Map<String, TaskCheck> taskChecksByJob = new ConcurrentHashMap<>();
