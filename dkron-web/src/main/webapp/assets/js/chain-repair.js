@@ -13,7 +13,7 @@ import { say, sayCount } from './words.js';
 /**
  * @typedef {import('./repair-plan.js').Item} Item
  * @typedef {Map<string, string>} Zones of the jobs that have several instants a day
- * @typedef {{starts: Item[], follows: Item[], left: Item[], refused: Item[], warnings: string[]}} Plan
+ * @typedef {{starts: Item[], follows: Item[], left: Item[], refused: Item[], added?: number, warnings: string[]}} Plan
  */
 
 const MAX_OTHERS = 5; // lines, and days in a line, of what does not run
@@ -21,7 +21,7 @@ const OPTIONAL = ['unknown', 'cancelled'];
 
 /**
  * @param {string} job any of the pipeline
- * @param {{from: string, to: string, instants: string[]}} selection
+ * @param {{from: string, to: string, instants?: string[]}} selection
  * @param {Zones} zones
  * @param {HTMLElement} button
  * @param {() => void} started
@@ -34,11 +34,12 @@ export async function confirmRepair(job, selection, zones, button, started) {
     if (!plan) {
         return;
     }
-    if (plan.starts.length + plan.left.length === 0) {
+    if (plan.starts.length + plan.left.length === 0 && !plan.added) {
         note('done', say('repair.nothing'));
         return;
     }
-    const boxes = OPTIONAL.filter((state) => plan.left.some((item) => item.state === state)).map((state) => el('input', { type: 'checkbox', value: state }));
+    const offered = [...OPTIONAL.filter((state) => plan.left.some((item) => item.state === state)), ...(plan.added ? ['added'] : [])];
+    const boxes = offered.map((value) => el('input', { type: 'checkbox', value }));
     const included = () => boxes.filter((box) => box.checked).map((box) => box.value);
     let shown = plan;
     const show = (/** @type {Plan} */ newer) => {

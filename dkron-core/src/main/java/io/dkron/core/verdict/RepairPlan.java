@@ -24,7 +24,7 @@ public record RepairPlan(List<Resume> resumes, List<Range> backfills, List<Verdi
     }
 
     /** The verdicts whose jobs its resumes and backfills start. */
-    Stream<Verdict> starts() {
+    public Stream<Verdict> starts() {
         return Stream.concat(
                 resumes.stream().flatMap(resume -> resume.verdicts().stream()),
                 backfills.stream().flatMap(range -> range.verdicts().stream()));

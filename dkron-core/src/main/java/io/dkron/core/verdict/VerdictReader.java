@@ -115,6 +115,39 @@ public final class VerdictReader {
                 first, Collections.min(List.of(recorded, missed, job.state().anchor()))));
     }
 
+    /**
+     * The verdicts of the job's work since that time that has a record or was missed. It does not go through the schedule.
+     *
+     * @param maxMissed of each first job; the newest ranges come first
+     */
+    public List<Verdict> recordedSince(Job job, Instant since, int maxMissed) {
+        JobOutcomes own = index.of(job);
+        Set<WorkUnit> found = own.between(since, Instant.MAX)
+                .map(JobOutcomes.OfUnit::unit)
+                .filter(UnitFinder::isListed)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        for (Job root : own.axis.roots()) {
+            List<MissedFirings> misses = MissIndex.firingsOf(root)
+                    .filter(miss -> !miss.madeUp() && !miss.last().isBefore(since))
+                    .sorted(Comparator.comparing(MissedFirings::last).reversed())
+                    .toList();
+            int left = maxMissed;
+            for (MissedFirings miss : misses) {
+                Instant from = miss.first().isBefore(since) ? since : miss.first();
+                List<WorkUnit> missed = new ArrayList<>(units(root, from, miss.last(), left));
+                left -= missed.size();
+                missed.add(units.at(root, miss.last(), ""));
+                missed.forEach(unit -> found.add(below(job, root, unit).unit()));
+            }
+        }
+        return found.stream().map(unit -> of(job, unit)).toList();
+    }
+
+    /** The verdicts of the job's parents that belong to this one. */
+    public List<Verdict> above(Verdict verdict) {
+        return parentsOf(jobOf(verdict), verdict.unit()).all().toList();
+    }
+
     /** The zone in which the job's new work gets its dates. */
     public ZoneId zoneOf(Job job) {
         return units.zoneOf(index.of(job));

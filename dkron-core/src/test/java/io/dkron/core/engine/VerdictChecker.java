@@ -7,6 +7,8 @@ import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.PipelineGraph;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.GroupResult;
+import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
@@ -92,7 +94,8 @@ final class VerdictChecker implements Checker, RunArchive {
                         .map(group -> group.get(0))
                         .filter(run -> !graph.hasParams(job, run.input().params(), Map.of())))
                 .map(Execution::worksFor)
-                .collect(Collectors.toSet());
+                .collect(Collectors.toCollection(HashSet::new));
+        ofOtherWork.addAll(sharedByChance(jobs));
         for (Job job : jobs) {
             if (!erased.contains(job.name()) && !job.definition().isSet(JobFields.JOIN_PERIOD)) {
                 groups(job).stream()
@@ -102,6 +105,22 @@ final class VerdictChecker implements Checker, RunArchive {
                         .forEach((at, groups) -> check(verdicts.of(job, at), at, groups));
             }
         }
+    }
+
+    /** The seconds in which a run was requested without a time, and that another run has worked for too. */
+    private List<Instant> sharedByChance(Collection<Job> jobs) {
+        return jobs.stream()
+                .flatMap(job -> groups(job).stream().map(group -> group.get(0)))
+                .filter(run -> run.trigger() != Trigger.DEPENDENT)
+                .collect(Collectors.groupingBy(Execution::worksFor))
+                .values()
+                .stream()
+                .filter(runs -> runs.size() > 1
+                        && runs.stream()
+                                .anyMatch(run -> run.trigger() != Trigger.SCHEDULE
+                                        && run.runClass().isFresh()))
+                .map(runs -> runs.get(0).worksFor())
+                .toList();
     }
 
     private List<List<Execution>> groups(Job job) {
@@ -129,11 +148,18 @@ final class VerdictChecker implements Checker, RunArchive {
         cluster.history.saw(
                 Situation.VERDICT_OF_REPEATED_INSTANT, verdict.runs().size() > 1);
         if (wrong) {
-            cluster.history.violation(
-                    "verdict " + verdict + ", but its runs succeeded: " + succeeded + "; the last has "
-                            + groups.get(groups.size() - 1).stream()
-                                    .map(run -> run.id() + " " + run.state() + " attempt " + run.attempt())
-                                    .toList());
+            cluster.history.violation("verdict " + verdict.job() + " "
+                    + verdict.unit().name() + " " + verdict.state() + ", but its runs "
+                    + groups.stream()
+                            .map(group -> group.get(0))
+                            .map(run -> run.trigger() + " " + run.runClass() + " "
+                                    + run.input().params() + " "
+                                    + run.input().unit().map(WorkUnit::name).orElse(""))
+                            .toList()
+                    + " succeeded: " + succeeded + "; the last has "
+                    + groups.get(groups.size() - 1).stream()
+                            .map(run -> run.id() + " " + run.state() + " attempt " + run.attempt())
+                            .toList());
         }
     }
 

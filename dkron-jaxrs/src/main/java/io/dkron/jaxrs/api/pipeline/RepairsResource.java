@@ -96,7 +96,7 @@ public class RepairsResource {
         if (!plan.startedJobs().isEmpty()) { // so that a dry run does not promise what the leader would refuse
             FeatureCheck.requireSupport(cluster, features(plan, verdicts));
         }
-        RepairView view = new RepairView(plan, warnings(call, plan));
+        RepairView view = new RepairView(plan, addedAndLeft(selected, plan, verdicts), warnings(call, plan));
         if (call.query().flag("dry_run")) {
             return CompletableFuture.completedStage(
                     call.ok(Json.write(view.planned())).build());
@@ -107,6 +107,17 @@ public class RepairsResource {
                         .start(request, plan, verdicts)
                         .thenApply(results ->
                                 call.ok(Json.write(view.started(call, results))).build()));
+    }
+
+    private static long addedAndLeft(Map<Job, List<WorkUnit>> selected, RepairPlan plan, VerdictReader verdicts) {
+        long all = selected.entrySet().stream()
+                .flatMap(each -> each.getValue().stream().map(unit -> verdicts.of(each.getKey(), unit)))
+                .filter(Verdict::isAdded)
+                .count();
+        return all
+                - Stream.concat(plan.starts(), plan.follows().stream())
+                        .filter(Verdict::isAdded)
+                        .count();
     }
 
     /** An older leader would give each run its date by today's zone. */

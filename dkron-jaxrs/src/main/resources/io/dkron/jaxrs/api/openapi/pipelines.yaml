@@ -352,6 +352,7 @@ paths:
                   follows: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
                   left: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
                   refused: {type: array, items: {$ref: '#/components/schemas/RepairItem'}}
+                  added: {type: integer, description: how many verdicts of inserted steps it leaves out}
                   warnings: {type: array, items: {type: string}}
         default: {$ref: '#/components/responses/Problem'}
 components:
