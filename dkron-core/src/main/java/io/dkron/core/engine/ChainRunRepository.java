@@ -4,6 +4,7 @@ import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.ChainStep;
+import io.dkron.core.job.JobName;
 import io.dkron.core.kind.RecordSet;
 import io.dkron.core.kind.StoredKind;
 import io.dkron.core.store.Entries;
@@ -36,6 +37,10 @@ public record ChainRunRepository(Store store, Keys keys) {
     /** All that a new leader or a resume needs. */
     public ChainRunRecords records(ChainRun run) {
         return new ChainRunRecords(run, steps(run).toList());
+    }
+
+    public Optional<ChainStep> step(ChainRun run, JobName job) {
+        return StoredKinds.CHAIN_STEPS.find(store, keys, ChainRunIds.step(run.id(), job));
     }
 
     /** Reads the store while it is consumed. */

@@ -13,6 +13,7 @@ import io.dkron.core.job.JobName;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.outcome.OutcomeRecord;
 import io.dkron.core.time.Nanos;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -127,15 +128,18 @@ final class ChainRunChooser {
 
     private ChainRunSteps created(Job root, WorkUnit unit, SortedMap<String, String> params) {
         List<Verdict> all = verdicts.withAllBelow(root, unit).toList();
-        Map<JobName, ChainStep> steps = all.stream()
-                .collect(Collectors.toMap(
-                        Verdict::job,
-                        each -> ChainStep.of(verdicts.jobOf(each), StepState.NOT_REACHED, StepReason.NONE)
-                                .withUnit(each.unit())));
+        Map<JobName, ChainStep> steps =
+                all.stream().collect(Collectors.toMap(Verdict::job, each -> unreached(each, unit.at())));
         ChainRun.Origin origin =
                 new ChainRun.Origin(Trigger.MANUAL, "", unit.at(), params, Optional.empty(), true, Optional.of(unit));
         ChainRun run = ChainRun.opened(newId(root, unit, all), root.name(), origin, source.now());
         return new ChainRunSteps(run.ended(steps.values(), source.now()), steps);
+    }
+
+    /** Without a unit, it gets one from the chain run's. */
+    private ChainStep unreached(Verdict verdict, Instant at) {
+        ChainStep step = ChainStep.of(verdicts.jobOf(verdict), StepState.NOT_REACHED, StepReason.NONE);
+        return verdict.unitFor(at).map(step::withUnit).orElse(step);
     }
 
     /**

@@ -6,7 +6,6 @@ import io.dkron.core.backfill.BackfillPlan;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunSteps;
 import io.dkron.core.chain.ChainStep;
-import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
 import io.dkron.core.chain.UnitNamer;
@@ -31,7 +30,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -206,13 +204,13 @@ final class LegacyRecordConverter {
         ChainRun chain = found.chain().orElseThrow().run();
         ChainStep.Run times = step.get().run().orElseThrow();
         WorkUnit unit = executed.map(OutcomeRecord::unit).orElseGet(() -> index.unitOf(own, chain));
-        OutcomeRecord record = OutcomeRecord.ofStep(chain, step.get(), unit, times.group(), stamp(times.startedAt()));
-        ParentEnd end = record.end();
-        SortedMap<String, String> result =
-                executed.map(run -> run.end().result()).orElseGet(TreeMap::new);
-        return record.with(
-                new ParentEnd(end.state(), end.exitCodes(), result, executed.isEmpty()),
-                executed.flatMap(OutcomeRecord::run).or(record::run));
+        ChainStep withResult = index.source
+                .archive()
+                .step(chain, job.name())
+                .filter(own -> own.run().equals(step.get().run()))
+                .orElse(step.get());
+        OutcomeRecord record = OutcomeRecord.ofStep(chain, withResult, unit, times.group(), stamp(times.startedAt()));
+        return record.with(record.end(), executed.flatMap(OutcomeRecord::run).or(record::run));
     }
 
     /** Its chain run knows best how a run came about. But the date is the one that its process was given. */

@@ -31,7 +31,10 @@ public final class RepairPlanner {
     private final OverlapScopeRule.Decision scopes;
     private final ChainRunChooser chains;
 
-    /** The added jobs that have to run, since work below them does. Shared by the drafts of one plan. */
+    /**
+     * What is done, but has to run: added jobs above undone work, and jobs that the rerun of a former parent would make stale.
+     * Shared by the drafts of one plan.
+     */
     private final Set<Verdict> required;
 
     private final Set<Verdict> reached = new HashSet<>();
@@ -95,6 +98,11 @@ public final class RepairPlanner {
 
     private RepairPlan draft(Map<Job, List<WorkUnit>> selected) {
         selected.forEach((job, units) -> units.forEach(unit -> add(job, verdicts.of(job, unit))));
+        selected.forEach((job, units) -> units.stream()
+                .map(unit -> verdicts.of(job, unit))
+                .filter(verdict -> verdict.state() == VerdictState.SUCCESS && !reached.contains(verdict))
+                .filter(verdict -> verdicts.formerParents(verdict).anyMatch(reached::contains))
+                .forEach(required::add));
         List<RepairPlan.Resume> oldestFirst = resumes.values().stream()
                 .sorted(Comparator.comparing(resume -> resume.verdicts().get(0).at()))
                 .toList();

@@ -45,9 +45,7 @@ public record ResumePreparer(VerdictReader verdicts) {
     }
 
     public ChainRunRecords prepare(ChainRunRecords chain) {
-        return chain.run().finishedAt().isEmpty()
-                ? chain
-                : prepare(chain, Set.of(), step -> verdictOf(step, chain.run()));
+        return chain.run().finishedAt().isEmpty() ? chain : prepare(chain, Set.of());
     }
 
     /**
@@ -92,14 +90,10 @@ public record ResumePreparer(VerdictReader verdicts) {
     /** @param stored reads the steps of a chain run with their results */
     public ChainRunRecords prepare(RepairPlan.Resume resume, Function<ChainRun, ChainRunRecords> stored) {
         ChainRun run = resume.chain().run();
-        ChainRunRecords prepared = resume.isNew()
-                ? prepare(
-                        new ChainRunRecords(
-                                run, List.copyOf(resume.chain().steps().values())),
-                        resume.jobs(),
-                        step -> jobOf(step)
-                                .map(job -> verdicts.of(job, step.unit().orElseThrow())))
-                : prepare(stored.apply(run), resume.jobs(), step -> verdictOf(step, run));
+        ChainRunRecords records = resume.isNew()
+                ? new ChainRunRecords(run, List.copyOf(resume.chain().steps().values()))
+                : stored.apply(run);
+        ChainRunRecords prepared = prepare(records, resume.jobs());
         Optional<Job> scoped = verdicts.source()
                 .graph()
                 .jobs()
@@ -115,8 +109,8 @@ public record ResumePreparer(VerdictReader verdicts) {
     }
 
     /** @param outdated jobs that the resume is to start even though their steps did not fail */
-    private ChainRunRecords prepare(
-            ChainRunRecords chain, Set<JobName> outdated, Function<ChainStep, Optional<Verdict>> verdictOf) {
+    private ChainRunRecords prepare(ChainRunRecords chain, Set<JobName> outdated) {
+        Function<ChainStep, Optional<Verdict>> verdictOf = step -> verdictOf(step, chain.run());
         Map<JobName, ChainStep> steps = new LinkedHashMap<>();
         chain.steps().forEach(step -> steps.put(step.job(), adopted(step, verdictOf.apply(step))));
         List<ChainStep> prepared = new ArrayList<>();
@@ -137,10 +131,10 @@ public record ResumePreparer(VerdictReader verdicts) {
             verdict.ifPresent(its ->
                     seen.put(stored.job(), its.run().map(OutcomeRecord::version).orElse(0L)));
             // The records of an older version have no units.
-            prepared.add(
-                    step.unit().isEmpty() && verdict.isPresent()
-                            ? step.withUnit(verdict.get().unit())
-                            : step);
+            prepared.add(step.unit()
+                    .or(() -> verdict.flatMap(its -> its.unitFor(chain.run().at())))
+                    .map(step::withUnit)
+                    .orElse(step));
             if (restarts) { // its period or round has the result that came last, which may be an older run's
                 step.needs().stream()
                         .flatMap(need -> Stream.ofNullable(steps.get(need.job())))

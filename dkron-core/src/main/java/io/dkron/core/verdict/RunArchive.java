@@ -3,6 +3,7 @@ package io.dkron.core.verdict;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.chain.ChainStep;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
@@ -31,6 +32,9 @@ public interface RunArchive {
 
     /** The steps may lack their results. */
     ChainRunSteps withSteps(ChainRun run);
+
+    /** One step with its result. */
+    Optional<ChainStep> step(ChainRun run, JobName job);
 
     /** The root that came first when the job's parents first joined. */
     Optional<JobName> observedOpener(Job join);

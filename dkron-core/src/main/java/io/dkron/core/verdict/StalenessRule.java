@@ -71,10 +71,8 @@ record StalenessRule(OutcomeRecord own, Function<JobName, List<Verdict>> above, 
         };
     }
 
-    /** Of an imported run whose execution is gone, that is not known. */
     private static boolean hasResult(OutcomeRecord run) {
-        return !run.end().result().isEmpty()
-                || (run.end().oversized() && !run.stamp().imported());
+        return !run.end().result().isEmpty() || run.end().oversized();
     }
 
     /** If both are from before a restore, the job may have run again in the time that is lost. */

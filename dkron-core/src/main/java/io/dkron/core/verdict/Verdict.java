@@ -9,6 +9,7 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What became of one unit of a job's work, however it was started or repaired.
@@ -51,6 +52,19 @@ public record Verdict(
     /** The newest run, which decides. */
     public Optional<OutcomeRecord> run() {
         return runs.stream().findFirst();
+    }
+
+    /**
+     * Its unit in a form that gives a run for this time the right date. After a change of zone, the runs of one date can have
+     * different instants.
+     */
+    Optional<WorkUnit> unitFor(Instant worksFor) {
+        return Stream.concat(Stream.of(unit), runs.stream().map(OutcomeRecord::unit))
+                .filter(form -> form.span()
+                        .map(range -> range.contains(worksFor))
+                        .orElseGet(
+                                () -> LocalDate.ofInstant(worksFor, form.zone()).equals(form.day())))
+                .findFirst();
     }
 
     /** The newest run that has ended. */

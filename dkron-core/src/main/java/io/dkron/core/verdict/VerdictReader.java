@@ -258,6 +258,16 @@ public final class VerdictReader {
         return new ParentVerdicts(job, byParent);
     }
 
+    /** The verdicts of the jobs that its run has used, and that an edit has taken from its parents. */
+    Stream<Verdict> formerParents(Verdict verdict) {
+        Job job = jobOf(verdict);
+        return verdict.run().stream()
+                .flatMap(run -> run.used().stream())
+                .filter(used -> !job.definition().parents().contains(used.parent()))
+                .flatMap(used -> source.graph().jobs().apply(used.parent()).stream())
+                .flatMap(former -> above(former, job, verdict.unit()).stream());
+    }
+
     private List<Verdict> above(Job ancestor, Job job, WorkUnit unit) {
         return units.above(ancestor, job, unit).stream()
                 .map(its -> of(ancestor, its))

@@ -201,6 +201,11 @@ record BenchReader(
     }
 
     @Override
+    public Optional<ChainStep> step(ChainRun run, JobName job) {
+        return chains.step(run, job);
+    }
+
+    @Override
     public Optional<JobName> observedOpener(Job join) {
         return StoredKinds.PENDING_JOINS
                 .find(store, layouts.get().keys(), ChainRunIds.job(join.name()))

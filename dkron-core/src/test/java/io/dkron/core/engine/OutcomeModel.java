@@ -158,13 +158,19 @@ final class OutcomeModel {
                         .anyMatch(process -> process.started() < edges.get(job).moved());
     }
 
+    Optional<String> usedJob(Process process) {
+        return marks.containsKey(process)
+                ? marks.get(process).parent()
+                : writerOf(process).map(Process::job);
+    }
+
     /** By the job whose result it got, which an edit may have replaced as its parent since. A mark takes the present results. */
     private boolean isStale(Process process) {
         Optional<Mark> mark = Optional.ofNullable(marks.get(process));
-        Optional<String> parent =
-                mark.isPresent() ? mark.get().parent() : writerOf(process).map(Process::job);
+
         int used = mark.map(Mark::at).or(process::input).orElse(0);
-        return parent.filter(job -> state(job, process.work()).equals("stale")
+        return usedJob(process)
+                .filter(job -> state(job, process.work()).equals("stale")
                         || last(job, process.work())
                                 .filter(newest -> newest.started() > used)
                                 .isPresent())

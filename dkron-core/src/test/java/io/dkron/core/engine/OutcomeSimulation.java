@@ -498,6 +498,10 @@ final class OutcomeSimulation {
                 undone.add(cell);
             }
         });
+        Map<Cell, String> usedBefore = new HashMap<>();
+        cells().forEach(cell -> model.last(cell.job(), cell.work())
+                .flatMap(model::usedJob)
+                .ifPresent(job -> usedBefore.put(cell, job)));
         int before = model.processes().size();
 
         start(plan(works));
@@ -505,18 +509,27 @@ final class OutcomeSimulation {
         start(plan(works));
         work();
 
-        checkRepairs(model.processes().subList(before, model.processes().size()), undone);
+        checkRepairs(model.processes().subList(before, model.processes().size()), undone, usedBefore);
         compare();
-        plan(works).startedJobs().forEach(job -> violation(3, "a further repair", "it starts " + job));
+        RepairPlan further = plan(works);
+        further.starts()
+                .forEach(start -> violation(
+                        3,
+                        "a further repair",
+                        "it starts " + start.job() + " " + start.unit() + " " + start.state() + " " + start.reason()));
     }
 
-    private void checkRepairs(List<OutcomeModel.Process> processes, Set<Cell> undone) {
+    private void checkRepairs(List<OutcomeModel.Process> processes, Set<Cell> undone, Map<Cell, String> usedBefore) {
+        Set<Cell> all = processes.stream()
+                .map(process -> new Cell(process.job(), process.work()))
+                .collect(Collectors.toSet());
         Set<Cell> ran = new HashSet<>();
         for (OutcomeModel.Process process : processes) {
             Cell cell = new Cell(process.job(), process.work());
             boolean follows = model.parentOf(cell.job())
-                    .filter(parent -> ran.contains(new Cell(parent, cell.work())))
-                    .isPresent();
+                            .filter(parent -> ran.contains(new Cell(parent, cell.work())))
+                            .isPresent()
+                    || all.contains(new Cell(usedBefore.getOrDefault(cell, ""), cell.work()));
             if (!ran.add(cell)) {
                 violation(3, cell.work(), cell.job() + " ran twice");
             } else if (!undone.contains(cell) && !follows && !mayPrecede(cell, undone)) {

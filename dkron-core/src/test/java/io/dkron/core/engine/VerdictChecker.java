@@ -197,6 +197,11 @@ final class VerdictChecker implements Checker, RunArchive {
     }
 
     @Override
+    public Optional<ChainStep> step(ChainRun run, JobName job) {
+        return chains.step(run, job);
+    }
+
+    @Override
     public Optional<JobName> observedOpener(Job join) {
         return Optional.empty();
     }

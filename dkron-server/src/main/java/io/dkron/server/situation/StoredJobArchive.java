@@ -2,6 +2,8 @@ package io.dkron.server.situation;
 
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunSteps;
+import io.dkron.core.chain.ChainStep;
+import io.dkron.core.engine.ChainRunRepository;
 import io.dkron.core.engine.OutcomeRepository;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.execution.Execution;
@@ -93,6 +95,11 @@ final class StoredJobArchive implements JobArchive {
     @Override
     public ChainRunSteps withSteps(ChainRun run) {
         return chains.withSteps(run);
+    }
+
+    @Override
+    public Optional<ChainStep> step(ChainRun run, JobName job) {
+        return new ChainRunRepository(backfills.store(), backfills.keys()).step(run, job);
     }
 
     @Override
