@@ -97,7 +97,8 @@ public final class Applier {
         switch (change.kind()) {
             case CREATE -> save(Call.put(path, json(change)).with("If-None-Match", "*"), change, warnings);
             case UPDATE -> save(guarded(Call.put(path, json(change)), change), change, warnings);
-            case DELETE -> api.ask(guarded(Call.delete(path), change));
+            case DELETE ->
+                api.ask(guarded(Call.delete(path), change)).warnings().forEach(warnings);
             case KEEP -> {} // nothing to send
         }
     }

@@ -39,7 +39,9 @@ final class JobDeleteCommand extends ApiCommand {
         int code = OK;
         for (String name : names) {
             try {
-                api.ask(Call.delete(Call.job(name, cascade ? "?cascade=true" : "")));
+                api.ask(Call.delete(Call.job(name, cascade ? "?cascade=true" : "")))
+                        .warnings()
+                        .forEach(warning -> err().println("warning: " + Safe.text(warning)));
                 out().println(Safe.text(name) + " deleted");
             } catch (ApiException e) {
                 if (e.status() == 0) {

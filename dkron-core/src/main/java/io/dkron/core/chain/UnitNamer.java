@@ -131,6 +131,10 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
         return otherZone ? unit.withZone(graph.dateZone(job, root.get())) : unit;
     }
 
+    public WorkUnit beside(Job job, Job other, WorkUnit unit) {
+        return beside(job, axisOf(job), other, unit);
+    }
+
     /** The job's unit for the work of another job of its pipeline. It keeps the date of that work, whatever the zone is now. */
     public WorkUnit beside(Job job, InstantAxis axis, Job other, WorkUnit unit) {
         WorkUnit own = unit;

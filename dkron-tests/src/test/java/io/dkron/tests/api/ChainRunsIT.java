@@ -213,4 +213,26 @@ class ChainRunsIT {
         Files.createFile(go);
         bench.awaitEnded("cr-busy", 2);
     }
+
+    @Test
+    void aTimeThatNamesRecordedWorkKeepsItsDateAndADeletedStepNamesItsUndoneDays() {
+        ObjectNode first = Api.shell("cr-zoned", "0 0 2 * * *", "true").put("expires_at", "2020-02-01T00:00:00Z");
+        bench.save(first.put("timezone", "UTC"));
+        bench.save(job("cr-dated", "echo $DKRON_SCHEDULED_DATE; false", "[{'job':'cr-zoned'}]"));
+        post("/v1/jobs/cr-zoned/run", "{'at':'2020-01-05T02:00:00Z'}");
+        awaitNewest("cr-zoned", is("failed"));
+        api.save(first.put("timezone", "America/New_York"));
+
+        post("/v1/jobs/cr-zoned/run", "{'at':'2020-01-05T02:00:00Z'}");
+
+        bench.awaitEnded("cr-dated", 2);
+        assertThat(api.get("/v1/jobs/cr-dated/executions").json().findValuesAsText("output"))
+                .allMatch(output -> output.contains("2020-01-05"));
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(
+                                api.get("/v1/chain-runs?job=cr-zoned").json().valueStream())
+                        .allMatch(is("failed")));
+        assertThat(api.delete("/v1/jobs/cr-dated").header("Warning").orElseThrow())
+                .contains("was not done for 2020-01-05");
+    }
 }

@@ -370,7 +370,7 @@ class ArrowsIT {
         String values =
                 "RunInputJson|ExecutionJson|ExecutionRepository|RemainingWork|SupersededRun|SizeLimits|RunVariables"
                         + "|RunGrant|WorkOwner|DroppedWorkCounter|RunAdmission|LostRunText|WaitExplainer|InstantExplainer"
-                        + "|LostRunExplainer|QueueResource|AllExecutionsResource";
+                        + "|LostRunExplainer|OutcomeRecord|QueueResource|AllExecutionsResource";
         // Older agents and workers cannot run tasks.
         String upgrades = "Placement|OpenRun";
         noClasses()
@@ -383,6 +383,18 @@ class ArrowsIT {
                                 ? access.getName().matches("backfill|task|rerun")
                                 : access.getTargetOwner().isEquivalentTo(RunClass.class)
                                         && access.getName().matches("[A-Z]+|ordinal")))
+                .check(all);
+    }
+
+    /** Other code asks a run for its unit, which no edit changes. */
+    @Test
+    void onlyTheNamerAndTheReaderOfVerdictsUseTodaysInstants() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.dkron.core.chain", "io.dkron.core.verdict")
+                .should()
+                .dependOnClassesThat()
+                .haveSimpleName("InstantAxis")
                 .check(all);
     }
 

@@ -129,7 +129,7 @@ final class OpenChainRuns {
         }
         Job root = jobs.find(run.root()).orElse(entry).job();
         WorkUnit first = run.unit().orElseGet(() -> namer.ofRun(root, UnitNamer.Cause.of(run)));
-        return job.name().equals(root.name()) ? first : namer.beside(job, namer.axisOf(job), root, first);
+        return job.name().equals(root.name()) ? first : namer.beside(job, root, first);
     }
 
     /** Stores the step with its unit, and its outcome if it has ended without a run. */

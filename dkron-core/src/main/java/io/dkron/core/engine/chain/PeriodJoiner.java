@@ -7,7 +7,6 @@ import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.chain.StepState;
-import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.execution.Trigger;
@@ -63,8 +62,8 @@ record PeriodJoiner(
 
     /** Empty unless the parent's unit is the last of the period. */
     Optional<PeriodJoin> recordFor(JobEntry job, Job parent, WorkUnit unit) {
-        UnitNamer namer = jobs.namer();
-        return namer.beside(job.job(), namer.axisOf(job.job()), parent, unit)
+        return jobs.namer()
+                .beside(job.job(), parent, unit)
                 .span()
                 .filter(range -> jobs.graph().periodZone(job.job()).isPresent()
                         && jobs.graph().completes(parent.name(), unit.at(), range))

@@ -223,14 +223,20 @@ public class JobsResource {
         Request request = Headers.request(call);
         JobName name = new JobName(job);
         boolean cascade = call.query().flag("cascade");
+        List<String> warnings = pipelines.ofDeletion(call, name);
         return Failures.answered(
                 call,
                 condition(call, name)
                         .thenCompose(condition -> jobs.delete(request, name, condition, cascade))
-                        .thenApply(outcome -> outcome instanceof Outcome.Deleted deleted
-                                ? answers.deleted(call, deleted.job(), deleted.dependents())
-                                        .build()
-                                : again(call, outcome, 200)));
+                        .thenApply(outcome -> {
+                            if (!(outcome instanceof Outcome.Deleted deleted)) {
+                                return again(call, outcome, 200);
+                            }
+                            Response.ResponseBuilder response =
+                                    answers.deleted(call, deleted.job(), deleted.dependents());
+                            Headers.warn(response, warnings);
+                            return response.build();
+                        }));
     }
 
     @POST

@@ -22,6 +22,7 @@ import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
 @ApplicationScoped
 public class PipelineChecker {
     private static final System.Logger LOG = System.getLogger(PipelineChecker.class.getName());
+    private static final int MAX_NAMED_DAYS = 10;
     private static final ScheduleTimetables SCHEDULES = new ScheduleTimetables(ZoneId.systemDefault());
 
     @Inject
@@ -85,6 +87,31 @@ public class PipelineChecker {
         } catch (NotLoadedException | StoreException e) { // the leader has saved it all the same
             LOG.log(Level.WARNING, "runs of an edited job not checked", e);
             return false;
+        }
+    }
+
+    /** Ask before the deletion. A renamed step is a new job, so the old one's undone days would vanish unnoticed. */
+    public List<String> ofDeletion(Call call, JobName name) {
+        try {
+            List<String> days = beforeSave(call, name).stream()
+                    .filter(job -> job.definition().hasParents())
+                    .flatMap(job ->
+                            situations.verdicts().reader().recordedSince(job, Instant.MIN, MAX_NAMED_DAYS).stream())
+                    .filter(verdict -> verdict.state().needsRepair())
+                    .map(verdict -> verdict.day().toString())
+                    .distinct()
+                    .sorted(Comparator.reverseOrder())
+                    .toList();
+            String more = days.size() > MAX_NAMED_DAYS ? " and earlier days" : "";
+            return days.isEmpty()
+                    ? List.of()
+                    : List.of(
+                            name + " was not done for "
+                                    + String.join(", ", days.subList(0, Math.min(MAX_NAMED_DAYS, days.size()))) + more
+                                    + "; a step that replaces it runs for these days only in a repair that includes added steps");
+        } catch (NotLoadedException | StoreException e) { // the leader can delete it all the same
+            LOG.log(Level.DEBUG, "verdicts of a deleted job not checked", e);
+            return List.of();
         }
     }
 
