@@ -24,8 +24,8 @@ class SimulationTest {
     private static final int USUAL_SEEDS = 15;
     private static final int LONG_SEEDS = 500;
 
-    /** Seeds with a rare situation that the usual ones miss: the result of a superseded attempt. */
-    private static final long[] RARE_SEEDS = {2580450};
+    /** Seeds with a rare situation that the usual ones miss: an alert for stalled work, and the result of a superseded attempt. */
+    private static final long[] RARE_SEEDS = {16, 2580450};
 
     @Test
     void whateverFailsEachAcceptedRunGetsOneOutcomeAndEveryRuleIsKept() {
