@@ -97,7 +97,7 @@ final class ChainGridCommand extends ApiCommand {
                 lines.computeIfAbsent(
                                 byDay ? Fields.text(verdict, "day") : lineOf(verdict),
                                 any -> new ArrayList<>(Collections.nCopies(jobs.size(), "-")))
-                        .set(i, cellOf(verdict));
+                        .set(i, stateOf(verdict));
             }
         }
         if (lines.isEmpty()) {
@@ -118,7 +118,7 @@ final class ChainGridCommand extends ApiCommand {
         return unit.contains("#") ? unit : Fields.text(verdict, "at");
     }
 
-    private static String cellOf(Map<String, Object> verdict) {
+    static String stateOf(Map<String, Object> verdict) {
         String state = Fields.text(verdict, "state");
         if (state.equals("success") && verdict.containsKey("marked")) {
             return "marked";

@@ -40,7 +40,7 @@ final class RepairResult {
 
     static String describe(String job, Map<String, Object> verdict) {
         return job + " for " + Fields.text(verdict, "day") + " (" + Fields.text(verdict, "at") + ", "
-                + Fields.text(verdict, "state") + ")";
+                + ChainGridCommand.stateOf(verdict) + ")";
     }
 
     /** What the repair should have done, or is still under way. */

@@ -1,6 +1,7 @@
 package io.dkron.core.backfill;
 
 import io.dkron.core.problem.Problem;
+import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
 import java.time.Instant;
 import java.util.List;
@@ -25,6 +26,11 @@ public record BackfillDraft(
 
     public BackfillDraft without(Set<Instant> instants) {
         return new BackfillDraft(jobVersion, plan, params, instants);
+    }
+
+    public BackfillDraft refused(String field, String why) {
+        return new BackfillDraft(
+                jobVersion, new Problems().unless(false, field, why).orValue(plan::orThrow), params);
     }
 
     public List<Problem> problems() {

@@ -1,5 +1,6 @@
 package io.dkron.core.backfill;
 
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.problem.Problems;
 import io.dkron.core.problem.Validated;
@@ -102,11 +103,14 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
 
     /** A run with other parameters, or without the followers, would not repeat what failed. */
     private Validated<BackfillPlan> failed(BackfillRequest request, Map<String, String> params, ZoneId zone) {
-        Instant from = request.start(zone);
-        Instant to = request.end(zone);
-        Function<Backfill, List<Instant>> failures = backfill -> backfill.cursor().failed().stream()
-                .filter(at -> !at.isBefore(from) && !at.isAfter(to))
-                .toList();
+        Function<Backfill, List<Instant>> failures = backfill -> {
+            ZoneId own = backfill.cursor().failed().isEmpty()
+                    ? zone
+                    : namingOf(backfill).map(WorkUnit::zone).orElse(zone);
+            return backfill.cursor().failed().stream()
+                    .filter(at -> !at.isBefore(request.start(own)) && !at.isAfter(request.end(own)))
+                    .toList();
+        };
         Predicate<Backfill> alike =
                 backfill -> backfill.request().chain() == request.chain() && hasParams(backfill, params);
         Set<Instant> left = stillFailed(
@@ -118,7 +122,19 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
         List<Backfill> failing = earlier.stream()
                 .filter(backfill -> !failures.apply(backfill).isEmpty())
                 .toList();
+        List<WorkUnit> namings = failing.stream()
+                .filter(backfill -> alike.test(backfill)
+                        && failures.apply(backfill).stream().anyMatch(left::contains))
+                .map(backfill -> namingOf(backfill).orElseGet(() -> WorkUnit.of(Instant.EPOCH, zone, false)))
+                .toList();
+        Optional<WorkUnit> earlierZone =
+                namings.stream().filter(unit -> !unit.hasZone(zone)).findFirst();
         return new Problems()
+                .unless(
+                        namings.stream()
+                                .allMatch(unit -> unit.hasZone(namings.get(0).zone())),
+                        "only",
+                        "finds failed instants from before and after a change of the time zone; repair those days instead")
                 .unless(
                         failing.isEmpty() || failing.stream().anyMatch(alike),
                         "only",
@@ -127,7 +143,12 @@ public record BackfillHistory(List<Backfill> earlier, Function<String, Optional<
                         left.size() <= BackfillPlan.MAX_INSTANTS,
                         "to",
                         "gives more than " + BackfillPlan.MAX_INSTANTS + " failed instants; choose a shorter time")
-                .orValue(() -> BackfillPlan.of(left));
+                .orValue(
+                        () -> earlierZone.map(BackfillPlan.of(left)::namedLike).orElseGet(() -> BackfillPlan.of(left)));
+    }
+
+    private Optional<WorkUnit> namingOf(Backfill backfill) {
+        return plans.apply(backfill.id()).flatMap(BackfillPlan::naming);
     }
 
     /** What is left of the failures of these backfills, oldest first, after each has run its instants. */

@@ -28,7 +28,7 @@ public final class BackfillPlan {
 
     private final long[] seconds;
 
-    /** The unit that its first instant had when it was accepted; empty in a draft, and if an older version stored it. */
+    /** The unit that its first instant had when it was accepted; empty in most drafts, and if an older version stored it. */
     private final Optional<WorkUnit> first;
 
     private BackfillPlan(long[] seconds, Optional<WorkUnit> first) {
@@ -45,6 +45,11 @@ public final class BackfillPlan {
     /** With the zone, the form of name and the parameters of this unit for all its instants. */
     public BackfillPlan namedLike(WorkUnit unit) {
         return new BackfillPlan(seconds, Optional.of(unit));
+    }
+
+    /** See {@link #namedLike}. */
+    public Optional<WorkUnit> naming() {
+        return first;
     }
 
     /** The unit of an instant by the definition that the job had when the backfill was accepted. */

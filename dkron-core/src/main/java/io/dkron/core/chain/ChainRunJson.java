@@ -165,6 +165,9 @@ public final class ChainRunJson {
                     .number("until", join.range().until().getEpochSecond())
                     .bool("joined", join.joined());
             join.deadline().ifPresent(at -> json.number("deadline", at.getEpochSecond()));
+            if (!join.date().isEmpty()) {
+                json.text("date", join.date());
+            }
             ends(json.name("ends"), join.ends());
         });
     }
@@ -181,7 +184,8 @@ public final class ChainRunJson {
                                 second(in, "until").orElseThrow()),
                         ends(in, "ends"),
                         in.bool("joined", false),
-                        second(in, "deadline")));
+                        second(in, "deadline"),
+                        in.text("date", "")));
     }
 
     /** Not RFC 3339, since a period can reach beyond the years that it can express. */

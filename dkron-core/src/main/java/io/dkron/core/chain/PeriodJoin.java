@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param period {@link JoinPeriod#NONE} for a round of parents with equal intervals, whose range begins with its first end
  * @param joined the job has started for it
  * @param deadline when it counts as missed
+ * @param date see {@link UnitNamer#dateOfJoin}; empty text also if an older version stored it
  */
 public record PeriodJoin(
         JobName job,
@@ -26,7 +27,8 @@ public record PeriodJoin(
         JoinPeriod.Range range,
         SortedMap<JobName, ParentEnd> ends,
         boolean joined,
-        Optional<Instant> deadline) {
+        Optional<Instant> deadline,
+        String date) {
     /** Of the periods for which a job has not started. A backfill of one parent opens one for each day of a year. */
     public static final int MAX_OPEN = 400;
 
@@ -40,7 +42,7 @@ public record PeriodJoin(
         ends = Collections.unmodifiableSortedMap(new TreeMap<>(ends));
     }
 
-    public static PeriodJoin empty(Job job, JoinPeriod.Range range) {
+    public static PeriodJoin empty(Job job, JoinPeriod.Range range, String date) {
         return new PeriodJoin(
                 job.name(),
                 job.state().uid(),
@@ -48,7 +50,8 @@ public record PeriodJoin(
                 range,
                 new TreeMap<>(),
                 false,
-                Optional.empty());
+                Optional.empty(),
+                date);
     }
 
     /** The name of its record. */
@@ -56,20 +59,25 @@ public record PeriodJoin(
         return ChainRunIds.periods(uid) + period.text() + range.until().getEpochSecond();
     }
 
+    /** Whether both are known to be for different dates, whatever their ranges have in common. */
+    public boolean isForOtherDate(PeriodJoin other) {
+        return period == other.period && !date.isEmpty() && !other.date.isEmpty() && !date.equals(other.date);
+    }
+
     public PeriodJoin withEnds(Map<JobName, ParentEnd> value) {
-        return new PeriodJoin(job, uid, period, range, new TreeMap<>(value), joined, deadline);
+        return new PeriodJoin(job, uid, period, range, new TreeMap<>(value), joined, deadline, date);
     }
 
     public PeriodJoin withDeadline(Optional<Instant> value) {
-        return new PeriodJoin(job, uid, period, range, ends, joined, value);
+        return new PeriodJoin(job, uid, period, range, ends, joined, value, date);
     }
 
     /** The job is going to start for it again. */
     public PeriodJoin reopened() {
-        return new PeriodJoin(job, uid, period, range, ends, false, deadline);
+        return new PeriodJoin(job, uid, period, range, ends, false, deadline, date);
     }
 
     public PeriodJoin asJoined() {
-        return new PeriodJoin(job, uid, period, range, ends, true, Optional.empty());
+        return new PeriodJoin(job, uid, period, range, ends, true, Optional.empty(), date);
     }
 }

@@ -101,7 +101,11 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
         Instant at = axis.instantOf(time);
         if (axis.rounds().isPresent()) {
             boolean daily = axis.rounds().get().rule().interval().toHours() >= 23;
-            return WorkUnit.of(at, zone, daily && axis.isDue(at)).withSpan(axis.roundOf(at));
+            WorkUnit unit = WorkUnit.of(at, zone, daily && axis.isDue(at));
+            JoinPeriod.Range round = axis.roundOf(at);
+            JoinPeriod.Range day = JoinPeriod.DAY.around(at, zone);
+            // A round within one day takes all of it, so that it keeps its parents when their times are edited.
+            return unit.withSpan(unit.isDated() && day.contains(round.from()) ? day : round);
         }
         // Several first jobs can each be due once on the same day.
         return axis.roots().size() == 1
@@ -197,6 +201,16 @@ public record UnitNamer(PipelineGraph graph, Function<Job, Optional<JobName>> ob
                 && axis.periodic().filter(UnitNamer::hasOwnZone).isEmpty()
                 && axis.roots().stream()
                         .allMatch(root -> graph.timetables().apply(root).zone().equals(zone));
+    }
+
+    /**
+     * What tells the job's period or round from others even after an edit of its first jobs' zone or time. Empty text if only
+     * its instants do.
+     */
+    public String dateOfJoin(Job job, WorkUnit unit) {
+        return unit.isDated() && unit.span().isPresent() && followsFirstJobs(job, axisOf(job))
+                ? unit.withVariant("").name()
+                : "";
     }
 
     private ZoneId rootZone(InstantAxis axis) {

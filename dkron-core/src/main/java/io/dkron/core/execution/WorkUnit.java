@@ -71,6 +71,11 @@ public record WorkUnit(String name, Instant at, ZoneId zone, Optional<JoinPeriod
         return other.equals(zone) ? this : new WorkUnit(name, at, other, span);
     }
 
+    /** Also under another name, such as {@code Etc/UTC} for {@code UTC}. */
+    public boolean hasZone(ZoneId other) {
+        return zone.normalized().getRules().equals(other.normalized().getRules());
+    }
+
     public WorkUnit withSpan(JoinPeriod.Range range) {
         return new WorkUnit(name, at, zone, Optional.of(range));
     }

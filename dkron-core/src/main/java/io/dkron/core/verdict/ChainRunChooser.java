@@ -120,10 +120,23 @@ final class ChainRunChooser {
                 .flatMap(root -> verdicts
                         .lastOfAncestor(root, job, verdict.unit())
                         .filter(first ->
-                                root.name().equals(job.name()) || !first.runs().isEmpty())
-                        .flatMap(first -> paramsOf(root, first).map(params -> created(root, first.unit(), params)))
+                                root.name().equals(job.name()) || !first.runs().isEmpty() || first.isAdded())
+                        .flatMap(first -> paramsOf(root, first)
+                                .map(params -> first.isAdded() ? withEarlierParams(params, job, verdict) : params)
+                                .map(params -> created(root, first.unit(), params)))
                         .stream())
                 .findFirst();
+    }
+
+    /** The jobs below a new first job inherit what the former one had. */
+    private SortedMap<String, String> withEarlierParams(SortedMap<String, String> defaults, Job job, Verdict verdict) {
+        SortedMap<String, String> all = new TreeMap<>(defaults);
+        source.withAncestors(List.of(job.name())).stream()
+                .flatMap(each -> verdicts.lastOfAncestor(each, job, verdict.unit()).flatMap(Verdict::run).stream())
+                .flatMap(run -> run.run().flatMap(OutcomeRecord.Run::params).stream())
+                .findFirst()
+                .ifPresent(all::putAll);
+        return all;
     }
 
     private ChainRunSteps created(Job root, WorkUnit unit, SortedMap<String, String> params) {

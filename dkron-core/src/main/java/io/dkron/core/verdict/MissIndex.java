@@ -4,6 +4,7 @@ import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.MissedFirings;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,14 @@ final class MissIndex {
                 .map(change -> own.recorded(change.unitOf(at)))
                 .orElseGet(() -> unitAt.apply(at));
         for (MissedFirings miss : misses) {
+            Optional<WorkUnit> period = own.spanning(WorkUnit.of(miss.first(), ZoneOffset.UTC, false), false)
+                    .map(JobOutcomes.OfUnit::unit)
+                    .filter(any -> miss.reason() == MissedFirings.Reason.INCOMPLETE_PERIOD);
+            if (period.isPresent()) {
+                // The time is in the zone that the period had, which may have been edited since.
+                byName.put(period.get().name(), miss);
+                continue;
+            }
             Stream.of(miss.worksFor().orElse(miss.first()), miss.worksFor().orElse(miss.last()))
                     .forEach(at -> byName.put(unitThen.apply(at).name(), miss));
         }

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Plans the repair of a pipeline's instants: it starts the topmost jobs whose work is missing, and the others follow. For one use. */
 public final class RepairPlanner {
@@ -97,7 +98,13 @@ public final class RepairPlanner {
     }
 
     private RepairPlan draft(Map<Job, List<WorkUnit>> selected) {
-        selected.forEach((job, units) -> units.forEach(unit -> add(job, verdicts.of(job, unit))));
+        selected.forEach((job, units) -> Stream.concat(
+                        units.stream().map(unit -> verdicts.of(job, unit)),
+                        required.stream().filter(verdict -> verdict.job().equals(job.name())))
+                .distinct()
+                .sorted(Comparator.comparing(Verdict::at))
+                .toList()
+                .forEach(verdict -> add(job, verdict)));
         selected.forEach((job, units) -> units.stream()
                 .map(unit -> verdicts.of(job, unit))
                 .filter(verdict -> verdict.state() == VerdictState.SUCCESS && !reached.contains(verdict))
@@ -166,10 +173,24 @@ public final class RepairPlanner {
                             : "it may have run already, and runs only if you include unknown instants");
         } else if (isBlocked(job, verdict, parents)) {
             return Optional.of(BLOCKED);
+        } else if (parentsDiffer(job, verdict, parents)) {
+            return Optional.of(
+                    "its parents ran with different values of an inherited parameter; run all with the same");
         }
         return whyNotStartable(job)
                 .or(() -> Optional.ofNullable(scopes.withheld().get(verdict)))
                 .or(() -> start(job, verdict, parents));
+    }
+
+    /** A resume would start the join whatever its parents had. */
+    private boolean parentsDiffer(Job job, Verdict verdict, ParentVerdicts parents) {
+        return verdicts.index().of(job).find(verdict.unit()).stream()
+                .flatMap(JobOutcomes.OfUnit::records)
+                .filter(record -> record.reason().code().equals(StepReason.PARAMS_DIFFER))
+                .anyMatch(refusal -> Stream.concat(parents.all(), Stream.of(verdict))
+                        .flatMap(each -> each.run().stream())
+                        .noneMatch(
+                                run -> run.stamp().at().isAfter(refusal.stamp().at())));
     }
 
     /** A job that has run before can run again although its parents' records have expired. */

@@ -16,6 +16,7 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -56,17 +57,38 @@ public final class VerdictProvider {
                 .flatMap(earlier -> history.plans().apply(earlier.id()))
                 .map(plan -> Set.copyOf(plan.instants()))
                 .orElse(repairs);
-        Predicate<Instant> isCovered = at -> {
-            WorkUnit unit = verdicts.index()
-                    .namer
-                    .ofRun(
-                            job,
-                            new UnitNamer.Cause(
-                                    at, Trigger.BACKFILL, true, draft.params().orThrow(), ""));
-            return isCovered(job, unit, request.chain())
-                    && (since.isEmpty() || isNewerThan(verdicts.of(job, unit), since.get()));
-        };
-        return draft.without(selected.orThrow().instants().stream()
+        BackfillPlan plan = selected.orThrow();
+        Function<Instant, WorkUnit> unitOf = at -> plan.unitOf(at)
+                .orElseGet(() -> verdicts.index()
+                        .namer
+                        .ofRun(
+                                job,
+                                new UnitNamer.Cause(
+                                        at,
+                                        Trigger.BACKFILL,
+                                        true,
+                                        draft.params().orThrow(),
+                                        "")));
+        boolean hasMoved = request.only() == BackfillRequest.Only.MISSED
+                ? plan.instants().stream()
+                        .flatMap(at -> verdicts.index().of(job).changeAfter(at).stream()
+                                .filter(change -> !change.unitOf(at)
+                                        .day()
+                                        .equals(unitOf.apply(at).day())))
+                        .findAny()
+                        .isPresent()
+                : stopped.flatMap(earlier -> history.plans().apply(earlier.id()))
+                        .flatMap(BackfillPlan::naming)
+                        .filter(unit -> !unit.hasZone(zone))
+                        .isPresent();
+        if (hasMoved) {
+            return draft.refused(
+                    "",
+                    "The job's time zone has changed, so these instants would get other dates. Repair those days instead");
+        }
+        Predicate<Instant> isCovered = at -> isCovered(job, unitOf.apply(at), request.chain())
+                && (since.isEmpty() || isNewerThan(verdicts.of(job, unitOf.apply(at)), since.get()));
+        return draft.without(plan.instants().stream()
                 .filter(at -> (!wanted.isEmpty() && !wanted.contains(at)) || isCovered.test(at))
                 .collect(Collectors.toSet()));
     }

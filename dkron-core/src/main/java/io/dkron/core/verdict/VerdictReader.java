@@ -8,10 +8,12 @@ import io.dkron.core.chain.ChainRunIds;
 import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.Trigger;
+import io.dkron.core.execution.UsedRun;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.MissedFirings;
+import io.dkron.core.job.Need;
 import io.dkron.core.job.ParameterValues;
 import io.dkron.core.outcome.OutcomeRecord;
 import io.dkron.core.time.Nanos;
@@ -225,6 +227,7 @@ public final class VerdictReader {
                     missOf(job, unit),
                     backfillsOf(job, unit),
                     index::chainRun,
+                    () -> followersRanWithout(job, unit),
                     own.horizon,
                     own.horizonAbove,
                     index.restored());
@@ -279,6 +282,30 @@ public final class VerdictReader {
         return units.above(ancestor, job, unit).stream()
                 .reduce((earlier, later) -> later)
                 .map(its -> of(ancestor, its));
+    }
+
+    /** By the topmost jobs below that have a run, since several may have been put above them. */
+    private boolean followersRanWithout(Job root, WorkUnit unit) {
+        Set<JobName> without = new HashSet<>(Set.of(root.name()));
+        List<Job> below = new ArrayList<>(source.withDescendants(root.name()));
+        Collections.reverse(below); // each after its parents
+        for (Job job : below) {
+            JobOutcomes own = index.of(job);
+            boolean needsIt = !ParentVerdicts.needsAny(job)
+                    && job.definition().needs().stream()
+                            .anyMatch(need -> without.contains(need.job()) && need.on() == Need.Outcome.SUCCESS);
+            Optional<OutcomeRecord> run = Optional.of(job)
+                    .filter(any -> needsIt)
+                    .flatMap(any -> own.find(index.below(own, root, unit)))
+                    .flatMap(records -> records.runs.stream().findFirst());
+            if (run.isPresent()) {
+                return run.get().run().isPresent()
+                        && run.get().used().stream().map(UsedRun::parent).noneMatch(without::contains);
+            } else if (needsIt) {
+                without.add(job.name());
+            }
+        }
+        return false;
     }
 
     private List<OutcomeRecord> enablers(ParentVerdicts parents) {

@@ -11,6 +11,7 @@ import io.dkron.core.time.Nanos;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -25,6 +26,7 @@ record VerdictRule(Job job, JobOutcomes.OfUnit own, Instant now, Facts facts) {
      * @param enablers the runs above that meet the job's conditions, also through jobs that were added since
      * @param backfills for each one that has yet to start the unit, whether it starts the followers too
      * @param chains a chain run by its id, if it is kept
+     * @param followersRanWithout whether a follower has done that work before it followed the job
      * @param horizon see {@link OutcomeEntry.Horizon}
      * @param horizonAbove the highest of the jobs above
      * @param restored the store's last restore or accepted rollback
@@ -36,6 +38,7 @@ record VerdictRule(Job job, JobOutcomes.OfUnit own, Instant now, Facts facts) {
             Optional<MissedFirings> miss,
             List<Boolean> backfills,
             Function<String, Optional<ChainRun>> chains,
+            BooleanSupplier followersRanWithout,
             long horizon,
             long horizonAbove,
             Optional<Instant> restored) {}
@@ -177,6 +180,8 @@ record VerdictRule(Job job, JobOutcomes.OfUnit own, Instant now, Facts facts) {
         if (own.unit().hasDefaults()
                 && job.state().next().filter(next -> !at.isBefore(next)).isPresent()) {
             return verdict(VerdictState.WAITING, "schedule");
+        } else if (facts.followersRanWithout().getAsBoolean()) {
+            return verdict(VerdictState.NOT_NEEDED, StepReason.ADDED);
         }
         return isOff() && at.isAfter(job.state().lastDue().orElse(job.state().anchor()))
                 ? verdict(VerdictState.NOT_NEEDED, StepReason.INACTIVE)

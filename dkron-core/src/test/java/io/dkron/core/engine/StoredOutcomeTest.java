@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.Caller;
 import io.dkron.core.access.Grant;
+import io.dkron.core.backfill.BackfillDraft;
+import io.dkron.core.backfill.BackfillRequest;
 import io.dkron.core.chain.ChainRunRecords;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.RunOrder;
+import io.dkron.core.job.Job;
 import io.dkron.core.job.JobName;
 import io.dkron.core.job.JobStatus;
 import io.dkron.core.verdict.RepairPlan;
@@ -18,6 +21,8 @@ import io.dkron.core.verdict.VerdictState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +119,107 @@ class StoredOutcomeTest {
         assertThat(row("publish")).containsSequence("2 success", "3 success", "4 success", "5 success", "6 success");
         pipeline.until(9, 23);
         assertThat(pipeline.repair(2, 9)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "'join_period':'day' | 2 | America/New_York",
+                "'join_period':'day' | 2 | Asia/Tokyo",
+                "'join':'all' | 21 | America/Los_Angeles",
+                "'join':'all' | 2 | Asia/Tokyo",
+                "'join':'all' | 0 | UTC"
+            })
+    void aBackfillAfterAnEditJoinsTheOtherParentsRunOfTheSameDate(String join, int hour, String zone) {
+        days.runs.save("extract", daily(2));
+        days.runs.save("rates", daily(3));
+        days.runs.save("join", "'needs':[{'job':'extract'},{'job':'rates'}]", join);
+        days.failing.addAll(List.of("rates 03-02", "rates 03-03", "rates 03-04"));
+        pipeline.until(6, 9);
+        days.runs.save("extract", daily(hour), "'timezone':'" + zone + "'");
+        days.runs.save("rates", daily(hour + 1), "'timezone':'" + zone + "'");
+
+        pipeline.during(() -> pipeline.backfill("rates", 2, 4, "'chain':true"));
+
+        for (int day : List.of(2, 3, 4)) {
+            assertThat(pipeline.last("join", day).orElseThrow().inputs())
+                    .containsEntry(
+                            "extract",
+                            "" + pipeline.last("extract", day).orElseThrow().number());
+        }
+        // The later hour makes the day of the jobs' creation due as well, and nothing is recorded of that day.
+        assertThat(row("join").stream().filter(cell -> !cell.equals("1 unknown")))
+                .startsWith("2 success", "3 success", "4 success", "5 success");
+        assertThat(pipeline.repair(2, 5)).isEmpty();
+    }
+
+    @Test
+    void theRetryOfABackfillKeepsItsDatesThroughAChangeOfZone() {
+        days.runs.save("extract", daily(2));
+        pipeline.outageUntil(5, 9);
+        days.failing.addAll(List.of("extract 03-02", "extract 03-03"));
+        pipeline.during(() -> pipeline.backfill("extract", 2, 4, ""));
+        days.runs.save("extract", daily(2), NEW_YORK);
+
+        assertThat(pipeline.during(() -> pipeline.backfill("extract", 2, 4, "'only':'failed'")))
+                .containsExactly("extract 03-02", "extract 03-03");
+        assertThat(pipeline.backfill("extract", 2, 4, "'only':'failed'")).isEmpty();
+    }
+
+    @Test
+    void aBackfillOfMissedRunsIsRefusedIfTheyWouldGetOtherDates() {
+        days.runs.save("extract", daily(2));
+        pipeline.outageUntil(3, 9);
+        days.runs.save("extract", daily(2), NEW_YORK);
+        Job job = bench.job("extract");
+        BackfillRequest missed =
+                new BackfillRequest("2026-03-01", "2026-03-03", 1, BackfillRequest.Only.MISSED, false, Map.of());
+        BackfillDraft all = BackfillPlanner.draft(
+                job, bench.timetables.of(job.definition(), job.state().anchor()), missed, bench.now);
+
+        assertThat(pipeline.reader
+                        .verdicts()
+                        .withoutCovered(job, missed, all, "", Set.of())
+                        .problems())
+                .singleElement()
+                .satisfies(problem -> assertThat(problem.message()).contains("time zone has changed"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'schedule':'0 0 2 * * *'", "'schedule':'@manually'"})
+    void aNewFirstJobRunsOnlyForTheUndoneWorkOfTheFormerOne(String schedule) {
+        days.runs.save("left", schedule);
+        days.runs.save("publish", "'parent_job':'left'");
+        days.failing.addAll(List.of("publish 03-02", "left 03-03"));
+        for (int day : List.of(2, 3, 4)) {
+            pipeline.until(day, 9);
+            if (schedule.contains("@")) {
+                pipeline.during(() -> bench.run("left"));
+            }
+        }
+        days.runs.save("extract", schedule);
+        days.runs.save("left", AFTER_EXTRACT);
+
+        assertThat(pipeline.repair(2, 4))
+                .containsExactlyInAnyOrder("publish 03-02", "extract 03-03", "left 03-03", "publish 03-03");
+        assertThat(pipeline.repair(2, 4, VerdictState.UNKNOWN)).isEmpty();
+    }
+
+    @Test
+    void aRepairDoesNotJoinParentsWithDifferentValues() {
+        Consumer<String> region = value -> Stream.of("extract", "rates")
+                .forEach(job -> days.runs.save(job, daily(2), "'params':{'region':{'default':'" + value + "'}}"));
+        region.accept("eu");
+        days.runs.save(
+                "join", "'needs':[{'job':'extract'},{'job':'rates'}],'params':{'region':{'inherit':true}}", BY_DAY);
+        pipeline.outageUntil(2, 9);
+        pipeline.rerun("extract", 2, false);
+        region.accept("us");
+
+        assertThat(pipeline.repair(2, 2)).containsExactly("rates 03-02");
+        assertThat(pipeline.repair(2, 2)).isEmpty();
     }
 
     @Test

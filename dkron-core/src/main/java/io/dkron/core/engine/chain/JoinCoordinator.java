@@ -31,6 +31,7 @@ final class JoinCoordinator {
     private final PendingJoins pending;
     private final PeriodRegistry periods;
     private final InputResolver inputs;
+    private final OpenChainRuns chains;
     private final EndCollector collector;
     private final JoinStarter starter;
     private final PeriodJoiner byPeriod;
@@ -47,6 +48,7 @@ final class JoinCoordinator {
         this.pending = pending;
         this.periods = periods;
         this.inputs = inputs;
+        this.chains = chains;
         collector = new EndCollector(pending, periods, inputs);
         starter = new JoinStarter(jobs, periods, chains, holds);
         byPeriod = new PeriodJoiner(jobs, periods, collector, starter, chains, backfills);
@@ -72,7 +74,7 @@ final class JoinCoordinator {
                         && jobs.graph().roots(parent.name()).size()
                                 < rounds.roots().size())
                 .flatMap(rounds -> byRound(job, rounds))
-                .map(joiner -> joiner.recordFor(job, unit.at()));
+                .map(joiner -> joiner.recordFor(job, parent, unit));
     }
 
     /** Writes in the present step, which must also store the verdict. */
@@ -101,7 +103,7 @@ final class JoinCoordinator {
 
     private Optional<RoundJoiner> byRound(JobEntry job, RoundRule rounds) {
         return rounds.opener(pending.opener(job))
-                .map(opener -> new RoundJoiner(jobs, periods, collector, starter, rounds, opener));
+                .map(opener -> new RoundJoiner(jobs, periods, collector, starter, rounds, opener, chains));
     }
 
     /** The record of the period or round in which the job joins this chain run with others. */
@@ -110,7 +112,7 @@ final class JoinCoordinator {
             return byPeriod.find(chain, job);
         }
         return periods.hasRecords(job.name())
-                ? roundsOf(job).flatMap(rounds -> byRound(job, rounds)).flatMap(joiner -> joiner.find(job, chain.run()))
+                ? roundsOf(job).flatMap(rounds -> byRound(job, rounds)).flatMap(joiner -> joiner.find(chain, job))
                 : Optional.empty();
     }
 

@@ -132,6 +132,11 @@ final class OpenChainRuns {
         return job.name().equals(root.name()) ? first : namer.beside(job, root, first);
     }
 
+    /** See {@link UnitNamer#dateOfJoin}. */
+    String dateOfJoin(OpenChainRun chain, JobEntry entry) {
+        return jobs.namer().dateOfJoin(entry.job(), unitOf(chain, entry));
+    }
+
     /** Stores the step with its unit, and its outcome if it has ended without a run. */
     void put(OpenChainRun chain, ChainStep given) {
         Optional<JobEntry> entry = jobs.find(given);

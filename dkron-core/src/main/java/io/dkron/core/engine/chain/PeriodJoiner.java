@@ -57,23 +57,24 @@ record PeriodJoiner(
 
     /** The record of the job's period that the chain run belongs to. */
     Optional<PeriodJoin> find(OpenChainRun chain, JobEntry job) {
-        return rangeOf(chain, job).flatMap(range -> periods.find(PeriodJoin.empty(job.job(), range)));
+        return rangeOf(chain, job)
+                .flatMap(range -> periods.find(PeriodJoin.empty(job.job(), range, chains.dateOfJoin(chain, job))));
     }
 
     /** Empty unless the parent's unit is the last of the period. */
     Optional<PeriodJoin> recordFor(JobEntry job, Job parent, WorkUnit unit) {
-        return jobs.namer()
-                .beside(job.job(), parent, unit)
-                .span()
+        WorkUnit own = jobs.namer().beside(job.job(), parent, unit);
+        return own.span()
                 .filter(range -> jobs.graph().periodZone(job.job()).isPresent()
                         && jobs.graph().completes(parent.name(), unit.at(), range))
-                .map(range -> PeriodJoin.empty(job.job(), range))
+                .map(range -> PeriodJoin.empty(job.job(), range, jobs.namer().dateOfJoin(job.job(), own)))
                 .map(empty -> periods.find(empty).orElse(empty));
     }
 
     private JoinDecision judge(JoinArrival arrival, JoinPeriod.Range range) {
         ChainRun run = arrival.run();
-        PeriodJoin empty = PeriodJoin.empty(arrival.job().job(), range);
+        PeriodJoin empty =
+                PeriodJoin.empty(arrival.job().job(), range, chains.dateOfJoin(arrival.chain(), arrival.job()));
         Optional<PeriodJoin> stored = periods.find(empty);
         if (stored.isPresent() && arrival.chain().held().contains(arrival.job().name())) {
             // Its own ends are stored already, and may have been replaced by newer ones.
@@ -90,7 +91,10 @@ record PeriodJoiner(
                     : new JoinDecision(StepState.DEFERRED, StepReason.of(StepReason.LATER_INSTANT));
         }
         PeriodJoin added = collector.add(
-                arrival, before, end -> end.at().filter(range::contains).isPresent());
+                arrival,
+                before,
+                end -> end.at().filter(range::contains).isPresent()
+                        || (!empty.date().isEmpty() && arrival.joined().containsValue(end)));
         PeriodJoin after = isFiring(run) ? withoutEarlyRuns(arrival, added) : added;
         periods.put(after);
         return after.joined() && !run.isRerun()
@@ -169,7 +173,7 @@ record PeriodJoiner(
         ends.keySet()
                 .removeIf(parent ->
                         !arrival.own().containsKey(parent) && jobs.graph().isStillDue(parent, join.range()));
-        return PeriodJoin.empty(arrival.job().job(), join.range())
+        return PeriodJoin.empty(arrival.job().job(), join.range(), join.date())
                 .withEnds(ends)
                 .withDeadline(join.joined() ? deadline(arrival, join.range()) : join.deadline());
     }

@@ -65,15 +65,29 @@ public final class PeriodRegistry implements LeaderTask {
                 .toList();
     }
 
-    /** The stored record for the same job and period. */
+    /** The stored record for the same job and period, also if an edit has moved the range of its date. */
     Optional<PeriodJoin> find(PeriodJoin like) {
+        return byName(like)
+                .filter(join -> !join.isForOtherDate(like))
+                .or(() -> of(like.job()).values().stream()
+                        .map(Sized::join)
+                        .filter(join -> !like.date().isEmpty()
+                                && join.date().equals(like.date())
+                                && join.period() == like.period()
+                                && join.uid().equals(like.uid()))
+                        .min(Comparator.comparing(PeriodJoin::joined)));
+    }
+
+    private Optional<PeriodJoin> byName(PeriodJoin like) {
         return Optional.ofNullable(of(like.job()).get(like.name())).map(Sized::join);
     }
 
-    /** The job's round that contained the instant when it began, whatever its schedules are now. */
-    Optional<PeriodJoin> round(JobEntry entry, Instant at) {
+    /** The job's round that contained the start of this one when it began, whatever its schedules are now. */
+    Optional<PeriodJoin> round(JobEntry entry, PeriodJoin like) {
+        Instant at = like.range().from();
         return all(entry).stream()
-                .filter(join -> join.period() == JoinPeriod.NONE && join.range().contains(at))
+                .filter(join ->
+                        join.period() == JoinPeriod.NONE && join.range().contains(at) && !join.isForOtherDate(like))
                 .max(Comparator.comparing(join -> join.range().from()));
     }
 
@@ -83,6 +97,7 @@ public final class PeriodRegistry implements LeaderTask {
                 .map(Sized::join)
                 .filter(join -> join.uid().equals(wanted.uid())
                         && !join.joined()
+                        && !join.isForOtherDate(wanted)
                         && join.range().from().isBefore(wanted.range().until())
                         && wanted.range().from().isBefore(join.range().until()))
                 .map(PeriodJoin::ends);
@@ -97,7 +112,7 @@ public final class PeriodRegistry implements LeaderTask {
     }
 
     void put(PeriodJoin join) {
-        if (!find(join).equals(Optional.of(join))) {
+        if (!byName(join).equals(Optional.of(join))) {
             feature.use();
             index(join);
             writes.put(StoredKinds.PERIOD_JOINS, join.name(), join);

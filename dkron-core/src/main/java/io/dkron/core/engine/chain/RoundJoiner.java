@@ -6,6 +6,7 @@ import io.dkron.core.chain.PeriodJoin;
 import io.dkron.core.chain.RoundRule;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
+import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JoinPeriod;
 import java.time.Instant;
@@ -13,11 +14,17 @@ import java.util.Optional;
 
 /** Joins the runs of independent parents whose schedules have equal intervals, by the rounds that this root opens. */
 record RoundJoiner(
-        Jobs jobs, PeriodRegistry periods, EndCollector collector, JoinStarter starter, RoundRule rounds, Job opener) {
+        Jobs jobs,
+        PeriodRegistry periods,
+        EndCollector collector,
+        JoinStarter starter,
+        RoundRule rounds,
+        Job opener,
+        OpenChainRuns chains) {
     JoinDecision judge(JoinArrival arrival) {
         ChainRun run = arrival.run();
         JoinPeriod.Range range = rangeOf(run);
-        Optional<PeriodJoin> stored = find(arrival.job(), run);
+        Optional<PeriodJoin> stored = find(arrival.chain(), arrival.job());
         if (stored.isPresent() && arrival.chain().held().contains(arrival.job().name())) {
             // Its own ends are stored already, and may have been replaced by newer ones.
             return stored.get().joined()
@@ -26,7 +33,8 @@ record RoundJoiner(
         }
         PeriodJoin before = stored.filter(join ->
                         !join.joined() || run.resumes() > 0) // a resume repeats the join, whichever parent ended last
-                .orElseGet(() -> PeriodJoin.empty(arrival.job().job(), range)
+                .orElseGet(() -> PeriodJoin.empty(
+                                arrival.job().job(), range, chains.dateOfJoin(arrival.chain(), arrival.job()))
                         .withDeadline(stored.isPresent() ? Optional.empty() : deadline(arrival, range)));
         PeriodJoin after = collector.add(
                 arrival,
@@ -53,16 +61,19 @@ record RoundJoiner(
     }
 
     /** The record of the job's round that the chain run belongs to. */
-    Optional<PeriodJoin> find(JobEntry job, ChainRun run) {
-        JoinPeriod.Range range = rangeOf(run);
-        return periods.find(PeriodJoin.empty(job.job(), range))
-                .or(() -> run.root().equals(opener.name()) ? Optional.empty() : periods.round(job, range.from()));
+    Optional<PeriodJoin> find(OpenChainRun chain, JobEntry job) {
+        PeriodJoin like = PeriodJoin.empty(job.job(), rangeOf(chain.run()), chains.dateOfJoin(chain, job));
+        return periods.find(like)
+                .or(() -> chain.run().root().equals(opener.name()) ? Optional.empty() : periods.round(job, like));
     }
 
-    /** The record of the round that contains the instant, or a new one. */
-    PeriodJoin recordFor(JobEntry job, Instant at) {
-        PeriodJoin empty = PeriodJoin.empty(job.job(), new JoinPeriod.Range(at, rounds.end(opener, at)));
-        return periods.find(empty).or(() -> periods.round(job, at)).orElse(empty);
+    /** The record of the round that a parent's unit belongs to, or a new one. */
+    PeriodJoin recordFor(JobEntry job, Job parent, WorkUnit unit) {
+        PeriodJoin empty = PeriodJoin.empty(
+                job.job(),
+                new JoinPeriod.Range(unit.at(), rounds.end(opener, unit.at())),
+                jobs.namer().dateOfJoin(job.job(), jobs.namer().beside(job.job(), parent, unit)));
+        return periods.find(empty).or(() -> periods.round(job, empty)).orElse(empty);
     }
 
     private JoinPeriod.Range rangeOf(ChainRun run) {

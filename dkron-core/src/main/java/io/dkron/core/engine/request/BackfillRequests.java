@@ -129,7 +129,7 @@ public final class BackfillRequests {
         JobEntry entry = jobs.find(backfill.job()).orElseThrow();
         registry.add(
                 backfill,
-                plan.size() == 0
+                plan.size() == 0 || plan.naming().isPresent()
                         ? plan
                         : plan.namedLike(jobs.namer().ofBackfill(entry.job(), backfill, plan, plan.get(0))));
         String detail = backfill.id() + ": " + plan.size() + " instants from "

@@ -90,7 +90,7 @@ record RepairView(RepairPlan plan, long added, List<String> warnings) {
             Map<String, Object> row =
                     new LinkedHashMap<>(Map.of("job", verdict.job().value()));
             row.putAll(VerdictJson.of(verdict));
-            row.keySet().retainAll(Set.of("job", "at", "day", "unit", "state"));
+            row.keySet().retainAll(Set.of("job", "at", "day", "unit", "state", "reason"));
             row.putAll(new TreeMap<>(more));
             return row;
         });

@@ -8,6 +8,7 @@ import io.dkron.core.job.Job;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.situation.ChainRunExplainer;
+import io.dkron.core.time.Rfc3339;
 import io.dkron.core.verdict.RepairPlan;
 import io.dkron.core.verdict.Verdict;
 import io.dkron.core.verdict.VerdictReader;
@@ -43,6 +44,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Repairs the instants of a job's pipeline. The plan is made anew for each request, so an earlier dry run decides nothing. */
@@ -91,7 +93,19 @@ public class RepairsResource {
             throw ApiProblem.fields(
                     ProblemType.VALIDATION,
                     List.of(new Problem(
-                            "to", "needs more than " + MAX_STARTS + " resumes and backfills; choose a shorter time")));
+                            "to",
+                            "gives more than " + MAX_STARTS + " resumes and backfills; choose a shorter time"
+                                    + plan.resumes().stream()
+                                            .skip(Math.max(
+                                                    0,
+                                                    MAX_STARTS
+                                                            - plan.backfills().size()))
+                                            .limit(1)
+                                            .map(resume -> ", such as one before "
+                                                    + Rfc3339.format(resume.verdicts()
+                                                            .get(0)
+                                                            .at()))
+                                            .collect(Collectors.joining()))));
         }
         if (!plan.startedJobs().isEmpty()) { // so that a dry run does not promise what the leader would refuse
             FeatureCheck.requireSupport(cluster, features(plan, verdicts));

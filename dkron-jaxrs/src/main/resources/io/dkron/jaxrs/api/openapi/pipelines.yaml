@@ -382,6 +382,7 @@ components:
         day: {type: string}
         unit: {type: string}
         state: {$ref: '#/components/schemas/VerdictState'}
+        reason: {type: string}
         by: {type: string, enum: [resume, backfill]}
         chain_run: {type: string}
         backfill: {type: string}
