@@ -145,6 +145,8 @@ final class OpenChainRuns {
         // A job that a resume meets for the first time was added after that work had ended.
         boolean isDecision = step.state().ended()
                 && !step.wasAddedSince(chain.run())
+                && !(step.lacksParents()
+                        && entry.filter(own -> isNewTo(chain.run(), own)).isPresent())
                 && step.run().isEmpty()
                 && chain.step(step.job())
                         .filter(old ->
@@ -157,6 +159,10 @@ final class OpenChainRuns {
         writes.put(StoredKinds.CHAIN_STEPS, ChainRunIds.step(chain.id(), step.job()), step);
         changed.add(chain);
         wakeHolding();
+    }
+
+    private static boolean isNewTo(ChainRun run, JobEntry entry) {
+        return run.resumes() > 0 && entry.state().anchor().isAfter(run.startedAt());
     }
 
     boolean hasHeldSteps() {
