@@ -84,6 +84,10 @@ final class JobOutcomes {
 
     private final Map<String, OfUnit> byName = new HashMap<>();
     private final NavigableMap<Instant, List<OfUnit>> byTime = new TreeMap<>();
+
+    /** A date has several times if it was due again after an edit. */
+    private final Map<Instant, Set<OfUnit>> byLaterTime = new HashMap<>();
+
     private final Map<String, OfUnit> byChain = new HashMap<>();
     private final Map<Long, OfUnit> byGroup = new HashMap<>();
 
@@ -115,6 +119,11 @@ final class JobOutcomes {
             own.runs.add(record);
             own.runs.sort(NEWEST_FIRST);
             byGroup.put(record.group(), own);
+        }
+        if (!record.unit().at().equals(own.unit.at())) {
+            byLaterTime
+                    .computeIfAbsent(record.unit().at(), any -> new HashSet<>())
+                    .add(own);
         }
         if (!record.chain().isEmpty()) {
             byChain.put(record.chain(), own);
@@ -192,9 +201,12 @@ final class JobOutcomes {
         Predicate<OfUnit> isLike = own -> !own.unit.isRequested()
                 && !named.isRequested()
                 && own.unit.variant().equals(named.variant());
-        List<WorkUnit> exact = at(time.truncatedTo(ChronoUnit.SECONDS))
+        Instant second = time.truncatedTo(ChronoUnit.SECONDS);
+        List<WorkUnit> exact = Stream.concat(at(second), byLaterTime.getOrDefault(second, Set.of()).stream())
                 .filter(own -> !own.unit.isBesideSchedule() && (hasValues.test(own) || isLike.test(own)))
-                .map(OfUnit::unit)
+                .flatMap(own -> Stream.concat(Stream.of(own.unit), own.records().map(OutcomeRecord::unit))
+                        .filter(unit -> unit.at().equals(second))
+                        .limit(1))
                 .toList();
         if (!exact.isEmpty()) {
             return exact.size() == 1 ? Optional.of(exact.get(0)) : Optional.empty();

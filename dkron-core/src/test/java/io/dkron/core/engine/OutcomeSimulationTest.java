@@ -19,9 +19,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 class OutcomeSimulationTest {
+    /** A rerun of a day that was due twice, and a resume after two steps were inserted. */
+    private static final long[] RARE_SEEDS = {9650094, 9650213};
+
     static LongStream seeds() {
         long first = Long.getLong("dkron.tests.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("dkron.outcome.seeds", 12));
+        return LongStream.concat(
+                LongStream.range(first, first + Integer.getInteger("dkron.outcome.seeds", 12)),
+                LongStream.of(RARE_SEEDS));
     }
 
     @ParameterizedTest
