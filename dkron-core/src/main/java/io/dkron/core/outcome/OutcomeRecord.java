@@ -75,6 +75,10 @@ public record OutcomeRecord(
             Optional<SortedMap<String, String>> params,
             List<UsedRun> used,
             Optional<String> backfill) {
+        public Run withTimes(ChainStep.Run value) {
+            return new Run(value, execution, alone, params, used, backfill);
+        }
+
         public Run withUsed(List<UsedRun> value) {
             return new Run(times, execution, alone, params, value, backfill);
         }

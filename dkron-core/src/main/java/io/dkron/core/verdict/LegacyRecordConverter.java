@@ -210,7 +210,11 @@ final class LegacyRecordConverter {
                 .filter(own -> own.run().equals(step.get().run()))
                 .orElse(step.get());
         OutcomeRecord record = OutcomeRecord.ofStep(chain, withResult, unit, times.group(), stamp(times.startedAt()));
-        return record.with(record.end(), executed.flatMap(OutcomeRecord::run).or(record::run));
+        return record.with(
+                record.end(),
+                executed.flatMap(OutcomeRecord::run)
+                        .map(run -> run.withTimes(times))
+                        .or(record::run));
     }
 
     /** Its chain run knows best how a run came about. But the date is the one that its process was given. */
