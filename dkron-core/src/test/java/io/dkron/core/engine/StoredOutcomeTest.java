@@ -155,6 +155,26 @@ class StoredOutcomeTest {
         assertThat(pipeline.repair(2, 5)).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {"'join_period':'day' | 2", "'join':'all' | 21"})
+    void aJoinOfTheDayBeforeDoesNotMakeUpAnIncompleteDayAfterAZoneEdit(String join, int hour) {
+        days.runs.save("extract", daily(2));
+        days.runs.save("rates", daily(3));
+        days.runs.save("join", "'needs':[{'job':'extract'},{'job':'rates'}]", join);
+        days.failing.addAll(List.of("rates 03-03", "rates 03-04"));
+        pipeline.until(8, 9);
+        days.runs.save("extract", daily(hour), "'timezone':'America/Los_Angeles'");
+        days.runs.save("rates", daily(hour + 1), "'timezone':'America/Los_Angeles'");
+
+        pipeline.during(() -> pipeline.backfill("rates", 3, 3, "'chain':true"));
+
+        assertThat(pipeline.last("join", 4)).isEmpty();
+        assertThat(row("join")).contains("3 success", "4 not_reached");
+    }
+
     @Test
     void theRetryOfABackfillKeepsItsDatesThroughAChangeOfZone() {
         days.runs.save("extract", daily(2));
