@@ -43,8 +43,6 @@ final class JobSupervisor implements AutoCloseable {
     private boolean deleted;
     private boolean podsUnknown;
     private boolean wasAway;
-    private boolean collected;
-    private boolean onlyCopy;
     private Duration nextRead = Duration.ZERO;
     private Optional<Duration> failingSince = Optional.empty();
     private Optional<Duration> endingSince = Optional.empty();
@@ -167,11 +165,7 @@ final class JobSupervisor implements AutoCloseable {
         while (pod().orElseThrow().awaitsPhase() && control.elapsed().compareTo(limit) < 0) {
             control.pause(TICK);
         }
-        if (!collected) {
-            onlyCopy = output.collect(pod().orElseThrow());
-            collected = true;
-        }
-        if (onlyCopy && !deleted) {
+        if (output.collect(pod().orElseThrow()) && !deleted) {
             keep();
         }
         Optional<JobOutcome> outcome = new OutcomeResolver(job, deleted).byPod(pod().orElseThrow());

@@ -1,8 +1,8 @@
 package io.dkron.kubernetes;
 
 import io.dkron.agent.container.LogCopier;
-import io.dkron.core.executor.RunContext.OutputSink;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -12,11 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /** One reading of a pod's logs, on a thread of its own so that a stalled connection can be closed. Safe for many threads. */
 final class LogTransfer {
     /** The timestamps of standard output and error are not quite in order. */
     private static final Duration OVERLAP = Duration.ofSeconds(2);
+
+    /** For a response that never falls silent. The next reading continues where it ended. */
+    private static final Duration FINISH_TIMEOUT = Duration.ofMinutes(5);
 
     private final CompletableFuture<Optional<ApiException>> done = new CompletableFuture<>();
     private final List<String> containers;
@@ -28,10 +32,15 @@ final class LogTransfer {
     /** A request has a timeout of its own. */
     private volatile boolean requesting = true;
 
-    private LogTransfer(List<String> containers, PodLogs.Opener opener, boolean follow, OutputSink output) {
+    private LogTransfer(
+            List<String> containers,
+            List<String> unread,
+            PodLogs.Opener opener,
+            boolean follow,
+            Optional<Consumer<String>> skip) {
         this.containers = containers;
         this.logs = new PodLogs(
-                containers,
+                unread,
                 (container, following) -> {
                     requesting = true;
                     try {
@@ -42,23 +51,34 @@ final class LogTransfer {
                     }
                 },
                 follow,
-                output);
+                skip);
     }
 
     /**
      * @param containers in the order in which they ran; at least one
      * @param follow false once the last of them has ended
+     * @param skip as for {@link PodLogs}
      */
     static LogTransfer start(
             NamespaceApi api,
-            String pod,
+            PodState pod,
             List<String> containers,
             LogCopier copier,
             boolean follow,
-            OutputSink output) {
+            Optional<Consumer<String>> skip) {
         Optional<Instant> since = copier.resumeTime().map(time -> time.minus(OVERLAP));
+        // A log that was copied long ago is not requested again, since the machine may have removed it.
+        List<String> unread = containers.stream()
+                .dropWhile(container -> !container.equals(containers.get(containers.size() - 1))
+                        && since.filter(time -> pod.initEndedBefore(container, time))
+                                .isPresent())
+                .toList();
         LogTransfer transfer = new LogTransfer(
-                containers, (container, following) -> api.log(pod, container, since, following), follow, output);
+                containers,
+                unread,
+                (container, following) -> api.log(pod.name(), container, since, following),
+                follow,
+                skip);
         api.cluster().threads().execute(() -> transfer.copy(copier, follow));
         return transfer;
     }
@@ -74,7 +94,7 @@ final class LogTransfer {
             done.complete(Optional.empty());
         } catch (ApiException e) {
             done.complete(Optional.of(e));
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             fail(Objects.toString(e.getMessage(), "the connection was closed"));
         } finally {
             fail("the reading was stopped");
@@ -110,10 +130,14 @@ final class LogTransfer {
 
     /** Waits until it has ended, or ends it once its response has been silent for this long. Returns its failure. */
     Optional<ApiException> finish(Duration idleTimeout) throws InterruptedException {
+        long began = System.nanoTime();
         while (true) {
             try {
                 return done.get(idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
+                if (System.nanoTime() - began >= FINISH_TIMEOUT.toNanos()) {
+                    abort();
+                }
                 abortIfSilentFor(idleTimeout);
             } catch (ExecutionException e) {
                 throw new IllegalStateException(e);

@@ -6,10 +6,14 @@ import io.dkron.agent.disk.PrivateFiles;
 import io.dkron.core.executor.RunContext;
 import io.dkron.core.job.SecretValues;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Copies the logs and the result of a run's pod, with its secrets masked. For the run's thread. */
 final class OutputCollector implements AutoCloseable {
@@ -30,6 +34,8 @@ final class OutputCollector implements AutoCloseable {
     private Optional<SecretValues> secrets;
     private Optional<LogTransfer> follower = Optional.empty();
     private Duration nextFollow = Duration.ZERO;
+    private Optional<Duration> failingSince = Optional.empty();
+    private Optional<Boolean> onlyCopy = Optional.empty();
     private String problem = "";
 
     OutputCollector(NamespaceApi api, RunJob job, RunContext context, RunControl control) {
@@ -63,15 +69,23 @@ final class OutputCollector implements AutoCloseable {
                 return;
             }
             problem = follower.get().failure().map(this::describe).orElse("");
+            failingSince = follower.get().failure().map(failure -> failingSince.orElse(control.elapsed()));
             if (!follower.get().containers().equals(containers)) {
                 backoff.reset();
                 nextFollow = Duration.ZERO;
             }
         }
-        if (control.elapsed().compareTo(nextFollow) >= 0) {
-            follower = Optional.of(transfer(pod, containers, true));
+        if (hasPassed(nextFollow)) {
+            boolean overdue = failingSince
+                    .filter(since -> hasPassed(since.plus(COLLECT_TIMEOUT)))
+                    .isPresent();
+            follower = Optional.of(transfer(pod, containers, true, overdue));
             nextFollow = control.elapsed().plus(backoff.next(job.startTimeout()));
         }
+    }
+
+    private boolean hasPassed(Duration time) {
+        return control.elapsed().compareTo(time) >= 0;
     }
 
     /** Why there is no live output; empty if it works. */
@@ -84,11 +98,18 @@ final class OutputCollector implements AutoCloseable {
     }
 
     /**
-     * Reads the rest, once the pod has an outcome. That can take a minute.
+     * Reads the rest, once the pod has an outcome. That can take a minute. Once it has returned, it reads nothing again.
      *
      * @return whether the pod has output that could not be copied
      */
     boolean collect(PodState pod) throws ApiException, InterruptedException {
+        if (onlyCopy.isEmpty()) {
+            onlyCopy = Optional.of(collectOnce(pod));
+        }
+        return onlyCopy.get();
+    }
+
+    private boolean collectOnce(PodState pod) throws ApiException, InterruptedException {
         List<String> known = pod.logSources(job.initContainers());
         // A kubelet can erase the status of the containers that it has ended.
         List<String> containers = follower.map(LogTransfer::containers)
@@ -106,9 +127,9 @@ final class OutputCollector implements AutoCloseable {
         boolean followedToEnd = follower.isPresent()
                 && follower.get().finish(FOLLOWER_TIMEOUT).isEmpty()
                 && follower.get().containers().equals(containers);
-        boolean onlyCopy = readRest(pod, containers, followedToEnd);
+        boolean unread = readRest(pod, containers, followedToEnd) || (hasSkippedLog() && stays(find(pod)));
         writeResult(TerminationMessage.of(pod));
-        return onlyCopy;
+        return unread;
     }
 
     /** An outage of the API server ends it with an exception, so that time does not count against the machine. */
@@ -117,7 +138,9 @@ final class OutputCollector implements AutoCloseable {
         Duration limit = control.elapsed().plus(COLLECT_TIMEOUT);
         Backoff pauses = new Backoff();
         while (true) {
-            Optional<ApiException> failure = transfer(pod, containers, false).finish(ClientFactory.CALL_TIMEOUT);
+            boolean lastTry = hasPassed(limit);
+            Optional<ApiException> failure =
+                    transfer(pod, containers, false, lastTry).finish(ClientFactory.CALL_TIMEOUT);
             if (failure.isEmpty()) {
                 return false;
             }
@@ -127,7 +150,7 @@ final class OutputCollector implements AutoCloseable {
                 return false;
             }
             String why = secrets.orElseThrow().masked(failure.get().getMessage());
-            if (current.isEmpty() || control.elapsed().compareTo(limit) >= 0) {
+            if (current.isEmpty() || lastTry) {
                 context.output().lost(JobOutcome.oneLine("the pod's log could not be read to its end: " + why, 300));
                 return stays(current);
             }
@@ -147,9 +170,33 @@ final class OutputCollector implements AutoCloseable {
         return pod.isPresent() && !pod.get().isTerminating();
     }
 
-    private LogTransfer transfer(PodState pod, List<String> containers, boolean follow) {
+    /**
+     * An init container's log that cannot be read holds up those after it, because it cannot be inserted later. It is skipped once
+     * it is overdue, or if the pod is about to vanish with the other logs.
+     */
+    private LogTransfer transfer(PodState pod, List<String> containers, boolean follow, boolean overdue) {
         LogCopier copier = new LogCopier(context.output(), context.directory(), secrets.orElseThrow());
-        return LogTransfer.start(api, pod.name(), containers, copier, follow, context.output());
+        Optional<Consumer<String>> skip =
+                overdue || pod.isTerminating() || hasSkippedLog() ? Optional.of(this::skipLog) : Optional.empty();
+        return LogTransfer.start(api, pod, containers, copier, follow, skip);
+    }
+
+    /** On the transfer's thread. A file records it, so that the Job is also kept after a restart. */
+    private void skipLog(String why) {
+        context.output().lost(secrets.orElseThrow().masked(why));
+        try {
+            PrivateFiles.write(skipMarker(), new byte[0]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // fails the reading, so nothing is skipped
+        }
+    }
+
+    private boolean hasSkippedLog() {
+        return Files.exists(skipMarker());
+    }
+
+    private Path skipMarker() {
+        return context.directory().resolve("log-skipped");
     }
 
     private void writeResult(TerminationMessage message) {

@@ -2,7 +2,6 @@ package io.dkron.kubernetes;
 
 import io.dkron.agent.container.LogCopier;
 import io.dkron.agent.container.LogFrame;
-import io.dkron.core.executor.RunContext.OutputSink;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reads the logs of a pod's init containers and then that of its main container as one log. They run one after the other, so
@@ -25,18 +25,21 @@ final class PodLogs implements LogCopier.FrameReader<ApiException>, Closeable {
     private final Deque<String> containers;
     private final Opener opener;
     private final boolean follow;
-    private final OutputSink output;
+    private final Optional<Consumer<String>> skip;
     private Optional<PodLogReader> reader = Optional.empty();
     private Optional<Instant> unfinishedLine = Optional.empty();
     private Optional<InputStream> stream = Optional.empty();
     private boolean closed;
 
-    /** @param follow whether the last container may still be running */
-    PodLogs(List<String> containers, Opener opener, boolean follow, OutputSink output) {
+    /**
+     * @param follow whether the last container may still be running
+     * @param skip is told why the log of an earlier container is left out; if empty, such a log fails the reading
+     */
+    PodLogs(List<String> containers, Opener opener, boolean follow, Optional<Consumer<String>> skip) {
         this.containers = new ArrayDeque<>(containers);
         this.opener = opener;
         this.follow = follow;
-        this.output = output;
+        this.skip = skip;
     }
 
     @Override
@@ -52,13 +55,13 @@ final class PodLogs implements LogCopier.FrameReader<ApiException>, Closeable {
         return reader(follow).read();
     }
 
-    /** A log that the machine has removed must not hold up those after it. */
     private Optional<LogFrame> readEarlierContainer() throws IOException, ApiException {
         Optional<LogFrame> frame;
         try {
-            frame = openEarlierContainer() ? reader(false).read() : Optional.empty();
+            frame = skip.isEmpty() || openEarlierContainer() ? reader(false).read() : Optional.empty();
         } catch (PodLogReader.KubeletException e) {
-            output.lost("the machine no longer has the whole log of the init container " + containers.element());
+            skip.orElseThrow(() -> e)
+                    .accept("the machine no longer has the whole log of the init container " + containers.element());
             frame = Optional.empty();
         }
         if (frame.isEmpty()) {
@@ -78,8 +81,9 @@ final class PodLogs implements LogCopier.FrameReader<ApiException>, Closeable {
         if (failure.isPresent() && failure.get().isUnanswered()) {
             throw failure.get();
         }
-        failure.ifPresent(e -> output.lost(
-                "the log of the init container " + containers.element() + " could not be read: " + e.getMessage()));
+        failure.ifPresent(e -> skip.orElseThrow()
+                .accept("the log of the init container " + containers.element() + " could not be read: "
+                        + e.getMessage()));
         return failure.isEmpty();
     }
 

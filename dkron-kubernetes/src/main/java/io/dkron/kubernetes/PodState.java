@@ -213,6 +213,15 @@ record PodState(Pod pod, String container, boolean gone, boolean wasRunning) {
                 .toList();
     }
 
+    /** A status has whole seconds, and the last lines can be logged just after the exit. */
+    boolean initEndedBefore(String name, Instant time) {
+        return status().getInitContainerStatuses().stream()
+                .filter(init -> init.getName().equals(name))
+                .flatMap(init ->
+                        terminated(init).map(ContainerStateTerminated::getFinishedAt).flatMap(Rfc3339::parse).stream())
+                .anyMatch(end -> end.plus(CLOCK_MARGIN).isBefore(time));
+    }
+
     /** The one of these init containers that is running. */
     Optional<String> runningInit(List<String> ownInits) {
         return status().getInitContainerStatuses().stream()

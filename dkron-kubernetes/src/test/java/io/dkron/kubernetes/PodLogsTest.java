@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class PodLogsTest {
             "main", "2027-01-01T10:00:02Z two\n"));
     private final Path folder;
     private final FileSink output;
+    private boolean maySkip = true;
 
     PodLogsTest(@TempDir Path folder) {
         this.folder = folder;
@@ -51,7 +53,7 @@ class PodLogsTest {
                     return new ByteArrayInputStream(logs.get(container).getBytes(StandardCharsets.UTF_8));
                 },
                 follow,
-                output)) {
+                maySkip ? Optional.of(output::lost) : Optional.empty())) {
             new LogCopier(output, folder, new SecretValues(Map.of(), "")).copy(pod, !follow);
         }
     }
@@ -88,6 +90,21 @@ class PodLogsTest {
 
         assertThat(output.file()).hasContent("two\n");
         assertThat(output.losses()).singleElement().asString().contains("init container fetch", "500");
+    }
+
+    @Test
+    void anInitContainersLogThatComesLateStillBeginsTheOutput() throws Exception {
+        maySkip = false;
+        String init = logs.remove("fetch");
+        assertThatThrownBy(() -> copy(true, "fetch", "main")).isInstanceOf(ApiException.class);
+        logs.put("fetch", "unable to retrieve container logs for containerd://1");
+        assertThatThrownBy(() -> copy(true, "fetch", "main")).hasMessageContaining("unable to retrieve");
+
+        logs.put("fetch", init);
+        copy(false, "fetch", "main");
+
+        assertThat(output.file()).hasContent("one\nno line feed\ntwo\n");
+        assertThat(output.losses()).isEmpty();
     }
 
     @Test

@@ -135,6 +135,7 @@ final class ControlPlane implements AutoCloseable {
         stalled.add(pod);
     }
 
+    /** @param pod its name, or {@code name/container} for one of its logs */
     void setLogReachable(String pod, boolean reachable) {
         if (reachable) {
             unreachable.remove(pod);
@@ -151,7 +152,7 @@ final class ControlPlane implements AutoCloseable {
     private void serveLog(HttpExchange exchange) throws IOException {
         String[] path = exchange.getRequestURI().getPath().split("/", -1);
         String pod = path[3];
-        if (unreachable.contains(pod)) {
+        if (unreachable.contains(pod) || unreachable.contains(pod + "/" + path[4])) {
             exchange.close();
             return;
         }

@@ -170,6 +170,19 @@ class KubernetesExecutorIT {
         kubernetes.stallOnce(stalled);
         kubernetes.runPod("stalled", "live\n");
         Map<String, String> pods = new TreeMap<>();
+        for (String name : List.of("init-refused", "init-late")) {
+            dkron.run(job(name, "template=open-init"));
+            String pod = kubernetes.placePod(name);
+            pods.put(name, pod);
+            kubernetes.setLogReachable(pod + "/fetch", false);
+            kubernetes.print(pod, "fetch", "fetched\n");
+            kubernetes.print(pod, "worked\n");
+            kubernetes.setStatus(pod, "initContainerStatuses: [{name: fetch, state: {terminated: {exitCode: 0}}}]");
+            kubernetes.exit(pod, 0);
+        }
+        dkron.awaitExecution(
+                "init-late", run -> run.at("/details/problem").asText().contains("log cannot be read"));
+        kubernetes.setLogReachable(pods.get("init-late") + "/fetch", true);
         for (String name : List.of("delayed", "unreachable")) {
             dkron.run(job(name));
             pods.put(name, kubernetes.awaitPod(name));
@@ -182,6 +195,8 @@ class KubernetesExecutorIT {
         kubernetes.setLogReachable(pods.get("delayed"), true);
         dkron.awaitSuccess("delayed", "only copy\n");
         JsonNode run = dkron.awaitEnd("unreachable");
+        dkron.awaitSuccess("init-late", "fetched\nworked\n");
+        JsonNode withoutInit = dkron.awaitEnd("init-refused");
 
         dkron.awaitOutput("stalled", "live\n");
         dkron.awaitOutput("init", "fetching\n");
@@ -200,6 +215,9 @@ class KubernetesExecutorIT {
                         .at("/0/spec/ttlSecondsAfterFinished")
                         .asInt())
                 .isBetween(86_400, 87_000);
+        assertThat(withoutInit.path("output").asText()).isEqualTo("worked\n");
+        assertThat(withoutInit.path("processor_errors").toString()).contains("init container fetch", "is kept until");
+        assertThat(kubectl.list("jobs", "init-refused")).hasSize(1);
         kubernetes.setLogReachable(pods.get("unreachable"), true);
         assertThat(kubectl.run("logs --timestamps " + pods.get("unreachable"))).contains("only copy");
     }
