@@ -2,6 +2,7 @@ package io.dkron.kubernetes;
 
 import io.dkron.agent.container.RunControl;
 import io.dkron.core.access.KubernetesPolicy;
+import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Termination.Reason;
@@ -96,7 +97,7 @@ final class JobCreator {
             throws ApiException, InterruptedException, RunEndedException {
         // First, so that no Job starts which the node cannot follow.
         api.cluster().watcher(api.namespace()).open(api.cluster());
-        Optional<RunJob> found = mayExist ? api.job(RunJob.nameOf(order.job(), order.key())) : Optional.empty();
+        Optional<RunJob> found = mayExist ? api.job(KubernetesJobNames.of(order.job(), order.key())) : Optional.empty();
         RunJob job = found.isPresent() ? found.get() : createJob(restarted);
         if (!job.isFor(order)) {
             throw new RunEndedException(JobOutcome.failed(

@@ -2,6 +2,7 @@ package io.dkron.kubernetes;
 
 import io.dkron.agent.container.ContainerCommand;
 import io.dkron.core.access.KubernetesPolicy;
+import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.RunVariables;
 import io.dkron.core.job.KubernetesConfig;
@@ -98,7 +99,7 @@ record JobFactory(RunOrder order, KubernetesConfig config, Duration killGrace, O
     }
 
     private String name() {
-        return RunJob.nameOf(order.job(), order.key());
+        return KubernetesJobNames.of(order.job(), order.key());
     }
 
     private PodTemplateSpec unprivilegedPod() {
@@ -134,7 +135,7 @@ record JobFactory(RunOrder order, KubernetesConfig config, Duration killGrace, O
         return new ObjectMetaBuilder()
                 .addToLabels(inherited(template.map(ObjectMeta::getLabels)))
                 .addToAnnotations(inherited(template.map(ObjectMeta::getAnnotations)))
-                .addToLabels(RunJob.RUN, RunJob.runId(order.key()))
+                .addToLabels(RunJob.RUN, KubernetesJobNames.runId(order.key()))
                 .addToLabels(RunJob.JOB, RunJob.labelOf(order.job()))
                 .build();
     }

@@ -2,6 +2,7 @@ package io.dkron.kubernetes;
 
 import io.dkron.agent.log.RateLimitedLog;
 import io.dkron.agent.log.VisibleText;
+import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.LocatedRuns;
 import io.dkron.core.execution.RunKey;
 import java.lang.System.Logger;
@@ -22,7 +23,7 @@ record JobLocator(ClusterConnection cluster, List<String> namespaces) {
 
     /** A Job that is not started counts as missing: its node may still start it, or create it again (protocol P49). */
     LocatedRuns locate(List<RunKey> keys) throws InterruptedException {
-        List<String> ids = keys.stream().map(RunJob::runId).toList();
+        List<String> ids = keys.stream().map(KubernetesJobNames::runId).toList();
         Set<String> started = new HashSet<>();
         boolean complete = true;
         for (String namespace : namespaces) {
@@ -47,8 +48,8 @@ record JobLocator(ClusterConnection cluster, List<String> namespaces) {
                 }
             }
         }
-        Map<Boolean, List<RunKey>> found =
-                keys.stream().collect(Collectors.partitioningBy(key -> started.contains(RunJob.runId(key))));
+        Map<Boolean, List<RunKey>> found = keys.stream()
+                .collect(Collectors.partitioningBy(key -> started.contains(KubernetesJobNames.runId(key))));
         return new LocatedRuns(found.get(true), complete ? found.get(false) : List.of());
     }
 }

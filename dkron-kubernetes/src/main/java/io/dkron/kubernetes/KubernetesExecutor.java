@@ -3,6 +3,7 @@ package io.dkron.kubernetes;
 import io.dkron.agent.process.DaemonThreads;
 import io.dkron.agent.run.TransferableExecutor;
 import io.dkron.core.access.KubernetesPolicy;
+import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.LocatedRuns;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunKey;
@@ -128,7 +129,7 @@ public final class KubernetesExecutor implements TransferableExecutor, AutoClose
             (named.isEmpty() ? policy.namespaceNames() : named)
                     .forEach(namespace -> remover.remove(
                             namespace,
-                            RunJob.nameOf(report.job(), report.key()),
+                            KubernetesJobNames.of(report.job(), report.key()),
                             !report.lost().isEmpty()));
         }
     }

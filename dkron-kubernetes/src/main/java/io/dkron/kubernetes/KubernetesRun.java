@@ -3,6 +3,7 @@ package io.dkron.kubernetes;
 import io.dkron.agent.container.RunControl;
 import io.dkron.agent.disk.DurableText;
 import io.dkron.core.access.KubernetesPolicy;
+import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.Termination.Reason;
 import io.dkron.core.executor.Run;
@@ -85,7 +86,8 @@ final class KubernetesRun implements Run {
     }
 
     private RunJob find(List<String> namespaces) throws RunEndedException, InterruptedException {
-        String name = RunJob.nameOf(context.order().job(), context.order().key());
+        String name =
+                KubernetesJobNames.of(context.order().job(), context.order().key());
         Duration timeout = KubernetesConfig.parse(context.order().config())
                 .match(KubernetesConfig::startTimeout, problems -> ContainerConfig.START_TIMEOUT);
         Backoff backoff = new Backoff();

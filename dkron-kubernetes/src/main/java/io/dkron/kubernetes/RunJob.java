@@ -1,5 +1,6 @@
 package io.dkron.kubernetes;
 
+import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
 import io.dkron.core.execution.Termination;
@@ -9,7 +10,6 @@ import io.dkron.core.job.ContainerConfig;
 import io.dkron.core.job.JobName;
 import io.dkron.core.json.Json;
 import io.dkron.core.json.JsonNumber;
-import io.dkron.core.text.Digests;
 import io.dkron.core.time.GoDuration;
 import io.dkron.core.time.Rfc3339;
 import io.fabric8.kubernetes.api.model.Container;
@@ -21,7 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,29 +49,9 @@ record RunJob(Job resource) {
     private static final String STOP_MESSAGE = "dkron.io/stop-message";
     private static final Pattern LABEL_VALUE = Pattern.compile("[A-Za-z0-9]([\\w.-]{0,61}[A-Za-z0-9])?");
 
-    /** The value of the label {@value #RUN}, which is the same for all owners. */
-    static String runId(RunKey key) {
-        RunKey first = key.original();
-        return Digests.hex(
-                Json.write(List.of(first.jobUid(), first.cause(), first.node(), Integer.toString(first.attempt()))),
-                10);
-    }
-
-    /** At most 57 characters, so that the names of its pods contain all of it. The job's name is in it only for people. */
-    static String nameOf(JobName job, RunKey key) {
-        return "dkron-" + dnsLabel(job, 30) + "-" + runId(key);
-    }
-
     /** The value of the label {@value #JOB}: the job's name, if a label can have it. */
     static String labelOf(JobName job) {
-        return LABEL_VALUE.matcher(job.value()).matches() ? job.value() : dnsLabel(job, 63);
-    }
-
-    /** The job's name as far as a DNS label can hold it. */
-    private static String dnsLabel(JobName job, int maxLength) {
-        String plain = job.value().toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
-        String cut = plain.substring(0, Math.min(plain.length(), maxLength)).replaceAll("^-|-$", "");
-        return cut.isEmpty() ? "job" : cut;
+        return LABEL_VALUE.matcher(job.value()).matches() ? job.value() : KubernetesJobNames.dnsLabel(job, 63);
     }
 
     static Map<String, String> annotations(RunOrder order, String container, Instant accepted, Duration startTimeout) {

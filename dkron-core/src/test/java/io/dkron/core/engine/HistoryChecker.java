@@ -244,6 +244,10 @@ final class HistoryChecker {
         return recorded.containsKey(key);
     }
 
+    boolean isSuperseded(RunKey key) {
+        return superseded.stream().anyMatch(known -> known.original().equals(key.original()));
+    }
+
     /** An agent started a process for that order. */
     void processStarted(RunKey key) {
         starts++;

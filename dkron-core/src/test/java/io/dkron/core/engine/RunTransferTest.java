@@ -1,11 +1,14 @@
 package io.dkron.core.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dkron.core.access.KubernetesPolicy;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.cluster.MemberStatus;
+import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.LocatedRuns;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunOrder;
@@ -124,6 +127,71 @@ class RunTransferTest extends MachineBench {
         bench.passInSeconds(2);
 
         assertThat(take().key().attempt()).isEqualTo(2);
+    }
+
+    private RunOrder giveUpAndRepeat() {
+        RunOrder first = startJob(ANY, AGAIN);
+        lose("pod1");
+        join("pod2");
+        look("pod2", false);
+        bench.passInSeconds(2);
+        assertThat(take().key().attempt()).isEqualTo(2);
+        return first;
+    }
+
+    private RunOrder findAndExpectStop() {
+        look("pod2", true);
+        RunOrder follow = take();
+        assertThat(follow.key().isTransferred()).isTrue();
+        assertThat(bench.all(Effect.Cancel.class))
+                .anyMatch(
+                        cancel -> cancel.node().equals("pod2") && cancel.keys().contains(follow.key()));
+        return follow;
+    }
+
+    @Test
+    void p45AJobThatTurnsUpAfterItsRepeatIsStopped() {
+        RunOrder first = giveUpAndRepeat();
+        bench.passInSeconds(40);
+
+        RunOrder follow = findAndExpectStop();
+        assertThat(follow.key().original()).isEqualTo(first.key());
+        assertThat(findAndExpectStop().key()).as("in case it did not arrive").isEqualTo(follow.key());
+        report(follow, ExecutionState.SUCCESS, false);
+
+        assertThat(executions()).containsExactlyInAnyOrder("pod1 failed", "pod2 running");
+        assertThat(bench.executions("job"))
+                .anyMatch(run -> new String(run.output().bytes(), UTF_8).contains("its later result does not count"));
+        int questions = bench.all(Effect.LocateRuns.class).size();
+        bench.passInSeconds(120);
+        assertThat(bench.all(Effect.LocateRuns.class)).hasSize(questions);
+    }
+
+    @Test
+    void p45TheSearchForASupersededJobOutlastsALeaderAndANodeThatLosesContact() {
+        RunOrder first = giveUpAndRepeat();
+        report(first, ExecutionState.FAILED, true);
+        int questions = bench.all(Effect.LocateRuns.class).size();
+        runs.restart();
+        bench.passInSeconds(2);
+        assertThat(bench.all(Effect.LocateRuns.class).size()).isNotIn(0, questions);
+
+        report(findAndExpectStop(), ExecutionState.FAILED, true);
+
+        assertThat(findAndExpectStop().key().transfers()).isEqualTo(2);
+    }
+
+    @Test
+    void aLostRunNamesItsJob() {
+        RunOrder order = startJob(ANY);
+        lose("pod1");
+
+        Execution lost = bench.executions("job").get(0);
+        assertThat(lost.details().values().get("kubernetes_job"))
+                .matches("batch/dkron-job-[0-9a-f]+")
+                .endsWith(KubernetesJobNames.runId(order.key()));
+        assertThat(new String(lost.output().bytes(), UTF_8))
+                .contains("-l dkron.io/run=" + KubernetesJobNames.runId(order.key()));
     }
 
     @Test

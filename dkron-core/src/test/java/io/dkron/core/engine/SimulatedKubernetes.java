@@ -50,7 +50,7 @@ final class SimulatedKubernetes {
 
     void accept(RunOrder order) {
         if (order.key().isTransferred()) {
-            if (!cluster.history.wasRecorded(order.key())) {
+            if (!cluster.history.wasRecorded(order.key()) && !cluster.history.isSuperseded(order.key())) {
                 cluster.history.violation("P48 an owner that is not stored: " + order.key());
             }
             return;

@@ -100,6 +100,11 @@ public final class Delivery {
         send(order);
     }
 
+    /** As {@link #transfer}, for an execution that has ended. Nothing checks that the order arrives. */
+    public void sendOnce(JobEntry entry, Execution transferred, Instant now) {
+        send(Orders.of(transferred, entry, now, deadline(now)));
+    }
+
     private Instant deadline(Instant now) {
         return now.plus(context.settings().dispatchFor());
     }

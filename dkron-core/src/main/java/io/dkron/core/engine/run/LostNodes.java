@@ -12,6 +12,7 @@ import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.KubernetesJobNames;
 import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
@@ -207,9 +208,10 @@ public final class LostNodes {
             loseAt(now.plus(CHECK_INTERVAL), execution);
         } else if (transfers.isTransferable(execution)) {
             storeLost(
-                    execution,
+                    transfers.withJobName(execution),
                     "node " + execution.node() + " no longer reports on the Job, and no other node has found it"
-                            + "; look for it with: kubectl get jobs -A -l dkron.io/job",
+                            + "; look for it with: kubectl get jobs -A -l dkron.io/run="
+                            + KubernetesJobNames.runId(execution.key()),
                     now);
         } else {
             storeLost(

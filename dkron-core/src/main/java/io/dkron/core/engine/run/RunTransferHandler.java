@@ -15,6 +15,8 @@ import io.dkron.core.engine.state.Members;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.engine.state.Unreadable;
 import io.dkron.core.execution.Execution;
+import io.dkron.core.execution.KubernetesJobNames;
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.ExecutionId;
@@ -36,6 +38,7 @@ import java.util.function.Predicate;
 /**
  * Finds a new owner for runs whose work goes on without their node, which are Jobs in Kubernetes (protocol P48). It asks all
  * nodes that match the job, and gives the run to the first one that finds it. A search is not stored: a new leader begins it again.
+ * The search goes on for an attempt that was given up, so that its Job is stopped if it turns up (protocol P45).
  */
 public final class RunTransferHandler {
     private static final Duration TICK = Duration.ofSeconds(1);
@@ -60,6 +63,7 @@ public final class RunTransferHandler {
     private final Placement placement;
     private final Delivery delivery;
     private final Results results;
+    private final SupersededRunTracker superseded;
     private final FeatureSwitch feature;
     private final Predicate<Execution> lacksOwner;
     private final Map<RunKey, Search> searches = new LinkedHashMap<>();
@@ -75,6 +79,7 @@ public final class RunTransferHandler {
             Placement placement,
             Delivery delivery,
             Results results,
+            SupersededRunTracker superseded,
             FeatureSwitch feature,
             Predicate<Execution> lacksOwner) {
         this.fence = fence;
@@ -85,6 +90,7 @@ public final class RunTransferHandler {
         this.placement = placement;
         this.delivery = delivery;
         this.results = results;
+        this.superseded = superseded;
         this.feature = feature;
         this.lacksOwner = lacksOwner;
     }
@@ -145,6 +151,13 @@ public final class RunTransferHandler {
                         && !jobs.quarantine().isFrozen(run.job()));
     }
 
+    private boolean isSuperseded(Search search) {
+        return superseded
+                .find(search.job(), search.id())
+                .filter(run -> run.key().equals(search.key()) && jobs.owns(run))
+                .isPresent();
+    }
+
     private JobDefinition definition(Search search) {
         return jobs.find(search.job()).orElseThrow().definition();
     }
@@ -160,7 +173,7 @@ public final class RunTransferHandler {
             scheduled = true;
             timers.at(now.plus(TICK), later -> {
                 scheduled = false;
-                searches.values().removeIf(search -> execution(search).isEmpty());
+                searches.values().removeIf(search -> execution(search).isEmpty() && !isSuperseded(search));
                 if (feature.isOn()) {
                     ask(later);
                 }
@@ -202,17 +215,35 @@ public final class RunTransferHandler {
                             (node, last) -> new Question(last.first(), now.plus(ASK_AGAIN_IF_MISSING), true));
         }
         for (Search search : searchesFor(event.runs().found())) {
-            jobs.quarantine().guard(search.job(), () -> transfer(search, event.node(), now));
+            jobs.quarantine().guard(search.job(), () -> found(search, event.node(), now));
             writes.endStep();
         }
     }
 
+    /** A node's details are stored only with its result, which a lost run lacks. */
+    Execution withJobName(Execution execution) {
+        if (execution.details().values().containsKey(RunDetails.KUBERNETES_JOB)) {
+            return execution;
+        }
+        String name = namespaceOf(execution.job(), execution.key())
+                .map(namespace -> namespace + "/" + KubernetesJobNames.of(execution.job(), execution.key()))
+                .orElse("");
+        return execution
+                .with()
+                .details(execution.details().with(RunDetails.KUBERNETES_JOB, name))
+                .build();
+    }
+
     /** A job that names no namespace runs in the default one of its node, which another node may lack. */
-    private boolean hasLookedInItsNamespace(Search search, String node) {
-        Optional<String> namespace = jobs.find(search.job())
-                .flatMap(entry -> members.find(search.key().original().node())
+    private Optional<String> namespaceOf(JobName job, RunKey key) {
+        return jobs.find(job)
+                .flatMap(entry -> members.find(key.original().node())
                         .flatMap(creator -> KubernetesPolicy.of(creator)
                                 .namespaceOf(entry.definition().executorConfig())));
+    }
+
+    private boolean hasLookedInItsNamespace(Search search, String node) {
+        Optional<String> namespace = namespaceOf(search.job(), search.key());
         return namespace.isEmpty()
                 || members.find(node)
                         .map(member ->
@@ -224,23 +255,34 @@ public final class RunTransferHandler {
         return keys.stream().map(searches::get).filter(Objects::nonNull).toList();
     }
 
-    /** The node's slots do not matter here: the work is running already, and a run without an owner cannot be cancelled. */
-    private void transfer(Search search, String node, Instant now) {
+    private void found(Search search, String node, Instant now) {
         Optional<Execution> sought = execution(search);
-        Optional<Member> owner = sought.flatMap(any -> candidates(search).stream()
-                .filter(member -> member.name().equals(node))
-                .findFirst());
-        if (owner.isEmpty() || !feature.tryUse()) {
+        if (sought.isEmpty() && !isSuperseded(search)) {
             return;
         }
+        Optional<Member> finder = candidates(search).stream()
+                .filter(member -> member.name().equals(node))
+                .findFirst();
+        if (finder.isEmpty()) {
+            return;
+        }
+        if (sought.isEmpty()) {
+            superseded.stopThrough(search.job(), search.id(), finder.get(), now);
+        } else if (feature.tryUse()) {
+            transfer(search, sought.get(), finder.get(), now);
+        }
+    }
+
+    /** The node's slots do not matter here: the work is running already, and a run without an owner cannot be cancelled. */
+    private void transfer(Search search, Execution sought, Member owner, Instant now) {
+        String node = owner.name();
         JobEntry entry = jobs.find(search.job()).orElseThrow();
-        Execution transferred = sought.get()
-                .with()
+        Execution transferred = sought.with()
                 .key(search.key().transferredTo(node))
-                .journal(owner.get().journalId())
+                .journal(owner.journalId())
                 .build();
         searches.remove(search.key());
-        delivery.forget(sought.get());
+        delivery.forget(sought);
         entry.update(transferred);
         writes.put(transferred);
         writes.guard(entry.name());

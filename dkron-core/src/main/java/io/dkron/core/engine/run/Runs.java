@@ -95,7 +95,14 @@ public final class Runs {
         waves = new WaveScheduler(jobs, writes, deferred, finisher);
         RetryHandler retries =
                 new RetryHandler(context, members, placement, slots, writes, sizes, numbers, delivery, deferred);
-        superseded = new SupersededRunTracker(jobs, timers, writes, cancellations, retention);
+        superseded = new SupersededRunTracker(
+                jobs,
+                timers,
+                writes,
+                cancellations,
+                delivery,
+                retention,
+                (run, now) -> transfers().seek(run, now));
         results = new Results(
                 jobs,
                 writes,
@@ -143,6 +150,7 @@ public final class Runs {
                 placement,
                 delivery,
                 results,
+                superseded,
                 transferFeature,
                 run -> lostNodes().lacksOwner(run));
         lostNodes = new LostNodes(

@@ -1,21 +1,26 @@
 package io.dkron.core.engine.run;
 
+import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.StoredKinds;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Cancellations;
+import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.state.Jobs;
 import io.dkron.core.engine.state.Timers;
 import io.dkron.core.execution.Execution;
 import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.RunKey;
 import io.dkron.core.execution.RunReport;
 import io.dkron.core.execution.WorkerClaim;
 import io.dkron.core.job.ExecutionId;
 import io.dkron.core.job.JobName;
 import io.dkron.core.queue.SupersededRun;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 
 /** Stops the attempts that turn up after they were given up, and shows their results without counting them (protocol P45). */
@@ -23,21 +28,44 @@ public final class SupersededRunTracker {
     /** As long as the cluster remembers a failed node. */
     private static final Duration KEEP = Duration.ofHours(24);
 
+    /** Longer than a node waits for the end of a pod with the usual grace period. */
+    private static final Duration OWNER_TIMEOUT = Duration.ofMinutes(3);
+
     private record Ref(JobName job, ExecutionId id) {}
+
+    /**
+     * The node that stops the Job of an attempt in Kubernetes. It is not stored: no result counts, so several owners do no harm.
+     *
+     * @param until when the next node that finds the Job replaces it
+     */
+    private record Owner(Execution transferred, Instant until) {}
 
     private final Jobs jobs;
     private final Timers timers;
     private final Writes writes;
     private final Cancellations cancellations;
+    private final Delivery delivery;
     private final Retention retention;
+    private final BiConsumer<Execution, Instant> seek;
     private final Map<Ref, SupersededRun> runs = new HashMap<>();
+    private final Map<Ref, Owner> owners = new HashMap<>();
 
-    SupersededRunTracker(Jobs jobs, Timers timers, Writes writes, Cancellations cancellations, Retention retention) {
+    /** @param seek has other nodes look for work that can go on without its node */
+    SupersededRunTracker(
+            Jobs jobs,
+            Timers timers,
+            Writes writes,
+            Cancellations cancellations,
+            Delivery delivery,
+            Retention retention,
+            BiConsumer<Execution, Instant> seek) {
         this.jobs = jobs;
         this.timers = timers;
         this.writes = writes;
         this.cancellations = cancellations;
+        this.delivery = delivery;
         this.retention = retention;
+        this.seek = seek;
     }
 
     /** Stores the attempt in the present step. */
@@ -52,10 +80,36 @@ public final class SupersededRunTracker {
         Execution execution = run.execution();
         Ref ref = new Ref(execution.job(), execution.id());
         runs.put(ref, run);
+        Instant givenUp = execution.finishedAt().orElse(execution.startedAt());
         if (!WorkerClaim.isForWorker(execution)) {
             cancellations.cancel(execution);
+            timers.at(givenUp, now -> seek.accept(execution, now));
         }
-        timers.at(execution.finishedAt().orElse(execution.startedAt()).plus(KEEP), now -> remove(ref));
+        timers.at(givenUp.plus(KEEP), now -> remove(ref));
+    }
+
+    /** The node has found the attempt's Job. Nodes report it until it is gone, and each time order and cancellation are repeated. */
+    void stopThrough(JobName job, ExecutionId id, Member finder, Instant now) {
+        Ref ref = new Ref(job, id);
+        Execution run = find(job, id).orElseThrow();
+        Owner owner = owners.getOrDefault(ref, new Owner(run, now));
+        if (!now.isBefore(owner.until())) {
+            RunKey key = owner.transferred().key().transferredTo(finder.name());
+            forgetOwner(ref);
+            owner = new Owner(run.with().key(key).journal(finder.journalId()).build(), now.plus(OWNER_TIMEOUT));
+            owners.put(ref, owner);
+            writes.warn("stopping the Job of a superseded attempt job=" + job + " execution=" + id + " node="
+                    + finder.name());
+        }
+        if (owner.transferred().node().equals(finder.name())) {
+            delivery.sendOnce(jobs.find(job).orElseThrow(), owner.transferred(), now);
+            cancellations.cancel(owner.transferred());
+        }
+    }
+
+    private void forgetOwner(Ref ref) {
+        Optional.ofNullable(owners.remove(ref))
+                .ifPresent(owner -> cancellations.forget(owner.transferred().key()));
     }
 
     /** A late result is written over the copy kept here, so the copy needs the outcomes of the notifications. */
@@ -77,8 +131,16 @@ public final class SupersededRunTracker {
 
     /** @param outputLimit most bytes of output that can be stored with an execution */
     void reported(RunReport report, ToIntFunction<Execution> outputLimit) {
+        if (report.details().isReleased()) { // the Job may still run, so the next node that finds it takes over
+            owners.computeIfPresent(
+                    new Ref(report.job(), report.id()),
+                    (ref, owner) -> owner.transferred().key().equals(report.key())
+                            ? new Owner(owner.transferred(), Instant.MIN)
+                            : owner);
+            return;
+        }
         find(report.job(), report.id())
-                .filter(run -> run.key().equals(report.key()))
+                .filter(run -> run.key().original().equals(report.key().original()))
                 .ifPresent(run -> {
                     remove(new Ref(run.job(), run.id()));
                     writes.info("superseded attempt ended job=" + run.job() + " execution=" + run.id() + " state="
@@ -107,6 +169,7 @@ public final class SupersededRunTracker {
     }
 
     private void remove(Ref ref) {
+        forgetOwner(ref);
         Optional.ofNullable(runs.remove(ref)).ifPresent(run -> {
             cancellations.forget(run.execution().key());
             writes.delete(StoredKinds.SUPERSEDED_RUNS, run.name());
