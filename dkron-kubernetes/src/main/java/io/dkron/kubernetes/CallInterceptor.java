@@ -1,6 +1,6 @@
 package io.dkron.kubernetes;
 
-import io.dkron.kubernetes.login.Login;
+import io.dkron.kubernetes.login.ClientLogin;
 import io.fabric8.kubernetes.client.http.AsyncBody;
 import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /** What applies to every request of a client, also to those for watches and logs. Safe for many threads. */
-record CallInterceptor(Login login, Runnable onRejected, Throttle throttle, Duration bodyTimeout)
+record CallInterceptor(ClientLogin login, Runnable onRejected, RetryAfterGate throttle, Duration bodyTimeout)
         implements Interceptor {
     private static final Pattern STREAM = Pattern.compile("/pods/[^/]+/log(\\?|$)|[?&]watch=true");
     private static final Duration DEFAULT_DELAY = Duration.ofSeconds(1);

@@ -1,6 +1,6 @@
 package io.dkron.kubernetes;
 
-import io.dkron.kubernetes.login.Login;
+import io.dkron.kubernetes.login.ClientLogin;
 import io.dkron.kubernetes.login.LoginException;
 import io.dkron.kubernetes.login.LoginManager;
 import io.fabric8.kubernetes.client.Config;
@@ -17,14 +17,15 @@ import java.util.logging.Logger;
 import javax.net.ssl.SSLContext;
 
 /** Creates a client. It never uses {@code KUBECONFIG} or {@code ~/.kube/config}, which may name another cluster. */
-record ClientFactory(Executor threads, Throttle throttle, Timeouts timeouts) implements LoginManager.Connector {
+record ClientFactory(Executor threads, RetryAfterGate throttle, ConnectionTimeouts timeouts)
+        implements LoginManager.Connector {
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
 
     /** It warns of each watch that an outage closes. The reference keeps the level. */
     private static final Logger TRANSPORT_LOG = Logger.getLogger("io.fabric8.kubernetes.client.jdkhttp");
 
     @Override
-    public KubernetesClient connect(Login login, Runnable onRejected) throws LoginException {
+    public KubernetesClient connect(ClientLogin login, Runnable onRejected) throws LoginException {
         TRANSPORT_LOG.setLevel(Level.SEVERE);
         Config config = Config.empty();
         config.setMasterUrl(login.endpoint().server().toString());
@@ -45,10 +46,10 @@ record ClientFactory(Executor threads, Throttle throttle, Timeouts timeouts) imp
     }
 
     private static final class TransportFactory extends JdkHttpClientFactory {
-        private final Login login;
+        private final ClientLogin login;
         private final SSLContext tls;
 
-        TransportFactory(Login login) throws LoginException {
+        TransportFactory(ClientLogin login) throws LoginException {
             this.login = login;
             this.tls = login.tls();
         }

@@ -40,8 +40,8 @@ final class ClusterConnection implements AutoCloseable {
     /** What all views have in common. */
     private static final class Shared {
         final ExecutorService threads;
-        final Timeouts timeouts;
-        final Throttle throttle;
+        final ConnectionTimeouts timeouts;
+        final RetryAfterGate throttle;
         final LoginManager logins;
         final Semaphore calls = new Semaphore(MAX_CALLS, true);
         final Semaphore logRequests = new Semaphore(MAX_LOG_REQUESTS, true);
@@ -49,10 +49,10 @@ final class ClusterConnection implements AutoCloseable {
         final AtomicInteger waiting = new AtomicInteger();
         final Map<String, PodWatcher> watchers = new ConcurrentHashMap<>();
 
-        Shared(Optional<Path> kubeconfig, ExecutorService threads, Timeouts timeouts) {
+        Shared(Optional<Path> kubeconfig, ExecutorService threads, ConnectionTimeouts timeouts) {
             this.threads = threads;
             this.timeouts = timeouts;
-            this.throttle = new Throttle(timeouts.retryAfter());
+            this.throttle = new RetryAfterGate(timeouts.retryAfter());
             this.logins = new LoginManager(
                     kubeconfig, new ClientFactory(threads, throttle, timeouts), threads, timeouts.login());
         }
@@ -63,10 +63,10 @@ final class ClusterConnection implements AutoCloseable {
     private final boolean background;
 
     ClusterConnection(Optional<Path> kubeconfig, ExecutorService threads) {
-        this(kubeconfig, threads, Timeouts.DEFAULT);
+        this(kubeconfig, threads, ConnectionTimeouts.DEFAULT);
     }
 
-    ClusterConnection(Optional<Path> kubeconfig, ExecutorService threads, Timeouts timeouts) {
+    ClusterConnection(Optional<Path> kubeconfig, ExecutorService threads, ConnectionTimeouts timeouts) {
         this(new Shared(kubeconfig, threads, timeouts), () -> false, false);
     }
 

@@ -53,7 +53,7 @@ class ClusterConnectionTest extends ConnectionFixture {
 
     @Test
     void theDelayHasALimit() throws Exception {
-        cluster = connect(new Timeouts(NEVER, NEVER, NEVER, Duration.ofMillis(100)));
+        cluster = connect(new ConnectionTimeouts(NEVER, NEVER, NEVER, Duration.ofMillis(100)));
         throttleOnce("999999999999999999", "");
         failure();
 
@@ -72,7 +72,7 @@ class ClusterConnectionTest extends ConnectionFixture {
 
     @Test
     void aCallWithoutAResponseFails() throws Exception {
-        cluster = connect(new Timeouts(SHORT, NEVER, NEVER, NEVER));
+        cluster = connect(new ConnectionTimeouts(SHORT, NEVER, NEVER, NEVER));
         server.handler = exchange -> {};
 
         await().until(() -> failure().isUnanswered());
@@ -80,7 +80,7 @@ class ClusterConnectionTest extends ConnectionFixture {
 
     @Test
     void aCallWhoseResponseBreaksOffSilentlyFails() throws Exception {
-        cluster = connect(new Timeouts(SHORT, NEVER, NEVER, NEVER));
+        cluster = connect(new ConnectionTimeouts(SHORT, NEVER, NEVER, NEVER));
         server.handler = exchange -> respondAndFallSilent(exchange, "{\"items\": [");
 
         await().untilAsserted(() -> assertThat(failure())
@@ -129,7 +129,7 @@ class ClusterConnectionTest extends ConnectionFixture {
 
     @Test
     void aSilentWatchIsResumedAtItsLastVersionWithTheCurrentLogin() throws Exception {
-        cluster = connect(new Timeouts(NEVER, NEVER, SHORT, NEVER));
+        cluster = connect(new ConnectionTimeouts(NEVER, NEVER, SHORT, NEVER));
         serve(
                 () -> EMPTY_LIST,
                 Map.of(

@@ -47,7 +47,7 @@ abstract class ConnectionFixture {
     void start() throws Exception {
         Files.copy(ca.certificate(), folder.resolve("ca.pem"));
         server = new FakeApiServer(identity, ca.certificate(), threads);
-        cluster = connect(new Timeouts(NEVER, NEVER, NEVER, NEVER));
+        cluster = connect(new ConnectionTimeouts(NEVER, NEVER, NEVER, NEVER));
     }
 
     @AfterEach
@@ -57,7 +57,7 @@ abstract class ConnectionFixture {
         threads.shutdownNow();
     }
 
-    ClusterConnection connect(Timeouts timeouts) {
+    ClusterConnection connect(ConnectionTimeouts timeouts) {
         return new ClusterConnection(Optional.of(folder.resolve("kubeconfig")), threads, timeouts);
     }
 

@@ -223,7 +223,7 @@ class ProgramLoginTest extends ConnectionFixture {
     @Test
     void aProgramThatHangsIsKilledWithItsChildren() throws Exception {
         program(HANG);
-        cluster = connect(new Timeouts(NEVER, Duration.ofSeconds(1), NEVER, NEVER));
+        cluster = connect(new ConnectionTimeouts(NEVER, Duration.ofSeconds(1), NEVER, NEVER));
 
         await().untilAsserted(
                         () -> { // on a busy machine, the limit can pass before the program has started
@@ -288,7 +288,7 @@ class ProgramLoginTest extends ConnectionFixture {
 
     private static RunResult result(Run run) {
         CompletableFuture<RunResult> result = run.result().toCompletableFuture();
-        await().atMost(Timeouts.DEFAULT.login().minusSeconds(10)).until(result::isDone);
+        await().atMost(ConnectionTimeouts.DEFAULT.login().minusSeconds(10)).until(result::isDone);
         return result.join();
     }
 

@@ -110,7 +110,7 @@ record KubeConfig(Path file, String context, Cluster cluster, AuthInfo user) {
     }
 
     /** @param environment names the proxy if the cluster has no {@code proxy-url} */
-    Endpoint endpoint(Map<String, String> environment) throws LoginException {
+    ApiEndpoint endpoint(Map<String, String> environment) throws LoginException {
         URI server = url("server", cluster.getServer(), "https");
         if (!List.of("https", "http").contains(server.getScheme())) {
             throw new LoginException("server must begin with https://");
@@ -122,7 +122,7 @@ record KubeConfig(Path file, String context, Cluster cluster, AuthInfo user) {
             throw new LoginException("insecure-skip-tls-verify cannot be combined with a certificate-authority");
         }
         HttpProxy proxy = text(cluster.getProxyUrl()).isEmpty() ? proxyOf(environment, server) : namedProxy();
-        return new Endpoint(
+        return new ApiEndpoint(
                 server,
                 authorities,
                 insecure,
@@ -172,24 +172,24 @@ record KubeConfig(Path file, String context, Cluster cluster, AuthInfo user) {
     }
 
     /** What the user's entry and its files hold. Empty if the user has nothing, or a program or provider. */
-    Credential storedCredential() throws LoginException {
+    ApiCredential storedCredential() throws LoginException {
         String certificate = pem("client-certificate", user.getClientCertificateData(), user.getClientCertificate());
         String key = certificate.isEmpty() ? "" : pem("client-key", user.getClientKeyData(), user.getClientKey());
         if (key.isEmpty() != certificate.isEmpty()) {
             throw new LoginException("the client-certificate has no client-key");
         }
-        return new Credential(authorization(), certificate, key, Instant.MAX);
+        return new ApiCredential(authorization(), certificate, key, Instant.MAX);
     }
 
     private String authorization() throws LoginException {
         if (!text(user.getTokenFile()).isEmpty()) {
             Path tokenFile = file.resolveSibling(user.getTokenFile());
             if (text(user.getToken()).isEmpty() || Files.exists(tokenFile)) {
-                return Credential.bearer(content(tokenFile, "tokenFile " + tokenFile), "tokenFile " + tokenFile);
+                return ApiCredential.bearer(content(tokenFile, "tokenFile " + tokenFile), "tokenFile " + tokenFile);
             }
         }
         if (!text(user.getToken()).isEmpty()) {
-            return Credential.bearer(user.getToken(), "the token");
+            return ApiCredential.bearer(user.getToken(), "the token");
         }
         return text(user.getUsername()).isEmpty()
                 ? ""

@@ -31,10 +31,10 @@ public final class LoginManager implements AutoCloseable {
     /** Creates the client for a login. */
     public interface Connector {
         /** @param onRejected to be run when the API server responds with 401 */
-        KubernetesClient connect(Login login, Runnable onRejected) throws LoginException;
+        KubernetesClient connect(ClientLogin login, Runnable onRejected) throws LoginException;
     }
 
-    private record Session(KubeConfig config, Credential credential, Login login, KubernetesClient client) {}
+    private record Session(KubeConfig config, ApiCredential credential, ClientLogin login, KubernetesClient client) {}
 
     private final Optional<Path> kubeconfig;
     private final Connector connector;
@@ -98,7 +98,7 @@ public final class LoginManager implements AutoCloseable {
         target.completeExceptionally(new LoginException(subject + " " + why, true));
     }
 
-    private synchronized void reject(Login login) {
+    private synchronized void reject(ClientLogin login) {
         rejected |= session.filter(current -> current.login().equals(login)).isPresent();
     }
 
@@ -143,14 +143,14 @@ public final class LoginManager implements AutoCloseable {
                 ? KubeConfig.read(
                         kubeconfig.get(), previous.map(last -> last.config().context()))
                 : KubeConfig.ofPod(System.getenv());
-        Endpoint endpoint = config.endpoint(kubeconfig.isPresent() ? System.getenv() : Map.of());
+        ApiEndpoint endpoint = config.endpoint(kubeconfig.isPresent() ? System.getenv() : Map.of());
         Map<String, List<String>> headers = new HashMap<>(config.impersonation());
-        Credential credential = config.storedCredential();
+        ApiCredential credential = config.storedCredential();
         boolean issued = credential.isEmpty()
                 && (config.user().getExec() != null || config.user().getAuthProvider() != null);
         checkTransport(config, endpoint, issued || !credential.isEmpty());
         if (issued) {
-            Optional<Credential> last =
+            Optional<ApiCredential> last =
                     previous.filter(known -> known.config().equals(config)).map(Session::credential);
             if (last.isPresent() && !renew && Instant.now().isBefore(last.get().expiry())) {
                 credential = last.get();
@@ -165,7 +165,7 @@ public final class LoginManager implements AutoCloseable {
         if (!credential.authorization().isEmpty()) {
             headers.put("Authorization", List.of(credential.authorization()));
         }
-        Login login = new Login(endpoint, headers, credential.certificate(), credential.key());
+        ClientLogin login = new ClientLogin(endpoint, headers, credential.certificate(), credential.key());
         Optional<Session> same = previous.filter(known -> known.login().equals(login));
         return new Session(
                 config,
@@ -175,7 +175,7 @@ public final class LoginManager implements AutoCloseable {
     }
 
     /** Without TLS, the server is a proxy such as {@code kubectl proxy}, which has a login of its own. */
-    private static void checkTransport(KubeConfig config, Endpoint endpoint, boolean hasCredential)
+    private static void checkTransport(KubeConfig config, ApiEndpoint endpoint, boolean hasCredential)
             throws LoginException {
         boolean secure = endpoint.server().getScheme().equals("https");
         if (secure && !hasCredential) {

@@ -66,7 +66,7 @@ final class LoginProgram {
     }
 
     /** @param attempt when it completes, the program and its descendants are killed; nothing else limits the wait */
-    Credential run(Endpoint endpoint, CompletableFuture<?> attempt) throws LoginException, InterruptedException {
+    ApiCredential run(ApiEndpoint endpoint, CompletableFuture<?> attempt) throws LoginException, InterruptedException {
         Process process = start(endpoint);
         var unused = attempt.whenComplete((result, failure) -> kill(process));
         CompletableFuture<String> errors = CompletableFuture.supplyAsync(() -> tail(process.getErrorStream()), threads);
@@ -92,7 +92,7 @@ final class LoginProgram {
         }
     }
 
-    private Process start(Endpoint endpoint) throws LoginException {
+    private Process start(ApiEndpoint endpoint) throws LoginException {
         if (text(exec.getCommand()).isEmpty()) {
             throw new LoginException("exec has no command");
         }
@@ -128,14 +128,14 @@ final class LoginProgram {
         return Stream.ofNullable(exec.getEnv()).flatMap(List::stream);
     }
 
-    private String execInfo(Endpoint endpoint) {
+    private String execInfo(ApiEndpoint endpoint) {
         Map<String, Object> spec = Boolean.TRUE.equals(exec.getProvideClusterInfo())
                 ? Map.of("interactive", false, "cluster", clusterInfo(endpoint))
                 : Map.of("interactive", false);
         return Serialization.asJson(Map.of("apiVersion", exec.getApiVersion(), "kind", "ExecCredential", "spec", spec));
     }
 
-    private Map<String, Object> clusterInfo(Endpoint endpoint) {
+    private Map<String, Object> clusterInfo(ApiEndpoint endpoint) {
         Cluster cluster = config.cluster();
         Map<String, Object> info = new HashMap<>();
         info.put("server", cluster.getServer());
@@ -199,7 +199,7 @@ final class LoginProgram {
         }
     }
 
-    private Credential parse(String output) throws LoginException {
+    private ApiCredential parse(String output) throws LoginException {
         Map<?, ?> result = KubeConfig.unmarshal(output, Map.class)
                 .filter(parsed -> field(parsed, "kind").equals("ExecCredential"))
                 .orElseThrow(() -> new LoginException(name + " has printed no ExecCredential"));
@@ -208,8 +208,8 @@ final class LoginProgram {
         }
         Map<?, ?> status = result.get("status") instanceof Map<?, ?> fields ? fields : Map.of();
         String token = field(status, "token");
-        Credential credential = new Credential(
-                token.isEmpty() ? "" : Credential.bearer(token, "the token of " + name),
+        ApiCredential credential = new ApiCredential(
+                token.isEmpty() ? "" : ApiCredential.bearer(token, "the token of " + name),
                 field(status, "clientCertificateData"),
                 field(status, "clientKeyData"),
                 expiry(field(status, "expirationTimestamp")));

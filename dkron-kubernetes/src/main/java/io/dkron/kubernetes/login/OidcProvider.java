@@ -29,7 +29,7 @@ final class OidcProvider {
     private OidcProvider() {}
 
     /** @param refresh whether the API server has rejected the kubeconfig's token */
-    static Credential credential(KubeConfig config, boolean refresh, Duration timeout)
+    static ApiCredential credential(KubeConfig config, boolean refresh, Duration timeout)
             throws LoginException, InterruptedException {
         AuthProviderConfig provider = config.user().getAuthProvider();
         if (!"oidc".equals(provider.getName())) {
@@ -41,7 +41,8 @@ final class OidcProvider {
         if ((refresh || token.isEmpty()) && settings.containsKey("refresh-token")) {
             token = refreshed(config, settings, timeout);
         }
-        return new Credential(Credential.bearer(token, "the id-token of the auth-provider oidc"), "", "", Instant.MAX);
+        return new ApiCredential(
+                ApiCredential.bearer(token, "the id-token of the auth-provider oidc"), "", "", Instant.MAX);
     }
 
     /** Like {@code kubectl}, the client writes the new tokens into the kubeconfig, since a refresh token may work only once. */

@@ -25,8 +25,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 final class TlsFactory {
     private TlsFactory() {}
 
-    static SSLContext create(Login login) throws LoginException {
-        Endpoint endpoint = login.endpoint();
+    static SSLContext create(ClientLogin login) throws LoginException {
+        ApiEndpoint endpoint = login.endpoint();
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(identity(login), trust(endpoint), null);
@@ -36,7 +36,7 @@ final class TlsFactory {
         }
     }
 
-    private static TrustManager[] trust(Endpoint endpoint)
+    private static TrustManager[] trust(ApiEndpoint endpoint)
             throws LoginException, GeneralSecurityException, IOException {
         if (endpoint.authorities().isEmpty()) {
             return SSLUtils.trustManagers(null, null, endpoint.insecure(), null, null);
@@ -46,7 +46,7 @@ final class TlsFactory {
         return factory.getTrustManagers();
     }
 
-    private static KeyManager[] identity(Login login) throws LoginException, GeneralSecurityException {
+    private static KeyManager[] identity(ClientLogin login) throws LoginException, GeneralSecurityException {
         if (login.certificate().isEmpty()) {
             return new KeyManager[0];
         }

@@ -10,8 +10,8 @@ import javax.net.ssl.SSLContext;
  * @param headers for each request
  * @param certificate the client's chain, in PEM form like the key; may be empty
  */
-public record Login(Endpoint endpoint, Map<String, List<String>> headers, String certificate, String key) {
-    public Login {
+public record ClientLogin(ApiEndpoint endpoint, Map<String, List<String>> headers, String certificate, String key) {
+    public ClientLogin {
         headers = Map.copyOf(headers);
     }
 
@@ -22,6 +22,6 @@ public record Login(Endpoint endpoint, Map<String, List<String>> headers, String
 
     @Override
     public String toString() {
-        return "Login[" + endpoint + "]";
+        return "ClientLogin[" + endpoint + "]";
     }
 }

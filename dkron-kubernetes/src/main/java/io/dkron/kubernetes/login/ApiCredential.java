@@ -8,7 +8,7 @@ import java.time.Instant;
  * @param authorization the value of the header
  * @param certificate the client's chain, in PEM form like the key
  */
-record Credential(String authorization, String certificate, String key, Instant expiry) {
+record ApiCredential(String authorization, String certificate, String key, Instant expiry) {
 
     /** @param source of the token, for the message */
     static String bearer(String token, String source) throws LoginException {
@@ -25,6 +25,6 @@ record Credential(String authorization, String certificate, String key, Instant 
 
     @Override
     public String toString() {
-        return "Credential[expiry=" + expiry + "]";
+        return "ApiCredential[expiry=" + expiry + "]";
     }
 }

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param watch after which the API server is asked to end a watch
  * @param retryAfter the longest delay that a response can ask for
  */
-record Timeouts(Duration call, Duration login, Duration watch, Duration retryAfter) {
-    static final Timeouts DEFAULT = new Timeouts(
+record ConnectionTimeouts(Duration call, Duration login, Duration watch, Duration retryAfter) {
+    static final ConnectionTimeouts DEFAULT = new ConnectionTimeouts(
             ClientFactory.CALL_TIMEOUT, Duration.ofMinutes(1), Duration.ofSeconds(30), Duration.ofMinutes(1));
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param proxy an HTTP proxy, unresolved
  * @param proxyAuthorization the header for that proxy; may be empty
  */
-public record Endpoint(
+public record ApiEndpoint(
         URI server,
         String authorities,
         boolean insecure,

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The delay that the API server has asked for with a 429. It holds for all calls, as they share a login. Safe for many threads. */
-final class Throttle {
+final class RetryAfterGate {
     private final Duration longest;
     private final AtomicLong end = new AtomicLong(System.nanoTime());
 
-    Throttle(Duration longest) {
+    RetryAfterGate(Duration longest) {
         this.longest = longest;
     }
 
