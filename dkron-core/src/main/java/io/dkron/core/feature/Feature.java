@@ -43,7 +43,8 @@ public enum Feature {
     REPAIRS("repairs, continuing a backfill, and resumes that take over later runs"),
     COMPACT_RECORDS("packed lists of recent runs, and small payloads inside their tasks"),
     RUN_TRANSFERS("Kubernetes Jobs that another agent takes over"),
-    OUTCOMES("repairs that keep the dates of an earlier time zone");
+    OUTCOMES("repairs that keep the dates of an earlier time zone"),
+    CONDITIONS("when, optional parents, allow_failure and chain_timeout");
 
     private final String description;
 

@@ -500,6 +500,30 @@ public final class JobFields {
             .needs(Feature.LOST_RUNS)
             .add();
 
+    public static final JobField<ValueCondition> WHEN = field(
+                    "when", new ValueConditionType(), FieldGroup.DEPENDENCIES, "Only with parameters")
+            .help("For each of the job's parameters, the values with which it follows its parents. With others it is not needed.")
+            .example("{\"limit\":[\"100\",\"1000\"]}")
+            .advanced()
+            .needs(Feature.CONDITIONS)
+            .add();
+
+    public static final JobField<Boolean> ALLOW_FAILURE = field(
+                    "allow_failure", flag(), FieldGroup.DEPENDENCIES, "Allow failure")
+            .help("A failure is tolerated: the followers go on, the chain run can succeed, and a repair leaves it.")
+            .example("true")
+            .advanced()
+            .needs(Feature.CONDITIONS)
+            .add();
+
+    public static final JobField<String> CHAIN_TIMEOUT = field(
+                    "chain_timeout", positiveDuration(), FieldGroup.DEPENDENCIES, "Chain timeout")
+            .help("The job must have ended this long after its chain run, or the resume, began. Empty: no limit.")
+            .example("4h")
+            .advanced()
+            .needs(Feature.CONDITIONS)
+            .add();
+
     // New fields go above this line.
     private static final List<JobField<?>> ALL = List.copyOf(TABLE);
     private static final List<String> NAMES =

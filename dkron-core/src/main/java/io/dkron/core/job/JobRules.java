@@ -190,6 +190,7 @@ public final class JobRules {
     }
 
     private static void pipeline(JobDefinition job, Problems problems) {
+        ValueConditionType.checkOnParameters(job, problems);
         if (job.isSet(JobFields.OVERLAP_SCOPE)) {
             problems.unless(!job.hasParents(), "overlap_scope", "is only for the first job of a pipeline")
                     .unless(

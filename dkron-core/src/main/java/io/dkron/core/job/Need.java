@@ -5,11 +5,22 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A parent of a job, and how its run must end for the job to start. */
-public record Need(JobName job, Condition on) {
+/**
+ * A parent of a job, and how its run must end for the job to start.
+ *
+ * @param when what its result must contain as well
+ * @param optional it is also met if the parent was not needed
+ */
+public record Need(JobName job, Condition on, ValueCondition when, boolean optional) {
+
     public Need {
         Objects.requireNonNull(job, "job");
         Objects.requireNonNull(on, "on");
+        Objects.requireNonNull(when, "when");
+    }
+
+    public Need(JobName job, Condition on) {
+        this(job, on, ValueCondition.NONE, false);
     }
 
     /** What {@code parent_job} means. */

@@ -21,7 +21,9 @@ final class NeedsType extends FieldType<List<Need>> {
                     "on",
                     ValueSchema.TEXT.format("condition"),
                     "Condition",
-                    "success (the default), failure, always, or an exit code: exit:3."));
+                    "success (the default), failure, always, or an exit code: exit:3."),
+            new Key("when", ValueConditionType.SCHEMA, "Result", "For each key of the parent's result, the values of which it must have one."),
+            new Key("optional", ValueSchema.of(ValueSchema.Type.BOOLEAN), "Optional", "The job also starts if this parent was not needed, as long as another one ran."));
     private static final List<String> KEYS = NEED.keyNames();
 
     NeedsType() {
@@ -48,7 +50,7 @@ final class NeedsType extends FieldType<List<Need>> {
 
     private static Optional<Need> need(Map<String, Object> object, String prefix, Problems problems) {
         JsonFields need = new JsonFields(object, KEYS, prefix, problems);
-        need.unknown().forEach(key -> problems.add(key, "is unknown; an entry has job and on"));
+        need.unknown().forEach(key -> problems.add(key, "is unknown; an entry has job, on, when and optional"));
         String job = need.text("job", "").strip();
         String text = need.text("on", "").strip();
         Optional<Need.Condition> on = text.isEmpty() ? Optional.of(Need.Outcome.SUCCESS) : Need.Condition.parse(text);
@@ -57,12 +59,15 @@ final class NeedsType extends FieldType<List<Need>> {
         // A placeholder for a wrong condition keeps the indexes of later problems right.
         return job.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Need(new JobName(job), on.orElse(Need.Outcome.SUCCESS)));
+                : Optional.of(new Need(new JobName(job), on.orElse(Need.Outcome.SUCCESS), ValueConditionType.read(need, "when"), need.bool("optional", false)));
     }
 
     @Override
     void check(String name, List<Need> needs, Problems problems) {
         problems.unless(needs.size() <= MAX_NEEDS, name, "must have at most " + MAX_NEEDS + " entries");
+        for (int i = 0; i < needs.size(); i++) {
+            ValueConditionType.checkOnResult(name + "[" + i + "].when", needs.get(i).when(), problems);
+        }
     }
 
     /** The rules that involve the job's name and {@code parent_job}. */
@@ -103,6 +108,13 @@ final class NeedsType extends FieldType<List<Need>> {
             if (need.on() != Need.Outcome.SUCCESS) {
                 json.text("on", need.on().text());
             }
+            // Only if set: older servers refuse keys that they do not know.
+            if (!need.when().isEmpty()) {
+                ValueConditionType.write(json.name("when"), need.when());
+            }
+            if (need.optional()) {
+                json.bool("optional", true);
+            }
             json.endObject();
         }
         json.endArray();
@@ -112,7 +124,7 @@ final class NeedsType extends FieldType<List<Need>> {
     long footprint(List<Need> needs) {
         return needs.stream()
                 .mapToLong(
-                        need -> 2L * Footprint.ENTRY + Footprint.text(need.job().value()))
+                        need -> 2L * Footprint.ENTRY + Footprint.text(need.job().value()) + ValueConditionType.footprintOf(need.when()))
                 .sum();
     }
 

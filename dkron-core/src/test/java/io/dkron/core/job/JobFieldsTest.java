@@ -170,6 +170,9 @@ class JobFieldsTest {
             body.put("parent_job", "b");
         } else if (field == JobFields.OVERLAP_SCOPE) {
             body.put("overlap", "queue");
+        } else if (field == JobFields.WHEN) {
+            body.put("parent_job", "b");
+            body.put("params", JobFields.PARAMS.exampleJson());
         }
         body.put(field.jsonName(), field.exampleJson());
         JobJson.Parsed parsed = JobJson.parse(Json.write(body), V4);
