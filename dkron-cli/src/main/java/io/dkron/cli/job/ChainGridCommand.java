@@ -120,10 +120,13 @@ final class ChainGridCommand extends ApiCommand {
 
     static String stateOf(Map<String, Object> verdict) {
         String state = Fields.text(verdict, "state");
+        String reason = Fields.text(verdict, "reason");
         if (state.equals("success") && verdict.containsKey("marked")) {
             return "marked";
+        } else if (state.equals("success") && !reason.isEmpty()) {
+            return reason;
         }
-        return state.equals("not_needed") && Fields.text(verdict, "reason").equals("added") ? "added" : state;
+        return state.equals("not_needed") && reason.equals("added") ? "added" : state;
     }
 
     private static List<String> row(String first, List<String> others) {

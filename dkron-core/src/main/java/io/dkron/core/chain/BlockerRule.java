@@ -20,7 +20,7 @@ public record BlockerRule(Map<JobName, ChainStep> steps) {
     /** Whether a parent did not meet its condition, or was cancelled. */
     public static boolean isBlocked(ChainStep step) {
         return step.state() == StepState.NOT_REACHED
-                && Set.of(StepReason.CONDITION, StepReason.CANCELLED)
+                && Set.of(StepReason.CONDITION, StepReason.CANCELLED, StepReason.WHEN)
                         .contains(step.reason().code());
     }
 
@@ -43,12 +43,11 @@ public record BlockerRule(Map<JobName, ChainStep> steps) {
         return Lineage.reachable(
                         List.of(step.job()),
                         job -> find(job)
-                                .filter(BlockerRule::isBlocked)
-                                .map(BlockerRule::unmetParents)
+                                .filter(own -> isBlocked(own) && !own.status().isNotNeeded()).map(BlockerRule::unmetParents)
                                 .orElse(List.of()))
                 .stream()
                 .filter(job -> find(job)
-                        .filter(own -> isBlocked(own) || own.state() == StepState.SUCCESS)
+                        .filter(own -> isBlocked(own) || own.status().countsAsSuccess())
                         .isEmpty())
                 .toList();
     }

@@ -38,9 +38,10 @@ public record ChainRun(
      * @param waiting none of its runs has started yet
      * @param rootNumber a repair relies on the files of the root's run, so it must start before the root's last number exceeds this;
      *     0 for other resumes
+     * @param timedFrom when the resume began; empty for a repair, to which no {@code chain_timeout} applies
      */
-    public record Resume(int count, boolean resetting, Optional<JobName> from, boolean waiting, long rootNumber) {
-        public static final Resume NEVER = new Resume(0, false, Optional.empty(), false, 0);
+    public record Resume(int count, boolean resetting, Optional<JobName> from, boolean waiting, long rootNumber, Optional<Instant> timedFrom) {
+        public static final Resume NEVER = new Resume(0, false, Optional.empty(), false, 0, Optional.empty());
     }
 
     /**
@@ -51,6 +52,7 @@ public record ChainRun(
      * @param params of the root
      * @param rerun the caller chose the instant
      * @param unit of the root; empty if an older version wrote the record
+     * @param previous the scheduled instant before {@code at}, if the root has got one
      */
     public record Origin(
             Trigger trigger,
@@ -59,8 +61,8 @@ public record ChainRun(
             SortedMap<String, String> params,
             Optional<String> backfill,
             boolean rerun,
-            Optional<WorkUnit> unit) {
-        public Origin {
+            Optional<WorkUnit> unit, Optional<Instant> previous) {
+ public Origin {
             params = Collections.unmodifiableSortedMap(new TreeMap<>(params));
         }
 
@@ -87,7 +89,7 @@ public record ChainRun(
         public static State of(Collection<ChainStep> steps) {
             if (steps.stream().anyMatch(step -> !step.state().ended())) {
                 return RUNNING;
-            } else if (steps.stream().anyMatch(step -> step.state() == StepState.FAILED)) {
+            } else if (steps.stream().anyMatch(step -> step.state() == StepState.FAILED && !step.status().isTolerated())) {
                 return FAILED;
             } else if (steps.stream().anyMatch(step -> step.state() == StepState.CANCELLED)) {
                 return CANCELLED;
@@ -144,6 +146,14 @@ public record ChainRun(
         return origin.rerun() || backfill().isPresent();
     }
 
+    /** From when a {@code chain_timeout} counts. Empty in a backfill or a repair. */
+    public Optional<Instant> timedFrom() {
+        if (backfill().isPresent()) {
+            return Optional.empty();
+        }
+        return resumes() == 0 ? Optional.of(startedAt) : resume.timedFrom();
+    }
+
     /** That of the runs that it starts from now on. */
     public RunClass runClass() {
         return backfill().isPresent() ? RunClass.BACKFILL : isRerun() ? RunClass.RERUN : RunClass.REGULAR;
@@ -157,12 +167,12 @@ public record ChainRun(
                 startedAt,
                 Optional.of(now),
                 State.of(all),
-                new Resume(resumes(), false, Optional.empty(), false, 0),
+                new Resume(resumes(), false, Optional.empty(), false, 0, resume.timedFrom()),
                 all.size());
     }
 
-    /** Open again, with its steps still to be reset. */
-    public ChainRun resumed(Optional<JobName> from) {
+    /** Open again, with its steps still to be reset. For {@code timedFrom}, see {@link Resume}. */
+    public ChainRun resumed(Optional<JobName> from, Optional<Instant> timedFrom) {
         return new ChainRun(
                 id,
                 root,
@@ -170,7 +180,7 @@ public record ChainRun(
                 startedAt,
                 Optional.empty(),
                 State.RUNNING,
-                new Resume(resumes() + 1, true, from, true, resume.rootNumber()),
+                new Resume(resumes() + 1, true, from, true, resume.rootNumber(), timedFrom),
                 0);
     }
 
@@ -180,17 +190,17 @@ public record ChainRun(
     }
 
     public ChainRun afterReset() {
-        return withResume(new Resume(resumes(), false, resume.from(), resume.waiting(), resume.rootNumber()));
+        return withResume(new Resume(resumes(), false, resume.from(), resume.waiting(), resume.rootNumber(), resume.timedFrom()));
     }
 
     /** A run of its resume has started. */
     public ChainRun underWay() {
-        return withResume(new Resume(resumes(), resetting(), resume.from(), false, 0));
+        return withResume(new Resume(resumes(), resetting(), resume.from(), false, 0, resume.timedFrom()));
     }
 
     /** See {@link Resume#rootNumber}. */
     public ChainRun relyingOnFiles(long rootNumber) {
-        return withResume(new Resume(resumes(), resetting(), resume.from(), resume.waiting(), rootNumber));
+        return withResume(new Resume(resumes(), resetting(), resume.from(), resume.waiting(), rootNumber, resume.timedFrom()));
     }
 
     public Optional<WorkUnit> unit() {
@@ -205,7 +215,7 @@ public record ChainRun(
                 origin.params(),
                 backfill(),
                 origin.rerun(),
-                Optional.of(unit));
+                Optional.of(unit), origin.previous());
         return new ChainRun(id, root, named, startedAt, finishedAt, state, resume, steps);
     }
 

@@ -50,6 +50,8 @@ public final class ChainRunJson {
             }
             run.finishedAt().ifPresent(at -> json.time("finished_at", at));
             origin.unit().ifPresent(unit -> unit.write(json));
+            origin.previous().ifPresent(at -> json.time("previous", at));
+            run.resume().timedFrom().ifPresent(at -> json.time("timed_from", at));
             if (run.resume().rootNumber() != 0) {
                 json.number("root_number", run.resume().rootNumber());
             }
@@ -68,8 +70,7 @@ public final class ChainRunJson {
                                 required(in, "at"),
                                 in.texts("params"),
                                 Optional.of(in.text("backfill", "")).filter(id -> !id.isEmpty()),
-                                in.bool("rerun", false),
-                                WorkUnit.read(in)),
+                                in.bool("rerun", false), WorkUnit.read(in), in.time("previous")),
                         required(in, "started_at"),
                         in.time("finished_at"),
                         ChainRun.State.valueOf(constant(in)),
@@ -78,7 +79,7 @@ public final class ChainRunJson {
                                 in.bool("resetting", false),
                                 job(in, "from"),
                                 in.bool("waiting", false),
-                                in.integer("root_number", 0, Long.MAX_VALUE, 0)),
+                                in.integer("root_number", 0, Long.MAX_VALUE, 0), in.time("timed_from")),
                         count(in, "steps")));
     }
 
@@ -255,6 +256,9 @@ public final class ChainRunJson {
         if (end.group() != 0) {
             json.number("run_group", end.group());
         }
+        if (end.excused()) {
+            json.bool("excused", true);
+        }
     }
 
     public static ParentEnd end(JsonFields in) {
@@ -267,7 +271,7 @@ public final class ChainRunJson {
                 in.bool("oversized", false),
                 in.time("at"),
                 in.texts("params"),
-                in.integer("run_group", 0, Long.MAX_VALUE, 0));
+                in.integer("run_group", 0, Long.MAX_VALUE, 0), in.bool("excused", false));
     }
 
     private static String constant(JsonFields in) {

@@ -16,14 +16,15 @@ import java.util.stream.Collectors;
  *     whose results are to replace those in a period or round
  * @param seen the version of each job's newest outcome that the reader saw for its step, or 0
  * @param readAt from before the reader saw these; empty if it is an older server
+ * @param repair they were read for a repair, not for a resume by hand
  */
 public record ChainRunRecords(
         ChainRun run,
         List<ChainStep> steps,
         Set<JobName> updated,
         Map<JobName, Long> seen,
-        Optional<OutcomePosition> readAt) {
-    public ChainRunRecords {
+        Optional<OutcomePosition> readAt, boolean repair) {
+ public ChainRunRecords {
         Objects.requireNonNull(run, "run");
         steps = List.copyOf(steps);
         updated = Set.copyOf(updated);
@@ -31,7 +32,7 @@ public record ChainRunRecords(
     }
 
     public ChainRunRecords(ChainRun run, List<ChainStep> steps) {
-        this(run, steps, Set.of(), Map.of(), Optional.empty());
+        this(run, steps, Set.of(), Map.of(), Optional.empty(), false);
     }
 
     public Optional<ChainStep> step(JobName job) {
@@ -59,7 +60,7 @@ public record ChainRunRecords(
                 seen.entrySet().stream()
                         .collect(Collectors.toMap(each -> each.getKey().value(), Map.Entry::getValue)),
                 "read_at",
-                readAt.map(at -> List.of(at.term(), at.written())).orElse(List.of()));
+                readAt.map(at -> List.of(at.term(), at.written())).orElse(List.of()), "repair", repair);
     }
 
     /** Reads what {@link #fields} wrote. */
@@ -80,6 +81,6 @@ public record ChainRunRecords(
                         .filter(at -> !at.isEmpty())
                         .map(at -> new OutcomePosition(
                                 Long.parseLong(at.get(0).toString()),
-                                Long.parseLong(at.get(1).toString()))));
+                                Long.parseLong(at.get(1).toString()))), Boolean.TRUE.equals(fields.get("repair")));
     }
 }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * One job's part in a chain run.
  *
  * @param uid tells the job from a later one of the same name
- * @param needs the job's parents when the step was decided
+ * @param needs the job's parents when the step was decided; see {@link #needsOf}
  * @param status the state, with what followers need to know once the step has ended
  * @param run empty unless the job started
  * @param joined the ends from other chain runs that it started with, for a resume
@@ -48,13 +48,18 @@ public record ChainStep(
         return new ChainStep(
                 job.name(),
                 job.state().uid(),
-                job.definition().needs(),
+                needsOf(job),
                 ParentEnd.of(state),
                 reason,
                 Optional.empty(),
                 Collections.emptySortedMap(),
                 false,
                 Optional.empty());
+    }
+
+    /** Without {@code when} and {@code optional}, which can be large. The reason tells how they were judged. */
+    public static List<Need> needsOf(Job job) {
+        return job.definition().needs().stream().map(need -> new Need(need.job(), need.on())).toList();
     }
 
     public StepState state() {
@@ -111,6 +116,12 @@ public record ChainStep(
     /** In that state, without a run. */
     public ChainStep become(StepState next, StepReason why) {
         return new ChainStep(job, uid, needs, ParentEnd.of(next), why, Optional.empty(), joined, false, unit);
+    }
+
+    /** @param group of the parent's run whose result has decided that; otherwise 0 */
+    public ChainStep notNeeded(StepReason why, long group) {
+        ParentEnd end = ParentEnd.of(StepState.NOT_REACHED).asExcused().withGroup(group);
+        return new ChainStep(job, uid, needs, end, why, Optional.empty(), joined, false, unit);
     }
 
     public ChainStep running(long group, Instant now) {

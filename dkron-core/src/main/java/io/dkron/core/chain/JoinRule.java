@@ -33,7 +33,17 @@ public final class JoinRule {
      * @param spansChainRuns the job joins ends from several chain runs, so these must be kept unless it starts
      */
     public record Verdict(
-            StepState state, StepReason reason, SortedMap<JobName, ParentEnd> ends, boolean spansChainRuns) {}
+            StepState state, StepReason reason, SortedMap<JobName, ParentEnd> ends, boolean spansChainRuns) {
+
+        /** Whether the job is left out, and no failure, skip or cancellation of these parents is the cause. */
+        public boolean isNotNeeded() {
+            return state == StepState.NOT_REACHED
+                    && reason.code().equals(StepReason.CONDITION)
+                    && reason.parents().stream()
+                            .map(ends::get)
+                            .allMatch(end -> end.countsAsSuccess() || end.isNotNeeded());
+        }
+    }
 
     private final List<Need> needs;
     private final Map<JobName, Position> positions;
@@ -63,9 +73,13 @@ public final class JoinRule {
         return new JoinRule(needs, moved, ends);
     }
 
-    /** @param earlier ends of parents in other chain runs, since the job last started */
+    /**
+     * Judges {@code on} and {@code optional}. If that lets the job start, {@link BranchRule} has the last word.
+     *
+     * @param earlier ends of parents in other chain runs, since the job last started
+     */
     public Verdict judge(Join join, Map<JobName, ParentEnd> earlier) {
-        if (join == Join.ANY && needs.stream().anyMatch(need -> isMet(need, ends))) {
+        if (join == Join.ANY && needs.stream().anyMatch(need -> isMet(need, ends) && BranchRule.holds(need, ends.get(need.job())))) {
             return verdict(StepState.READY, "", List.of());
         }
         // Also if the condition can no longer be met: a clean-up must not start while a parent still runs.
@@ -83,12 +97,15 @@ public final class JoinRule {
         if (!at(Position.DEFERRED).isEmpty()) {
             return verdict(StepState.DEFERRED, StepReason.PARENTS, at(Position.DEFERRED));
         }
+        if (needs.stream().anyMatch(need -> isMet(need, ends))) {
+            return verdict(StepState.READY, "", List.of()); // BranchRule says why the results do not fit
+        }
         return ends.isEmpty() ? absent() : unmet(List.copyOf(ends.keySet()), ends, false);
     }
 
     private Verdict all(Map<JobName, ParentEnd> earlier) {
         if (!at(Position.ABSENT).isEmpty() || needs.isEmpty()) {
-            List<JobName> against = parents(need -> ends.containsKey(need.job()) && !isMet(need, ends));
+            List<JobName> against = parents(need -> ends.containsKey(need.job()) && !isMet(need, ends) && !isWaived(need, ends));
             return against.isEmpty() ? absent() : unmet(against, ends, false);
         }
         List<JobName> elsewhere = parents(need -> !ends.containsKey(need.job()));
@@ -102,7 +119,8 @@ public final class JoinRule {
         if (!missing.isEmpty()) {
             return new Verdict(StepState.DEFERRED, new StepReason(StepReason.PARENTS, missing), known, spans);
         }
-        List<JobName> unmet = parents(need -> !isMet(need, known));
+        boolean noneRan = needs.stream().allMatch(need -> isWaived(need, known));
+        List<JobName> unmet = parents(need -> noneRan || !(isMet(need, known) || isWaived(need, known)));
         return unmet.isEmpty()
                 ? new Verdict(StepState.READY, StepReason.NONE, known, spans)
                 : unmet(unmet, known, spans);
@@ -123,7 +141,11 @@ public final class JoinRule {
     }
 
     private static boolean isMet(Need need, Map<JobName, ParentEnd> known) {
-        return known.containsKey(need.job()) && known.get(need.job()).meets(need.on());
+        return known.containsKey(need.job()) && BranchRule.isJudged(need, known.get(need.job()));
+    }
+
+    private static boolean isWaived(Need need, Map<JobName, ParentEnd> known) {
+        return need.optional() && known.containsKey(need.job()) && known.get(need.job()).isNotNeeded();
     }
 
     private List<JobName> endedAs(StepState state) {

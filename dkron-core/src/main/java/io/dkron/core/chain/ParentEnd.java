@@ -22,6 +22,7 @@ import java.util.TreeMap;
  * @param at the instant of its chain run, if it is kept for another one; older versions stored none
  * @param params those values of its chain run that the follower, or a job below that, inherits, and its {@link #variant}
  * @param group of its run, if it is kept for another chain run; 0 if that is not known
+ * @param excused it is no success, but leaves nothing undone: a tolerated failure, or a step that was not needed
  */
 public record ParentEnd(
         StepState state,
@@ -30,12 +31,12 @@ public record ParentEnd(
         boolean oversized,
         Optional<Instant> at,
         SortedMap<String, String> params,
-        long group) {
+        long group, boolean excused) {
     /** No parameter can have such a name, so older versions keep the entry and pass it to no job. */
     private static final String VARIANT_OF = "variant of ";
 
     public ParentEnd(StepState state, List<Integer> exitCodes, SortedMap<String, String> result, boolean oversized) {
-        this(state, exitCodes, result, oversized, Optional.empty(), Collections.emptySortedMap(), 0);
+        this(state, exitCodes, result, oversized, Optional.empty(), Collections.emptySortedMap(), 0, false);
     }
 
     public ParentEnd {
@@ -71,17 +72,47 @@ public record ParentEnd(
     public boolean meets(Need.Condition on) {
         if (state == StepState.CANCELLED) {
             return false;
+        } else if (on == Need.Outcome.SUCCESS) {
+            return countsAsSuccess();
         } else if (on instanceof Need.ExitCode exit) {
             return exitCodes.contains(exit.code());
         }
         return on == Need.Outcome.ALWAYS
-                || state == (on == Need.Outcome.SUCCESS ? StepState.SUCCESS : StepState.FAILED);
+                || state == StepState.FAILED;
+    }
+
+    /** It failed, and its job has {@code allow_failure}. */
+    public boolean isTolerated() {
+        return excused && state == StepState.FAILED;
+    }
+
+    /** It did not start, and no failure is the cause. */
+    public boolean isNotNeeded() {
+        return excused && state == StepState.NOT_REACHED;
+    }
+
+    public boolean countsAsSuccess() {
+        return state == StepState.SUCCESS || isTolerated();
+    }
+
+    public ParentEnd asExcused() {
+        return new ParentEnd(state, exitCodes, result, oversized, at, params, group, true);
+    }
+
+    /** With the result that was too large to keep. */
+    public ParentEnd withResult(SortedMap<String, String> values) {
+        return new ParentEnd(state, exitCodes, values, false, at, params, group, excused);
+    }
+
+    /** The state as a follower's run learns it. */
+    public String text() {
+        return isTolerated() ? "tolerated" : isNotNeeded() ? "not_needed" : state.text();
     }
 
     public ParentEnd withoutResult() {
         return result.isEmpty() && params.isEmpty()
                 ? this
-                : new ParentEnd(state, exitCodes, new TreeMap<>(), true, at, new TreeMap<>(), group);
+                : new ParentEnd(state, exitCodes, new TreeMap<>(), true, at, new TreeMap<>(), group, excused);
     }
 
     /** Whether it was computed for another value of an inherited parameter. */
@@ -93,7 +124,7 @@ public record ParentEnd(
 
     /** With what another chain run needs to know about its own. */
     public ParentEnd from(Instant instant, SortedMap<String, String> values) {
-        return new ParentEnd(state, exitCodes, result, oversized, Optional.of(instant), values, group);
+        return new ParentEnd(state, exitCodes, result, oversized, Optional.of(instant), values, group, excused);
     }
 
     /** Marks it as part of a chain run with other parameters than the defaults. */
@@ -101,7 +132,7 @@ public record ParentEnd(
         SortedMap<String, String> marked = new TreeMap<>(params);
         marked.put(
                 VARIANT_OF + chain.root(), Digests.hex(Json.write(chain.origin().params()), 8));
-        return new ParentEnd(state, exitCodes, result, oversized, at, marked, group);
+        return new ParentEnd(state, exitCodes, result, oversized, at, marked, group, excused);
     }
 
     /** A digest of the parameters of its chain run; empty for the defaults, or if an older version stored it. */
@@ -121,11 +152,11 @@ public record ParentEnd(
     ParentEnd summary() {
         SortedMap<String, String> marks = new TreeMap<>(params);
         marks.keySet().removeIf(name -> !name.startsWith(VARIANT_OF));
-        return new ParentEnd(state, exitCodes, Collections.emptySortedMap(), false, at, marks, group);
+        return new ParentEnd(state, exitCodes, Collections.emptySortedMap(), false, at, marks, group, excused);
     }
 
     public ParentEnd withGroup(long number) {
-        return new ParentEnd(state, exitCodes, result, oversized, at, params, number);
+        return new ParentEnd(state, exitCodes, result, oversized, at, params, number, excused);
     }
 
     /** Whether the other run did the same work and started later, although it has ended first. */

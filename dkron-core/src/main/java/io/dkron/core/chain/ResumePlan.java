@@ -93,7 +93,7 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
 
     /** Whether a resume that names no job starts it, unless it starts a job above it. */
     public static boolean isResumable(ChainStep step) {
-        return RESUMABLE.contains(step.state());
+        return RESUMABLE.contains(step.state()) && !step.status().isTolerated();
     }
 
     private static Stream<ChainStep> wanted(ChainRunRecords chain, Optional<JobName> from, JobLookup jobs) {
@@ -147,8 +147,7 @@ public record ResumePlan(List<ChainStep> restart, List<ChainStep> reset) {
 
     /** A job that needs any one parent, and has succeeded, has no use for another. */
     private static boolean isServed(ChainStep step, JobLookup jobs) {
-        return step.state() == StepState.SUCCESS
-                && jobs.of(step)
+        return step.status().countsAsSuccess() && jobs.of(step)
                         .filter(job -> job.definition().get(JobFields.JOIN) == Join.ANY)
                         .filter(job -> job.definition().needs().size() > 1)
                         .isPresent();

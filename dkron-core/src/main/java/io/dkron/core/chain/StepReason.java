@@ -1,5 +1,6 @@
 package io.dkron.core.chain;
 
+import java.util.function.Predicate;
 import io.dkron.core.job.JobName;
 import java.util.List;
 
@@ -8,7 +9,7 @@ import java.util.List;
  *
  * @param code public API; one of the constants, or why the admission or the queue turned the run away
  * @param parents the parents that it is about. They are no part of the code, since a caller may not see all of them
- * @param note who has marked the step, and why; otherwise empty
+ * @param note who has marked the step, and why; or the key and value that {@code when} saw; otherwise empty
  */
 public record StepReason(String code, List<JobName> parents, String note) {
     public static final StepReason NONE = of("");
@@ -57,6 +58,17 @@ public record StepReason(String code, List<JobName> parents, String note) {
     /** The job failed, and somebody has marked it as done. */
     public static final String MARKED = "marked";
 
+    /** The parent's result, or without a parent the job's parameter, has another value than {@code when} lists. */
+    public static final String WHEN = "when";
+
+    /** The parent's result lacks a key that {@code when} names. */
+    public static final String MISSING_KEY = "missing-key";
+
+    public static final String CHAIN_TIMEOUT = "chain-timeout";
+
+    /** The job failed, and has {@code allow_failure}. */
+    public static final String TOLERATED = "tolerated";
+
     public static final String INACTIVE = "inactive";
     public static final String LOST = "lost";
     public static final String DELETED = "deleted";
@@ -74,6 +86,11 @@ public record StepReason(String code, List<JobName> parents, String note) {
         return new StepReason(code, List.of());
     }
 
+    /** For a reader who may see only these parents, and so not the results of the others. */
+    public StepReason visibleTo(Predicate<JobName> visible) {
+        return parents.stream().allMatch(visible) ? this : new StepReason(code, parents);
+    }
+
     /** For people. @param names of its parents, as far as the reader may know them */
     public String describe(String names) {
         return switch (code) {
@@ -86,7 +103,7 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case INDEPENDENT_PARENT ->
                 "a backfill cannot tell which run of " + names + " belongs to this instant; set join_period";
             case PARAMS_DIFFER ->
-                parents + " ran with another value of an inherited parameter; run all parents with the same";
+                names + " ran with another value of an inherited parameter; run all parents with the same";
             case LATER_INSTANT -> "waits for the first job's last instant in this period";
             case PERIOD_JOINED -> "it has started for this period or round already; to repeat it, run a parent with at";
             case RUNS_UNDER_WAY -> "waits for other runs of its parents in this period or round";
@@ -96,6 +113,10 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case MARKED -> "it failed, and was marked as done" + (note.isEmpty() ? "" : " " + note);
             case NO_TIMEZONE -> "it has join_period, but its parents share no time zone; set its timezone";
             case ADDED -> "it was added after its parents had ended; a resume runs it";
+            case WHEN -> describeValue(names);
+            case MISSING_KEY -> "the result of " + names + " lacks " + (note.isEmpty() ? "a key" : "the key " + note)
+                    + " that its condition needs; once that job writes it, resume from there";
+            case CHAIN_TIMEOUT -> "it had not ended within its chain_timeout";
             case INACTIVE -> "it was disabled, or outside starts_at and expires_at";
             case LOST -> "its node was out of reach";
             case DELETED -> "the job was deleted";
@@ -104,5 +125,17 @@ public record StepReason(String code, List<JobName> parents, String note) {
             case "overlap" -> "an earlier run of it had not ended";
             default -> code.replace('-', ' ');
         };
+    }
+
+    private String describeValue(String names) {
+        if (note.isEmpty()) {
+            return parents.isEmpty() ? "its branch was not taken" : "the result of " + names + " chose another branch";
+        }
+        return parents.isEmpty() ? "it has the parameter " + note : "the result of " + names + " has " + note;
+    }
+
+    @Override
+    public String toString() {
+        return "StepReason[" + code + " " + parents + "]";
     }
 }

@@ -37,7 +37,7 @@ public record RunInput(
         boolean rerun,
         Optional<TaskInput> task,
         Optional<WorkUnit> unit,
-        List<UsedRun> used) {
+        List<UsedRun> used, ChainContext context) {
     public static final RunInput NONE = new RunInput(
             Optional.empty(),
             new TreeMap<>(),
@@ -49,8 +49,7 @@ public record RunInput(
             Optional.empty(),
             false,
             Optional.empty(),
-            Optional.empty(),
-            List.of());
+            Optional.empty(), List.of(), ChainContext.NONE);
 
     public RunInput {
         Objects.requireNonNull(at, "at");
@@ -68,44 +67,44 @@ public record RunInput(
         return map.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
     }
 
-    /** Whether nothing was given to it. Every run but a task's has a unit. */
+    /** Whether nothing was given to it. The leader adds the unit and the context. */
     public boolean isNone() {
-        return withWork(Optional.empty(), List.of()).equals(NONE);
+        return withWork(Optional.empty(), List.of()).withContext(ChainContext.NONE).equals(NONE);
     }
 
     public RunInput withAt(Instant value) {
         return new RunInput(
-                Optional.of(value), params, chain, alone, backfill, upstream, ticket, zone, rerun, task, unit, used);
+                Optional.of(value), params, chain, alone, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withParams(SortedMap<String, String> value) {
-        return new RunInput(at, value, chain, alone, backfill, upstream, ticket, zone, rerun, task, unit, used);
+        return new RunInput(at, value, chain, alone, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withChain(String value) {
-        return new RunInput(at, params, value, alone, backfill, upstream, ticket, zone, rerun, task, unit, used);
+        return new RunInput(at, params, value, alone, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withAlone(boolean value) {
-        return new RunInput(at, params, chain, value, backfill, upstream, ticket, zone, rerun, task, unit, used);
+        return new RunInput(at, params, chain, value, backfill, upstream, ticket, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withBackfill(String value) {
         return new RunInput(
-                at, params, chain, alone, Optional.of(value), upstream, ticket, zone, rerun, task, unit, used);
+                at, params, chain, alone, Optional.of(value), upstream, ticket, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withUpstream(SortedMap<String, SortedMap<String, String>> value) {
-        return new RunInput(at, params, chain, alone, backfill, value, ticket, zone, rerun, task, unit, used);
+        return new RunInput(at, params, chain, alone, backfill, value, ticket, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withTicket(RunTicket value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, value, zone, rerun, task, unit, used);
+        return new RunInput(at, params, chain, alone, backfill, upstream, value, zone, rerun, task, unit, used, context);
     }
 
     public RunInput withZone(ZoneId value) {
         return new RunInput(
-                at, params, chain, alone, backfill, upstream, ticket, Optional.of(value), rerun, task, unit, used);
+                at, params, chain, alone, backfill, upstream, ticket, Optional.of(value), rerun, task, unit, used, context);
     }
 
     public RunClass runClass() {
@@ -116,12 +115,12 @@ public record RunInput(
     }
 
     public RunInput withRerun(boolean value) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, value, task, unit, used);
+        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, value, task, unit, used, context);
     }
 
     public RunInput withTask(TaskInput value) {
         return new RunInput(
-                at, params, chain, alone, backfill, upstream, ticket, zone, rerun, Optional.of(value), unit, used);
+                at, params, chain, alone, backfill, upstream, ticket, zone, rerun, Optional.of(value), unit, used, context);
     }
 
     public RunInput withUnit(WorkUnit value) {
@@ -132,8 +131,12 @@ public record RunInput(
         return withWork(unit, value);
     }
 
+    public RunInput withContext(ChainContext value) {
+        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, rerun, task, unit, used, value);
+    }
+
     private RunInput withWork(Optional<WorkUnit> work, List<UsedRun> runs) {
-        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, rerun, task, work, runs);
+        return new RunInput(at, params, chain, alone, backfill, upstream, ticket, zone, rerun, task, work, runs, context);
     }
 
     @Override

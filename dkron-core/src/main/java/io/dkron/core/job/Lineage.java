@@ -119,30 +119,30 @@ public final class Lineage {
     }
 
     /** These jobs and all that {@code next} leads to, each after those that it leads to. Cycles do no harm. */
-    public static Set<JobName> reachable(
-            Collection<JobName> starts, Function<JobName, ? extends Collection<JobName>> next) {
+    public static <T> Set<T> reachable(
+            Collection<T> starts, Function<T, ? extends Collection<T>> next) {
         return search(starts, next, cycle -> {});
     }
 
     /** A depth-first search that returns the jobs in post-order, and shows each cycle that it closes as a view of its path. */
-    private static Set<JobName> search(
-            Collection<JobName> starts,
-            Function<JobName, ? extends Collection<JobName>> next,
-            Consumer<List<JobName>> cycles) {
-        Set<JobName> done = new LinkedHashSet<>();
-        List<JobName> path = new ArrayList<>();
-        Map<JobName, Integer> depths = new HashMap<>();
-        List<Iterator<JobName>> left = new ArrayList<>(List.of(starts.iterator()));
+    private static <T> Set<T> search(
+            Collection<T> starts,
+            Function<T, ? extends Collection<T>> next,
+            Consumer<List<T>> cycles) {
+        Set<T> done = new LinkedHashSet<>();
+        List<T> path = new ArrayList<>();
+        Map<T, Integer> depths = new HashMap<>();
+        List<Iterator<T>> left = new ArrayList<>(List.of(starts.iterator()));
         while (left.size() > 1 || left.get(0).hasNext()) {
-            Iterator<JobName> edges = left.get(left.size() - 1);
+            Iterator<T> edges = left.get(left.size() - 1);
             if (!edges.hasNext()) {
                 left.remove(left.size() - 1);
-                JobName finished = path.remove(path.size() - 1);
+                T finished = path.remove(path.size() - 1);
                 depths.remove(finished);
                 done.add(finished);
                 continue;
             }
-            JobName job = edges.next();
+            T job = edges.next();
             if (depths.containsKey(job)) {
                 cycles.accept(path.subList(depths.get(job), path.size()));
             } else if (!done.contains(job)) {

@@ -51,7 +51,11 @@ public record MissedFirings(
         /** The results of the job's parents did not fit into its environment. */
         RESULTS_TOO_LARGE("results-too-large"),
         /** The job's parents had not all succeeded for a period when the next one ended. The instant is the period's start. */
-        INCOMPLETE_PERIOD("incomplete-period");
+        INCOMPLETE_PERIOD("incomplete-period"),
+        /** A parent's result lacked a key that the job's {@code when} names. */
+        MISSING_KEY("missing-key"),
+        /** The job's {@code chain_timeout} passed before it could start. */
+        CHAIN_TIMEOUT("chain-timeout");
 
         private final String text;
 

@@ -1,5 +1,6 @@
 package io.dkron.core.job;
 
+import java.time.Duration;
 import io.dkron.core.schedule.WorkCalendar;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -17,6 +18,21 @@ public interface Timetable {
 
     /** The due instants after {@code after}, up to and including {@code until}. Fast, however many there are. */
     Span between(Instant after, Instant until);
+
+    /** The last due instant strictly before {@code at}; empty if there is none within a century. */
+    default Optional<Instant> previous(Instant at) {
+        Duration gap = next(at).map(next -> Duration.between(at, next)).orElse(Duration.ofDays(1));
+        // Most schedules are regular, so the first try finds it.
+        for (Duration back = gap; back.toDays() < 36_525; back = back.multipliedBy(4)) {
+            Optional<Instant> first = next(at.minus(back).minusNanos(1)).filter(at::isAfter);
+            if (first.isPresent()) {
+                return next(first.get()).filter(at::isAfter).isEmpty()
+                        ? first
+                        : Optional.of(between(first.get(), at.minusNanos(1)).last());
+            }
+        }
+        return Optional.empty();
+    }
 
     /** The next due instant at which this job is enabled, and within {@code starts_at} and {@code expires_at}. */
     default Optional<Instant> nextFiring(JobDefinition definition, Instant after) {

@@ -47,7 +47,8 @@ public final class OutcomeJson {
         ChainRunJson.end(json, outcome.end());
         unlessEmpty(json, "reason", outcome.reason().code());
         unlessEmpty(json, "note", outcome.reason().note());
-        unlessEmpty(json, "chain", outcome.chain());
+        outcome.reason().parents().forEach(parent -> json.text("parent", parent.value()));
+ unlessEmpty(json, "chain", outcome.chain());
         outcome.run().ifPresent(run -> write(json, run));
         json.time("written", outcome.stamp().at());
         outcome.stamp().restored().ifPresent(at -> json.time("restored", at));
@@ -110,7 +111,7 @@ public final class OutcomeJson {
                 WorkUnit.read(in).orElseThrow(),
                 number(in, "version"),
                 ChainRunJson.end(in),
-                new StepReason(in.text("reason", ""), List.of(), in.text("note", "")),
+                new StepReason(in.text("reason", ""), in.raw("parent").map(name -> new JobName(name.toString())).stream().toList(), in.text("note", "")),
                 in.text("chain", ""),
                 run,
                 new OutcomeRecord.Stamp(

@@ -153,10 +153,19 @@ public record OutcomeRecord(
                 unit,
                 version,
                 step.status(),
-                new StepReason(step.reason().code(), List.of(), step.reason().note()),
+                storable(step),
                 chain.id(),
                 step.run().map(times -> new Run(times, Optional.empty(), false, params, List.of(), chain.backfill())),
                 stamp);
+    }
+
+    /** A value that {@code when} saw expires with its step. The parent stays, since its next run outdates the decision. */
+    private static StepReason storable(ChainStep step) {
+        StepReason reason = step.reason();
+        return new StepReason(
+                reason.code(),
+                reason.code().equals(StepReason.WHEN) ? reason.parents() : List.of(),
+                step.isMarked() ? reason.note() : "");
     }
 
     /** A record without a run or a chain run. */

@@ -223,6 +223,10 @@ final class InstantExplainer {
         String subject = "The run for " + time;
         Optional<String> mark =
                 verdict.run().flatMap(OutcomeRecord::mark).filter(any -> verdict.state() == VerdictState.SUCCESS);
+        if (verdict.isUntaken() && verdict.run().isPresent()) {
+            return Optional.of(new SituationReason(
+                    SKIPPED, StepExplainer.NOT_NEEDED, "Not needed for " + time + ": a later run above it has taken another branch."));
+        }
         if (verdict.state() == VerdictState.STALE) {
             return Optional.of(new SituationReason(
                             SituationState.STALE, subject + " succeeded, but a job above it has run again since.")

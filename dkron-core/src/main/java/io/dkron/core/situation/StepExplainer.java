@@ -167,12 +167,20 @@ final class StepExplainer {
     SituationReason withChain(Job job, ChainRunSteps chain, SituationReason reason) {
         ChainRun run = chain.run();
         SituationReason linked = reason.with("chain_run", run.id());
+        Optional<ChainStep> own = chain.stepOf(job);
+        if (own.filter(step -> step.status().isTolerated()).isPresent()) {
+            return linked.followedBy("The failure is tolerated (allow_failure).");
+        }
         if (Set.of(SUCCESS, WAITING).contains(reason.state()) || reason.code().equals(NOT_NEEDED)) {
             return linked;
         }
-        String command = "dkron chain resume " + run.id();
-        if (chain.stepOf(job)
-                .filter(step -> resumes.resumeReaches(run, chain.steps(), step))
+        String command = "dkron chain resume " + run.id()
+                + own.filter(step -> step.reason().code().equals(StepReason.MISSING_KEY)).stream()
+                        .flatMap(step -> facts.visible(step.reason().parents()).stream())
+                        .map(parent -> " --from " + parent)
+                        .findFirst()
+                        .orElse("");
+        if (own.filter(step -> resumes.resumeReaches(run, chain.steps(), step))
                 .isPresent()) {
             return linked.with("resumable", true).withAdvice("Once the cause is fixed: " + command);
         }
@@ -197,7 +205,8 @@ final class StepExplainer {
                     case WAITING -> ofWaiting(step, chain);
                     case DEFERRED -> Optional.of(ofDeferred(job, step, when));
                     case NOT_REACHED -> Optional.of(ofUnreached(step, chain, when));
-                    case SKIPPED, FAILED -> Optional.of(stated(SKIPPED, "Skipped" + when, step));
+                    case SKIPPED -> Optional.of(stated(SKIPPED, "Skipped" + when, step));
+ case FAILED -> Optional.of(stated(SKIPPED, "Failed without a start" + when, step));
                     case CANCELLED ->
                         Optional.of(new SituationReason(
                                 SKIPPED, "cancelled", "Skipped" + when + DropReason.CANCELLED.description() + "."));
@@ -259,7 +268,7 @@ final class StepExplainer {
                     SKIPPED,
                     NOT_NEEDED,
                     "Not needed" + when
-                            + step.reason().describe(facts.names(step.reason().parents())) + ".");
+                            + step.reason().visibleTo(facts::isVisible).describe(facts.names(step.reason().parents())) + ".");
         }
         List<String> phrases = causes.stream()
                 .map(name -> facts.name(name) + " "
@@ -284,7 +293,7 @@ final class StepExplainer {
     }
 
     private SituationReason stated(SituationState state, String head, ChainStep step) {
-        StepReason why = step.reason();
+        StepReason why = step.reason().visibleTo(facts::isVisible);
         return new SituationReason(
                         state,
                         why.code(),

@@ -83,7 +83,7 @@ final class ChainRunChooser {
                                         .apply(step.job())
                                         .map(job -> job.state().uid().equals(step.uid())
                                                 && !step.wasAddedSince(chain.run())
-                                                && Set.copyOf(job.definition().needs())
+                                                && Set.copyOf(ChainStep.needsOf(job))
                                                         .equals(Set.copyOf(step.needs()))
                                                 && chain.steps()
                                                         .keySet()
@@ -151,7 +151,7 @@ final class ChainRunChooser {
         Map<JobName, ChainStep> steps =
                 all.stream().collect(Collectors.toMap(Verdict::job, each -> unreached(each, unit.at())));
         ChainRun.Origin origin =
-                new ChainRun.Origin(Trigger.MANUAL, "", unit.at(), params, Optional.empty(), true, Optional.of(unit));
+                new ChainRun.Origin(Trigger.MANUAL, "", unit.at(), params, Optional.empty(), true, Optional.of(unit), Optional.empty());
         ChainRun run = ChainRun.opened(newId(root, unit, all), root.name(), origin, source.now());
         return new ChainRunSteps(run.ended(steps.values(), source.now()), steps);
     }

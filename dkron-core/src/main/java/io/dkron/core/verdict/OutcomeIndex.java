@@ -169,11 +169,7 @@ final class OutcomeIndex {
         ParentEnd end = record.end();
         return record.with(
                 end.oversized() && executed.isPresent()
-                        ? new ParentEnd(
-                                end.state(),
-                                end.exitCodes(),
-                                executed.get().end().result(),
-                                false)
+                        ? end.withResult(executed.get().end().result())
                         : end,
                 record.run()
                         .map(run -> new OutcomeRecord.Run(

@@ -164,7 +164,7 @@ final class OutcomeRetention {
                 OutcomeRecord run = verdict.run().orElseThrow();
                 changes.put(
                         follower,
-                        run.become(StepState.SUCCESS, StepReason.OUTDATED).storable());
+                        run.become(run.state(), StepReason.OUTDATED).storable());
             }
         }
         for (OutcomeRecord record : candidate.stored()) {

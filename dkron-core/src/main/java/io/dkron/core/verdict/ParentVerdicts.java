@@ -1,5 +1,7 @@
 package io.dkron.core.verdict;
 
+import io.dkron.core.outcome.OutcomeRecord;
+import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobFields;
@@ -18,8 +20,9 @@ import java.util.stream.Stream;
  * The verdicts of a job's parents for one of its units, and what they mean for it. Pure.
  *
  * @param byParent each parent's verdicts in the order of their units. A period can have several, of which the last counts
+ * @param waived the optional parents that were not needed
  */
-record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
+record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent, Set<JobName> waived) {
     /** What a parent's verdict means for a condition. Of several, the first in this order decides. */
     enum Fulfilment {
         CANCELLED,
@@ -62,6 +65,43 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
         return all().anyMatch(parent -> parent.state() == VerdictState.STALE);
     }
 
+    boolean hasUntaken() {
+        return all().anyMatch(Verdict::isUntaken);
+    }
+
+    /** Whether the decision not to run the job was about an untaken branch, and nothing above has outdated it. */
+    boolean leavesUntaken(OutcomeRecord decision) {
+        if (decision.reason().code().equals(StepReason.WHEN)) {
+            return decision.reason().parents().stream()
+                    .flatMap(parent -> last(parent).flatMap(Verdict::lastEnded).stream())
+                    .allMatch(run -> run.group() <= decision.end().group());
+        }
+        // If the conditions are met by now, that is the effect of an edit unless a parent has run since.
+        return (hasUntaken() || !waived.isEmpty()) && (fulfilment() == Fulfilment.NOT_NEEDED
+                        || (fulfilment() == Fulfilment.MET
+                                && met().flatMap(parent -> parent.run().stream())
+                                        .noneMatch(run -> run.stamp().at().isAfter(decision.stamp().at()))));
+    }
+
+    /** The parent whose newest result lacks a key that the job's condition names, and that key. */
+    Optional<Map.Entry<Verdict, String>> missingKey() {
+        return job.definition().needs().stream()
+                .flatMap(need -> last(need.job()).stream()
+                        .filter(parent -> parent.state() != VerdictState.NOT_NEEDED)
+                        .flatMap(parent -> parent.end()
+                                .filter(end -> !end.oversized() && BranchRule.isJudged(need, end))
+                                .flatMap(end -> need.when().missingKey(end.result()))
+                                .map(key -> Map.entry(parent, key))
+                                .stream()))
+                .findFirst();
+    }
+
+    /** Whether it depends on {@code when} whether the job starts after its parents. */
+    boolean hasValueCondition() {
+        return job.definition().isSet(JobFields.WHEN)
+                || job.definition().needs().stream().anyMatch(need -> !need.when().isEmpty());
+    }
+
     /** The parents that have to run before the job can, although the work had ended without them. */
     Stream<Verdict> added() {
         return needsAny() && met().anyMatch(parent -> !parent.isAdded())
@@ -71,10 +111,10 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
 
     Fulfilment fulfilment() {
         Set<Fulfilment> each = job.definition().needs().stream()
-                .map(need ->
-                        last(need.job()).map(parent -> fulfilment(need, parent)).orElse(Fulfilment.NOT_NEEDED))
+                .filter(need -> !waived.contains(need.job()))
+                .map(need -> last(need.job()).map(parent -> fulfilment(need, parent)).orElse(Fulfilment.NOT_NEEDED))
                 .collect(Collectors.toCollection(() -> EnumSet.noneOf(Fulfilment.class)));
-        if (needsAny() && each.contains(Fulfilment.MET)) {
+        if (each.isEmpty()) { return Fulfilment.NOT_NEEDED; } else if (needsAny() && each.contains(Fulfilment.MET)) {
             return Fulfilment.MET;
         } else if (needsAny() && each.size() > 1) {
             each.remove(Fulfilment.NOT_NEEDED);
@@ -85,8 +125,7 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
     /** Whether a parent keeps the job from starting, even if all these succeed. */
     boolean staysBrokenWithout(Set<Verdict> repaired) {
         return !needsAny()
-                && job.definition().needs().stream()
-                        .anyMatch(need -> last(need.job())
+                && job.definition().needs().stream().anyMatch(need -> last(need.job())
                                 .filter(parent -> !repaired.contains(parent)
                                         && !parent.state().isUnderWay())
                                 .filter(parent -> parent.isAdded()
@@ -95,13 +134,11 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
                                 .isPresent());
     }
 
-    static Fulfilment fulfilment(Need need, Verdict parent) {
-        boolean regular = need.on().isMetBySuccess();
-        return switch (parent.state()) {
+    /** It leaves {@code when} to the leader, whose decision is stored. */
+    static Fulfilment fulfilment(Need need, Verdict parent) { boolean regular = need.on().isMetBySuccess(); return switch (parent.state()) {
             case CANCELLED -> regular ? Fulfilment.CANCELLED : Fulfilment.NOT_NEEDED;
             case UNKNOWN -> Fulfilment.UNKNOWN;
-            case NOT_NEEDED ->
-                need.on() == Need.Outcome.ALWAYS || (regular && parent.isAdded())
+            case NOT_NEEDED -> (need.on() == Need.Outcome.ALWAYS && need.when().isEmpty()) || (regular && parent.isAdded())
                         ? Fulfilment.MET
                         : regular && parent.reason().equals(StepReason.INACTIVE)
                                 ? Fulfilment.BROKEN
@@ -111,7 +148,7 @@ record ParentVerdicts(Job job, Map<JobName, List<Verdict>> byParent) {
                         ? Fulfilment.MET
                         : Fulfilment.NOT_NEEDED;
             case FAILED ->
-                parent.run().map(run -> run.end().meets(need.on())).orElse(need.on() == Need.Outcome.FAILURE)
+                parent.end().map(end -> BranchRule.isJudged(need, end)).orElse(need.on() == Need.Outcome.FAILURE && need.when().isEmpty())
                         ? Fulfilment.MET
                         : regular ? Fulfilment.BROKEN : Fulfilment.NOT_NEEDED;
             case MISSED, NOT_REACHED, RUNNING, WAITING -> regular ? Fulfilment.BROKEN : Fulfilment.NOT_NEEDED;

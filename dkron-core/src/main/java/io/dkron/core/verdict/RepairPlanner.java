@@ -42,7 +42,8 @@ public final class RepairPlanner {
     private final Map<String, RepairPlan.Resume> resumes = new LinkedHashMap<>();
     private final Map<JobName, RepairPlan.Range> backfills = new LinkedHashMap<>();
     private final List<Verdict> follows = new ArrayList<>();
-    private final List<RepairPlan.Left> left = new ArrayList<>();
+    private final Set<Verdict> conditional = new HashSet<>();
+ private final List<RepairPlan.Left> left = new ArrayList<>();
 
     /** @param included those of {@code UNKNOWN} and {@code CANCELLED} that the caller wants run too, and {@code NOT_NEEDED} for added jobs */
     public RepairPlanner(VerdictReader verdicts, Caller caller, Set<VerdictState> included, Predicate<Job> suspended) {
@@ -113,7 +114,7 @@ public final class RepairPlanner {
         List<RepairPlan.Resume> oldestFirst = resumes.values().stream()
                 .sorted(Comparator.comparing(resume -> resume.verdicts().get(0).at()))
                 .toList();
-        return new RepairPlan(oldestFirst, List.copyOf(backfills.values()), follows, left);
+        return new RepairPlan(oldestFirst, List.copyOf(backfills.values()), follows, conditional, left);
     }
 
     private boolean isWanted(Verdict verdict) {
@@ -125,7 +126,7 @@ public final class RepairPlanner {
     }
 
     private void add(Job job, Verdict verdict) {
-        if (verdict.state().isUnderWay() || (verdict.state() == VerdictState.NOT_NEEDED && !verdict.isAdded())) {
+        if (verdict.state().isUnderWay() || (verdict.state() == VerdictState.NOT_NEEDED && !verdict.isAdded() && !verdict.isUntaken())) {
             return;
         }
         ParentVerdicts parents = verdicts.parentsOf(job, verdict.unit());
@@ -133,12 +134,12 @@ public final class RepairPlanner {
         // A run above it starts it whatever its state, so a success is repeated too.
         boolean isFollowing =
                 parents.all().anyMatch(reached::contains) && (!isSuccess || parents.restartsJobOnSuccess());
-        if ((isWanted(verdict) || (isFollowing && !verdict.isAdded()))
+        if ((isWanted(verdict) || (isFollowing && !verdict.isAdded() && !verdict.isUntaken()))
                 && whySkipped(job).isEmpty()) {
             require(parents);
         }
         boolean lacksParent = isFollowing && parents.staysBrokenWithout(reached);
-        if (isSuccess && (!isFollowing || lacksParent)) {
+        if (isSuccess && (!isFollowing || lacksParent || (verdict.isUntaken() && whySkipped(job).isPresent()))) {
             return;
         } else if (lacksParent) {
             left.add(new RepairPlan.Left(verdict, BLOCKED));
@@ -152,6 +153,9 @@ public final class RepairPlanner {
         reached.add(verdict);
         if (isFollowing) {
             follows.add(verdict);
+            if (parents.hasValueCondition() || parents.all().anyMatch(conditional::contains)) {
+                conditional.add(verdict);
+            }
         }
     }
 
@@ -177,9 +181,17 @@ public final class RepairPlanner {
             return Optional.of(
                     "its parents ran with different values of an inherited parameter; run all with the same");
         }
-        return whyNotStartable(job)
+        return whyKeyIsMissing(job, verdict, parents).or(() -> whyNotStartable(job))
                 .or(() -> Optional.ofNullable(scopes.withheld().get(verdict)))
                 .or(() -> start(job, verdict, parents));
+    }
+
+    /** Only if the leader has failed the job for that, since with {@code join: any} another parent may do. */
+    private Optional<String> whyKeyIsMissing(Job job, Verdict verdict, ParentVerdicts parents) {
+        return verdicts.index().of(job).find(verdict.unit()).flatMap(JobOutcomes.UnitRecords::decision)
+                .filter(decision -> decision.reason().code().equals(StepReason.MISSING_KEY))
+                .flatMap(decision -> parents.missingKey())
+                .map(missing -> whereToBegin(missing.getKey(), "lacks the key " + missing.getValue()));
     }
 
     /** A resume would start the join whatever its parents had. */
@@ -242,7 +254,7 @@ public final class RepairPlanner {
         }
         Optional<Verdict> lacking = chains.parentWithoutResult(chain.get(), job, parents);
         if (lacking.isPresent()) {
-            return Optional.of(whereToBegin(lacking.get()));
+            return Optional.of(whereToBegin(lacking.get(), "is not kept"));
         } else if (kept.isPresent()) {
             return resume(kept.get(), verdict);
         }
@@ -250,11 +262,11 @@ public final class RepairPlanner {
         return Optional.empty();
     }
 
-    private String whereToBegin(Verdict parent) {
+    private String whereToBegin(Verdict parent, String fault) {
         if (!caller.may(Role.READ, verdicts.jobOf(parent).definition())) {
-            return "the result of a job above it is not kept; that job has to run again";
+            return "the result of a job above it " + fault + "; that job has to run again";
         }
-        return "the result of " + parent.job() + " is not kept; to run that again: "
+        return "the result of " + parent.job() + " " + fault + "; to run that again: "
                 + parent.chainRun()
                         .map(id -> "dkron chain resume " + id + " --from " + parent.job())
                         .orElse("dkron job run "

@@ -37,7 +37,7 @@ public record ResumePreparer(VerdictReader verdicts) {
     /** Whether the jobs that the chain run left undone have all been done for its instant since. */
     public boolean isRepaired(ChainRunRecords chain) {
         List<Verdict> open = chain.steps().stream()
-                .filter(step -> step.state() != StepState.SUCCESS)
+                .filter(step -> !step.status().countsAsSuccess())
                 .filter(step -> step.state() != StepState.DEFERRED || isOverdue(step, verdictOf(step, chain.run())))
                 .flatMap(step -> verdictOf(step, chain.run()).stream())
                 .toList();
@@ -58,7 +58,8 @@ public record ResumePreparer(VerdictReader verdicts) {
         ChainRunRecords chain = prepare(stored);
         Optional<ChainStep> step = chain.step(job).filter(own -> own.state() == StepState.FAILED);
         Optional<Verdict> verdict = step.flatMap(own -> verdictOf(own, chain.run()));
-        Optional<OutcomeRecord> later = verdict.flatMap(Verdict::run)
+        Optional<OutcomeRecord> later = verdict.flatMap(its -> its.run()
+                        .filter(run -> its.end().isPresent() || !run.end().countsAsSuccess()))
                 .filter(run -> step.get()
                         .run()
                         .filter(own -> own.group() >= run.version())
@@ -85,8 +86,7 @@ public record ResumePreparer(VerdictReader verdicts) {
                                 : each)
                         .toList(),
                 chain.updated(),
-                chain.seen(),
-                chain.readAt()));
+                chain.seen(), chain.readAt(), false));
     }
 
     /** @param stored reads the steps of a chain run with their results */
@@ -107,8 +107,7 @@ public record ResumePreparer(VerdictReader verdicts) {
                         .orElse(prepared.run()),
                 prepared.steps(),
                 resume.isNew() ? resume.chain().steps().keySet() : prepared.updated(),
-                prepared.seen(),
-                prepared.readAt());
+                prepared.seen(), prepared.readAt(), true);
     }
 
     /**
@@ -123,7 +122,7 @@ public record ResumePreparer(VerdictReader verdicts) {
                         .equals(Optional.ofNullable(prepared.seen().get(step.job()))));
         return unchanged
                 ? Optional.of(new ChainRunRecords(
-                        prepared.run(), prepared.steps(), prepared.updated(), prepared.seen(), readAt()))
+                        prepared.run(), prepared.steps(), prepared.updated(), prepared.seen(), readAt(), prepared.repair()))
                 : Optional.empty();
     }
 
@@ -148,7 +147,7 @@ public record ResumePreparer(VerdictReader verdicts) {
             boolean restarts = outdated.contains(step.job())
                     || (hasAdoptedParent(step, steps) && isOverdue(step, verdictOf.apply(step)));
             step = withNewestJoined(step, verdictOf.apply(step), steps);
-            if (restarts && step.state() != StepState.FAILED) {
+            if (restarts && (step.state() != StepState.FAILED || step.status().isTolerated())) {
                 step = step.become(StepState.SKIPPED, StepReason.of(StepReason.OUTDATED));
             }
             if (!step.equals(stored)) {
@@ -175,7 +174,7 @@ public record ResumePreparer(VerdictReader verdicts) {
                 .findFirst()
                 .map(chain.run()::withUnit)
                 .orElse(chain.run());
-        return new ChainRunRecords(run, prepared, updated, seen, readAt());
+        return new ChainRunRecords(run, prepared, updated, seen, readAt(), false);
     }
 
     private Optional<Job> jobOf(ChainStep step) {
@@ -191,16 +190,29 @@ public record ResumePreparer(VerdictReader verdicts) {
                 .map(job -> step.unit().map(unit -> verdicts.of(job, unit)).orElseGet(() -> verdicts.of(job, chain)));
     }
 
-    /** The step with a later success in place of its own outcome. */
-    private static ChainStep adopted(ChainStep step, Optional<Verdict> verdict) {
+    /** The step with a later success, or a later decision that it is not needed, in place of its own outcome. */
+    private ChainStep adopted(ChainStep step, Optional<Verdict> verdict) {
+        if (step.state() != StepState.DEFERRED && !step.status().isNotNeeded() && verdict.filter(this::isWaived).isPresent()) {
+            return step.notNeeded(StepReason.of(StepReason.WHEN), 0);
+        }
         return verdict.filter(any -> step.state() != StepState.DEFERRED)
                 .flatMap(ResumePreparer::success)
                 .filter(run -> step.run()
                         .filter(own -> own.group() > run.version()
-                                || (own.group() == run.group() && step.state() == StepState.SUCCESS))
+                                || (own.group() == run.group() && step.status().countsAsSuccess()))
                         .isEmpty())
                 .map(run -> step.adopting(run.run().orElseThrow().times(), run.end()))
                 .orElse(step);
+    }
+
+    /** Whether a join must know that the job is not needed. The step of a handler stays as it is if no join asks. */
+    private boolean isWaived(Verdict verdict) {
+        return verdict.isUntaken()
+                || (verdicts.source().dependents().apply(verdict.job()).stream()
+                                .flatMap(name -> verdicts.source().graph().jobs().apply(name).stream())
+                                .flatMap(follower -> follower.definition().needs().stream())
+                                .anyMatch(need -> need.optional() && need.job().equals(verdict.job()))
+                        && verdicts.isExcused(verdict));
     }
 
     private static boolean isNewestSuccess(ChainStep step, Optional<Verdict> verdict) {

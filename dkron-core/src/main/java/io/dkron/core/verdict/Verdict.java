@@ -1,5 +1,6 @@
 package io.dkron.core.verdict;
 
+import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
 import io.dkron.core.execution.WorkUnit;
 import io.dkron.core.job.JobName;
@@ -37,6 +38,9 @@ public record Verdict(
     /** What is under way starts no followers. */
     public static final String ALONE = "alone";
 
+    /** The reasons of a failure without a run. */
+    static final Set<String> FAILED_UNSTARTED = Set.of(StepReason.MISSING_KEY, StepReason.CHAIN_TIMEOUT);
+
     public Verdict {
         runs = List.copyOf(runs);
     }
@@ -67,6 +71,11 @@ public record Verdict(
                 .findFirst();
     }
 
+    /** What its followers are judged by; empty if no run has decided it. */
+    Optional<ParentEnd> end() {
+        return FAILED_UNSTARTED.contains(reason) ? Optional.empty() : run().map(OutcomeRecord::end);
+    }
+
     /** The newest run that has ended. */
     Optional<OutcomeRecord> lastEnded() {
         return runs.stream().filter(run -> run.state().ended()).findFirst();
@@ -85,6 +94,11 @@ public record Verdict(
     public boolean isForgotten() {
         return state == VerdictState.UNKNOWN
                 && Set.of(NO_RECORD, EXPIRED, PARENT_EXPIRED).contains(reason);
+    }
+
+    /** Whether a {@code when} of the job, or of one above it, has chosen another branch. */
+    public boolean isUntaken() {
+        return state == VerdictState.NOT_NEEDED && reason.equals(StepReason.WHEN);
     }
 
     /** Whether the job was put into the pipeline after this work had ended. */

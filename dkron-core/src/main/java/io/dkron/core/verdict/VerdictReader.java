@@ -1,5 +1,8 @@
 package io.dkron.core.verdict;
 
+import io.dkron.core.chain.StepReason;
+import io.dkron.core.job.Lineage;
+import java.util.function.Predicate;
 import io.dkron.core.backfill.Backfill;
 import io.dkron.core.backfill.BackfillHistory;
 import io.dkron.core.backfill.BackfillPlan;
@@ -245,6 +248,34 @@ public final class VerdictReader {
     }
 
     ParentVerdicts parentsOf(Job job, WorkUnit unit) {
+        ParentVerdicts all = new ParentVerdicts(job, byParent(job, unit), Set.of());
+        Set<JobName> waived = job.definition().needs().stream()
+                .filter(need -> need.optional() && all.last(need.job()).filter(this::isExcused).isPresent())
+                .map(Need::job)
+                .collect(Collectors.toSet());
+        return waived.isEmpty() ? all : new ParentVerdicts(job, all.byParent(), waived);
+    }
+
+    /** Whether it was not needed by its conditions. A handler is also not needed while a failure above keeps it from being judged. */
+    boolean isExcused(Verdict verdict) {
+        if (verdict.isUntaken()) {
+            return true;
+        }
+        Predicate<Verdict> isLeftOut = each -> each.state() == VerdictState.NOT_NEEDED && each.reason().equals(StepReason.CONDITION);
+        return isLeftOut.test(verdict)
+                && Lineage.reachable(List.of(verdict), each -> isLeftOut.test(each) ? unmetParents(each) : List.of()).stream()
+                        .allMatch(each -> each.state() == VerdictState.STALE
+                                || (each.state().isDone() && !each.reason().equals(StepReason.INACTIVE)));
+    }
+
+    private List<Verdict> unmetParents(Verdict verdict) {
+        Job job = jobOf(verdict);
+        ParentVerdicts parents = new ParentVerdicts(job, byParent(job, verdict.unit()), Set.of());
+        Set<Verdict> met = parents.met().collect(Collectors.toSet());
+        return parents.all().filter(parent -> !met.contains(parent)).toList();
+    }
+
+    private Map<JobName, List<Verdict>> byParent(Job job, WorkUnit unit) {
         Map<JobName, List<Verdict>> byParent = new HashMap<>();
         for (Job parent : source.parentsOf(job)) {
             List<Verdict> verdicts = above(parent, job, unit);
@@ -263,7 +294,7 @@ public final class VerdictReader {
                                     Optional.empty()))
                             : verdicts);
         }
-        return new ParentVerdicts(job, byParent);
+        return byParent;
     }
 
     /** The verdicts of the jobs that its run has used, and that an edit has taken from its parents. */
@@ -298,7 +329,7 @@ public final class VerdictReader {
             JobOutcomes own = index.of(job);
             boolean needsIt = !ParentVerdicts.needsAny(job)
                     && job.definition().needs().stream()
-                            .anyMatch(need -> without.contains(need.job()) && need.on() == Need.Outcome.SUCCESS);
+                            .anyMatch(need -> without.contains(need.job()) && need.on() == Need.Outcome.SUCCESS && !need.optional());
             Optional<OutcomeRecord> run = Optional.of(job)
                     .filter(any -> needsIt)
                     .flatMap(any -> own.find(index.below(own, root, unit)))

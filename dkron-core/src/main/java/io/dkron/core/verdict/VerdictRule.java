@@ -44,7 +44,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
             Optional<Instant> restored) {}
 
     Verdict decide() {
-        return underWay().orElseGet(() -> own.runs.isEmpty() ? withoutRun() : ofRun(own.runs.get(0)));
+        return underWay().or(this::byLatestDecision).orElseGet(() -> own.runs.isEmpty() ? withoutRun() : ofRun(own.runs.get(0)));
     }
 
     private Verdict verdict(VerdictState state, String reason) {
@@ -81,10 +81,20 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                 : Optional.empty();
     }
 
+    /** A branch stays untaken whatever the conditions are today. Such decisions also count before an earlier run. */
+    private Optional<Verdict> byLatestDecision() {
+        Optional<OutcomeRecord> latest = own.decision()
+                .filter(decision -> own.runs.stream().allMatch(run -> run.version() <= decision.version()));
+        return latest.filter(decision -> decision.end().isNotNeeded() && facts.parents().leavesUntaken(decision))
+                .map(decision -> verdict(VerdictState.NOT_NEEDED, StepReason.WHEN))
+                .or(() -> latest.filter(decision -> Verdict.FAILED_UNSTARTED.contains(decision.reason().code()))
+                        .flatMap(this::ofDecision));
+    }
+
     private Verdict ofRun(OutcomeRecord run) {
         if (run.isLost() || run.state() == StepState.UNKNOWN) {
             return verdict(VerdictState.UNKNOWN, run.reason().code());
-        } else if (run.state() == StepState.SUCCESS) {
+        } else if (run.end().countsAsSuccess()) {
             return ofSuccess(run);
         } else if (isNoLongerNeeded(run)) {
             return verdict(VerdictState.NOT_NEEDED, StepReason.CONDITION);
@@ -96,7 +106,8 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
     private Verdict ofSuccess(OutcomeRecord run) {
         StalenessRule.Freshness freshness = new StalenessRule(run, facts.used(), facts.restored()).decide();
         if (freshness == StalenessRule.Freshness.FRESH || isOff()) {
-            return verdict(VerdictState.SUCCESS, run.mark().isPresent() ? StepReason.MARKED : "");
+            String mark = run.mark().isPresent() ? StepReason.MARKED : "";
+ return verdict(VerdictState.SUCCESS, run.end().isTolerated() ? StepReason.TOLERATED : mark);
         }
         return freshness == StalenessRule.Freshness.STALE
                 ? verdict(VerdictState.STALE, StepReason.PARENTS)
@@ -138,7 +149,8 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         String reason = decision.reason().code();
         VerdictState skipped = reason.equals(StepReason.OUTDATED) ? VerdictState.NOT_REACHED : VerdictState.MISSED;
         return switch (decision.state()) {
-            case UNKNOWN -> Optional.of(verdict(VerdictState.UNKNOWN, reason));
+            case SUCCESS -> Optional.of(verdict(VerdictState.SUCCESS, reason)); // a mark for a failure without a run
+ case UNKNOWN -> Optional.of(verdict(VerdictState.UNKNOWN, reason));
             case CANCELLED -> Optional.of(unlessRestored(decision, VerdictState.CANCELLED, ""));
             case FAILED -> Optional.of(unlessRestored(decision, VerdictState.FAILED, reason));
             case SKIPPED ->
@@ -159,7 +171,8 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         return switch (miss.reason()) {
             case ROLLBACK -> Optional.of(verdict(VerdictState.UNKNOWN, reason));
             case CANCELLED -> Optional.of(verdict(VerdictState.CANCELLED, ""));
-            case INCOMPLETE_PERIOD ->
+            case MISSING_KEY, CHAIN_TIMEOUT -> Optional.empty(); // its decision has told that, and may have been revised
+ case INCOMPLETE_PERIOD ->
                 byParents().isForgotten() && !restored
                         ? Optional.of(verdict(VerdictState.MISSED, reason))
                         : Optional.empty();
@@ -197,7 +210,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
         return switch (fulfilment) {
             case CANCELLED -> verdict(VerdictState.CANCELLED, StepReason.PARENTS);
             case BROKEN -> verdict(VerdictState.NOT_REACHED, StepReason.CONDITION);
-            case NOT_NEEDED -> verdict(VerdictState.NOT_NEEDED, StepReason.CONDITION);
+            case NOT_NEEDED -> verdict(VerdictState.NOT_NEEDED, facts.parents().hasUntaken() ? StepReason.WHEN : StepReason.CONDITION);
             case UNKNOWN, MET ->
                 own.decision()
                         // Its branch may have been untaken, by a run that is forgotten.
@@ -207,8 +220,7 @@ record VerdictRule(Job job, JobOutcomes.UnitRecords own, Instant now, Facts fact
                         .map(decision -> unlessRestored(
                                 decision,
                                 VerdictState.NOT_REACHED,
-                                decision.reason().code()))
-                        .orElseGet(() -> fulfilment == ParentVerdicts.Fulfilment.MET
+                                decision.end().isNotNeeded() && decision.reason().code().equals(StepReason.WHEN) ? StepReason.OUTDATED : decision.reason().code())).orElseGet(() -> fulfilment == ParentVerdicts.Fulfilment.MET
                                 ? withoutRecord(facts.enablers().get())
                                 : verdict(VerdictState.UNKNOWN, Verdict.NO_RECORD));
         };

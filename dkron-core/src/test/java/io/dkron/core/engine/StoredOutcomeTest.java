@@ -442,7 +442,7 @@ class StoredOutcomeTest {
         assertThat(ran).filteredOn(run -> run.startsWith("extract")).hasSize(6);
         assertThat(ran).containsOnlyOnce("join 03-02", "join 03-03");
         assertThat(pipeline.plan(2, 3, Caller.SYSTEM))
-                .isEqualTo(new RepairPlan(List.of(), List.of(), List.of(), List.of()));
+                .isEqualTo(new RepairPlan(List.of(), List.of(), List.of(), Set.of(), List.of()));
     }
 
     @Test

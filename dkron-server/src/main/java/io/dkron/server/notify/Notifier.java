@@ -1,5 +1,6 @@
 package io.dkron.server.notify;
 
+import io.dkron.core.execution.ToleranceRule;
 import io.dkron.agent.executor.http.EnvironmentProxies;
 import io.dkron.agent.pem.OutboundTls;
 import io.dkron.agent.process.DaemonThreads;
@@ -249,7 +250,8 @@ public final class Notifier {
         String chain = run.map(found -> found.input().chain()).orElse("");
         if (!chain.isEmpty() && (subject.state() == ExecutionState.FAILED || subject.state() == ExecutionState.LOST)) {
             BlockedJobFinder blocked = new BlockedJobFinder(parts.jobs(), parts.dependents());
-            summary = summary.withChainRun(chain, job.map(blocked::describe).orElse(""));
+            Optional<JobDefinition> blocking = job.filter(failed -> !ToleranceRule.tolerates(failed, run.stream().toList()));
+            summary = summary.withChainRun(chain, blocking.map(blocked::describe).orElse(""));
         }
         return new Message(notice, summary, parts.node(), output, span, 0);
     }

@@ -35,7 +35,7 @@ class ChainRunCleanupTest {
     /** Stores an ended chain run, and returns its key. */
     private String ended(String root, String uid, long group) {
         ChainRun.Origin origin = new ChainRun.Origin(
-                Trigger.MANUAL, "", NOW, new TreeMap<>(), Optional.empty(), false, Optional.empty());
+                Trigger.MANUAL, "", NOW, new TreeMap<>(), Optional.empty(), false, Optional.empty(), Optional.empty());
         ChainRun run = ChainRun.opened(ChainRunIds.of(uid, group), new JobName(root), origin, NOW)
                 .ended(List.of(), NOW);
         return put(run);
@@ -130,7 +130,7 @@ class ChainRunCleanupTest {
         for (ChainRun run : List.of(runs.get(1), runs.get(3))) {
             open = open.put(
                     StoredKinds.OPEN_CHAIN_RUNS.key(layout.keys(), run.id()),
-                    StoredKinds.OPEN_CHAIN_RUNS.write(run.resumed(Optional.empty())));
+                    StoredKinds.OPEN_CHAIN_RUNS.write(run.resumed(Optional.empty(), Optional.empty())));
         }
         store.commit(open);
 
@@ -154,7 +154,7 @@ class ChainRunCleanupTest {
 
     private static ChainRun run(long group, State state, Instant end, Optional<String> backfill) {
         ChainRun.Origin origin =
-                new ChainRun.Origin(Trigger.MANUAL, "", NOW, new TreeMap<>(), backfill, false, Optional.empty());
+                new ChainRun.Origin(Trigger.MANUAL, "", NOW, new TreeMap<>(), backfill, false, Optional.empty(), Optional.empty());
         return new ChainRun(
                 ChainRunIds.of("new", group),
                 new JobName("a"),

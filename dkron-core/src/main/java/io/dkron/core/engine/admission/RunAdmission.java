@@ -1,5 +1,6 @@
 package io.dkron.core.engine.admission;
 
+import io.dkron.core.chain.ChainRun;
 import io.dkron.core.access.Caller;
 import io.dkron.core.chain.UnitNamer;
 import io.dkron.core.engine.WorkOwner;
@@ -112,7 +113,7 @@ public final class RunAdmission {
 
     private AdmissionResult submit(JobEntry entry, PendingRun asked, Lane lane, Instant now) {
         PendingRun run =
-                jobs.quarantine().contains(entry.name()) ? asked : named(entry, asked.withDefaults(entry.definition()));
+                jobs.quarantine().contains(entry.name()) ? asked : withPrevious(entry, named(entry, asked.withDefaults(entry.definition())));
         index.refresh();
         if (queue.of(entry.name()).isPresent() && queue.find(run.id()).isPresent()) {
             return new AdmissionResult.Queued(run.id());
@@ -152,6 +153,17 @@ public final class RunAdmission {
         return input.unit().isPresent() || !input.runClass().servesSchedule()
                 ? run
                 : run.withInput(input.withUnit(jobs.namer().ofRun(entry.job(), UnitNamer.Cause.of(run))));
+    }
+
+    /** A follower brings that of its chain run, unless a repair or an older leader has begun that. */
+    private PendingRun withPrevious(JobEntry entry, PendingRun run) {
+        RunInput input = run.input();
+        if (input.context().previous().isPresent() || !input.runClass().servesSchedule()) {
+            return run;
+        }
+        Optional<JobName> root = jobs.chains().findOpen(input.chain()).map(ChainRun::root);
+        Optional<Instant> previous = jobs.graph().previous(root.orElse(entry.name()), run.worksFor());
+        return previous.isEmpty() ? run : run.withInput(input.withContext(input.context().withPrevious(previous)));
     }
 
     /** Which limit a run has met that was just skipped for a full queue, and who uses it up. */

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.chain;
 
+import java.time.Instant;
 import io.dkron.core.access.Caller;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainRunRecords;
@@ -112,10 +113,10 @@ public final class ChainResumer {
     }
 
     /** Decides the resume in the present step. {@link ChainRunner#advance} does the rest. */
-    public void resume(ChainRunRecords read, Optional<JobName> from, Caller caller) {
+    public void resume(ChainRunRecords read, Optional<JobName> from, Caller caller, Instant now) {
         OpenChainRun chain = load(read);
         from.ifPresent(any -> feature.use());
-        ChainRun again = read.run().resumed(from);
+        ChainRun again = read.run().resumed(from, read.repair() ? Optional.empty() : Optional.of(now));
         ResumePlan own = ResumePlan.of(read, from, lookup, caller);
         if (own.equals(ResumePlan.of(read, from, lookup, Caller.SYSTEM))) {
             chains.reopen(chain, again);
@@ -134,7 +135,7 @@ public final class ChainResumer {
     }
 
     /** Lets a failed step count as a success. The jobs below it are judged again, as in a resume. */
-    public void mark(ChainRunRecords read, ChainStep failed, String note) {
+    public void mark(ChainRunRecords read, ChainStep failed, String note, Instant now) {
         OpenChainRun chain = load(read);
         ResumePlan.below(read, failed.job(), lookup).forEach(step -> put(chain, step, StepState.WAITING));
         JobEntry entry = jobs.find(failed).orElseThrow();
@@ -142,7 +143,7 @@ public final class ChainResumer {
         ChainStep marked = failed.marked(note).withUnit(unit);
         outcomes.marked(entry, chain.run(), marked, new UsedRunFinder(jobs).current(entry, unit));
         chains.record(chain, marked);
-        chains.reopen(chain, read.run().resumed(Optional.empty()).afterReset());
+        chains.reopen(chain, read.run().resumed(Optional.empty(), Optional.of(now)).afterReset());
     }
 
     /** Stores the updated steps first. After a crash the chain run has still ended, and the request can be repeated. */

@@ -238,8 +238,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
                 first.worksFor(),
                 input.params(),
                 input.backfill(),
-                input.rerun(),
-                input.unit());
+                input.rerun(), input.unit(), input.context().previous());
         OpenChainRun chain = chains.open(ChainRun.opened(id, root.name(), origin, startedAt));
         chains.put(
                 chain,
@@ -293,8 +292,7 @@ public final class ChainRunner implements OpenChainLookup, RunListener, LeaderTa
     private void endStep(OpenChainRun chain, RunOutcome.Started outcome, Instant now) {
         if (outcome instanceof RunOutcome.Lost lost && feature.isOn()) {
             feature.use();
-            if (lost.retryRemains()) {
-                return; // conditions count after the retries
+            if (lost.holdsFollowers()) { return;
             }
         }
         JobEntry entry = outcome.entry();

@@ -1,5 +1,7 @@
 package io.dkron.core.engine.chain;
 
+import io.dkron.core.engine.notice.RunWatch;
+import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
@@ -53,6 +55,8 @@ record FollowerStarter(
             if (!start(chain, follower, step.withJoined(independent), firstRun(chain, follower, now), now)) {
                 decision.undo().run();
             }
+        } else if (verdict.isNotNeeded()) {
+            leaveOut(chain, follower, step.withJoined(joined).notNeeded(verdict.reason(), 0), now);
         } else if (verdict.state() != StepState.WAITING
                 || known.filter(old -> old.isHeld() == step.isHeld()).isEmpty()) {
             // No gap. Not skipped either, or a resume would start it without its parents once it is enabled.
@@ -62,6 +66,11 @@ record FollowerStarter(
                     (off ? step.become(StepState.NOT_REACHED, StepReason.of(StepReason.INACTIVE)) : step)
                             .withJoined(joined));
         }
+    }
+
+    private void leaveOut(OpenChainRun chain, JobEntry entry, ChainStep step, Instant now) {
+        chains.record(chain, step);
+        new RunWatch(parents.jobs(), writes).doneWithoutRun(entry, chain.run(), now);
     }
 
     /** Gives a step to each job that became a follower too late to be judged, and would have started. Call it once all have ended. */
@@ -78,6 +87,8 @@ record FollowerStarter(
                                 .judge(entry.definition().get(JobFields.JOIN), Map.of())
                                 .state()
                         == StepState.READY)
+                .filter(entry -> new BranchRule(entry.definition(), ParentLocator.ended(chain, entry.definition().needs()))
+                        .whyNot(inputs.inputOf(chain, entry).params()).isEmpty())
                 .toList();
         for (JobEntry entry : added) {
             chains.put(chain, ChainStep.of(entry.job(), StepState.SKIPPED, StepReason.of(StepReason.ADDED)));
@@ -85,7 +96,7 @@ record FollowerStarter(
         }
     }
 
-    /** Starts a job again for a resume, whatever its parents did. */
+    /** Starts a job again for a resume, however its parents ended. Only {@code when} is judged again. */
     void restart(OpenChainRun chain, JobEntry entry, ChainStep step, Instant now) {
         boolean first =
                 entry.name().equals(chain.run().root()) || !entry.definition().hasParents();
@@ -122,15 +133,26 @@ record FollowerStarter(
         return numbered;
     }
 
-    /** Submits the run, with the results of the parents that have ended. Returns false if it is turned away. */
+    /** Submits the run, with the results of the parents that have ended. Returns false if its work stays undone. */
     private boolean start(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
         Map<JobName, ParentEnd> ends = new TreeMap<>(ParentLocator.ended(chain, step.needs()));
         ends.putAll(step.joined());
+        RunInput plain = inputs.inputOf(chain, entry);
+        Optional<StepReason> refusal = whyNot(chain, entry, ends, plain, now);
+        if (refusal.filter(why -> why.code().equals(StepReason.WHEN)).isPresent()) {
+            Map<JobName, ParentEnd> numbered = withGroups(chain, ends, step);
+            long group = refusal.get().parents().stream().mapToLong(parent -> numbered.get(parent).group()).findFirst().orElse(0);
+            leaveOut(chain, entry, step.notNeeded(refusal.get(), group), now);
+            return true;
+        } else if (refusal.isPresent() && entry.definition().isActiveAt(now)) {
+            chains.record(chain, step.become(StepState.FAILED, refusal.get()));
+            admission.drop(entry, run.withInput(plain), DropReason.named(refusal.get().code()), now); // so that it is notified
+            return false;
+        }
         // Written before the run: a large group is stored in parts, and the step and the join belong to the first.
         chains.record(chain, step.become(StepState.QUEUED, StepReason.NONE));
         WorkUnit unit = chains.unitOf(chain, entry);
-        RunInput input = inputs.inputOf(chain, entry)
-                .withUnit(unit)
+        RunInput input = plain.withUnit(unit)
                 .withUsed(
                         new UsedRunFinder(parents.jobs()).of(entry, step.needs(), unit, withGroups(chain, ends, step)));
         if (!inputs.fits(ends) || ends.values().stream().anyMatch(ParentEnd::oversized)) {
@@ -139,7 +161,14 @@ record FollowerStarter(
             admission.drop(entry, run.withInput(input), DropReason.RESULTS_TOO_LARGE, now);
             return false;
         }
-        return !(admission.submit(entry, run.withInput(input.withUpstream(InputResolver.results(ends))), now)
-                instanceof AdmissionResult.Skipped);
+        return !(admission.submit(entry, run.withInput(InputResolver.withParents(input, entry, ends)), now) instanceof AdmissionResult.Skipped);
+    }
+
+    /** The job that began the chain run was started by hand if it has parents, so it has no conditions. */
+    private static Optional<StepReason> whyNot(OpenChainRun chain, JobEntry entry, Map<JobName, ParentEnd> ends, RunInput input, Instant now) {
+        Optional<StepReason> branch = entry.name().equals(chain.run().root())
+                ? Optional.empty()
+                : new BranchRule(entry.definition(), ends).whyNot(input.params());
+        return branch.isEmpty() && input.context().hasExpired(now) ? Optional.of(StepReason.of(StepReason.CHAIN_TIMEOUT)) : branch;
     }
 }

@@ -1,5 +1,7 @@
 package io.dkron.core.engine.chain;
 
+import io.dkron.core.execution.Termination;
+import io.dkron.core.engine.run.ChainTimeoutEnforcer;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
@@ -19,13 +21,19 @@ final class GroupEnds {
             return ParentEnd.of(StepState.CANCELLED);
         }
         StepState state = outcome instanceof RunOutcome.Succeeded ? StepState.SUCCESS : StepState.FAILED;
-        return ParentEnd.of(state, group.lastAttempts());
+        ParentEnd end = ParentEnd.of(state, group.lastAttempts());
+ return outcome.isTolerated() ? end.asExcused() : end;
     }
 
     static StepReason reason(RunOutcome.Started outcome) {
         boolean lost =
                 outcome.group().lastAttempts().stream().anyMatch(execution -> execution.state() == ExecutionState.LOST);
-        return lost && !outcome.isCancelled() ? StepReason.of(StepReason.LOST) : StepReason.NONE;
+        boolean expired = outcome.group().lastAttempts().stream()
+                .anyMatch(run -> ChainTimeoutEnforcer.hasStopped(run) && run.termination().isAnyOf(Termination.Reason.TIMEOUT));
+        if (outcome.isCancelled() || !(lost || expired)) {
+            return StepReason.NONE;
+        }
+        return StepReason.of(lost ? StepReason.LOST : StepReason.CHAIN_TIMEOUT);
     }
 
     /** The step whose run ended without starting. */
@@ -35,7 +43,7 @@ final class GroupEnds {
             case TAKEN_OVER -> step.become(StepState.CANCELLED, StepReason.of(StepReason.TAKEN_OVER));
             case JOB_DELETED -> step.become(StepState.CANCELLED, StepReason.of(StepReason.DELETED));
             case JOB_DISABLED, INACTIVE -> step.become(StepState.SKIPPED, StepReason.of(StepReason.INACTIVE));
-            case RESULTS_TOO_LARGE -> step.become(StepState.FAILED, StepReason.of(StepReason.RESULTS_TOO_LARGE));
+            case RESULTS_TOO_LARGE, MISSING_KEY, CHAIN_TIMEOUT -> step.become(StepState.FAILED, StepReason.of(reason.text()));
             case ROLLBACK -> step.become(StepState.UNKNOWN, StepReason.of(reason.text()));
             case OVERLAP, SUSPENDED, QUARANTINED, CORDONED, QUEUE_FULL, NO_TARGET, TIMED_OUT, SUPERSEDED ->
                 step.become(StepState.SKIPPED, StepReason.of(reason.text()));

@@ -1,5 +1,7 @@
 package io.dkron.core.engine.chain;
 
+import io.dkron.core.engine.run.ChainTimeoutEnforcer;
+import io.dkron.core.execution.ChainContext;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
@@ -30,7 +32,8 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
         ChainRun run = chain.run();
         RunInput input = RunInput.NONE
                 .withAt(run.at())
-                .withChain(run.id())
+                .withChain(run.id()).withContext(ChainContext.NONE.withPrevious(run.origin().previous())
+                        .withDeadline(run.timedFrom().flatMap(began -> ChainTimeoutEnforcer.deadline(entry.definition(), began))))
                 .withParams(
                         entry.name().equals(run.root())
                                 ? run.origin().params()
@@ -117,7 +120,16 @@ record InputResolver(Jobs jobs, SizeLimits sizes) {
                 <= sizes.upstream();
     }
 
-    static SortedMap<String, SortedMap<String, String>> results(Map<JobName, ParentEnd> ends) {
+    /** Adds the results and states of the job's parents. */
+    static RunInput withParents(RunInput input, JobEntry entry, Map<JobName, ParentEnd> ends) {
+        SortedMap<String, String> states = new TreeMap<>();
+        for (JobName parent : entry.definition().parents()) {
+            states.put(parent.value(), ends.containsKey(parent) ? ends.get(parent).text() : "pending");
+        }
+        return input.withUpstream(results(ends)).withContext(input.context().withParents(states));
+    }
+
+    private static SortedMap<String, SortedMap<String, String>> results(Map<JobName, ParentEnd> ends) {
         SortedMap<String, SortedMap<String, String>> results = new TreeMap<>();
         ends.forEach((parent, end) -> {
             if (!end.result().isEmpty()) {

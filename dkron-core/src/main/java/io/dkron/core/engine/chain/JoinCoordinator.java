@@ -1,5 +1,6 @@
 package io.dkron.core.engine.chain;
 
+import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.JoinRule;
 import io.dkron.core.chain.ParentEnd;
@@ -162,7 +163,7 @@ final class JoinCoordinator {
             newer.entrySet()
                     .removeIf(end -> !isLast
                             || !updated.contains(end.getKey())
-                            || end.getValue().state() != StepState.SUCCESS);
+                            || !(end.getValue().countsAsSuccess() || end.getValue().isNotNeeded()));
             if (updated.contains(job.name())) {
                 newer.putAll(step.joined());
             }
@@ -183,7 +184,8 @@ final class JoinCoordinator {
                 .filter(verdict -> verdict.state() == StepState.READY)
                 .map(JoinRule.Verdict::ends)
                 .filter(ends -> ends.values().stream().noneMatch(end -> end.oversized() || end.contradicts(values)))
-                .map(ends -> input.withUpstream(InputResolver.results(ends))
+                .filter(ends -> new BranchRule(job.definition(), ends).whyNot(input.params()).isEmpty())
+                .map(ends -> InputResolver.withParents(input, job, ends)
                         .withUsed(new UsedRunFinder(jobs).of(job, input.unit().orElseThrow(), ends)))
                 .orElse(input);
     }

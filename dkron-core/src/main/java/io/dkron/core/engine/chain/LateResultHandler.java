@@ -1,5 +1,6 @@
 package io.dkron.core.engine.chain;
 
+import io.dkron.core.chain.BranchRule;
 import io.dkron.core.chain.ChainStep;
 import io.dkron.core.chain.ParentEnd;
 import io.dkron.core.chain.StepReason;
@@ -47,7 +48,7 @@ record LateResultHandler(Jobs jobs, OpenChainRuns chains) {
                     }
                     ParentEnd end = GroupEnds.of(outcome);
                     boolean news =
-                            end.state() == StepState.SUCCESS || !end.exitCodes().isEmpty();
+                            end.countsAsSuccess() || !end.exitCodes().isEmpty() || !end.result().isEmpty();
                     chains.put(
                             chain, step.ended(end, StepReason.NONE, now).withFollowersDue(news || step.followersDue()));
                 });
@@ -62,18 +63,17 @@ record LateResultHandler(Jobs jobs, OpenChainRuns chains) {
                         .isPresent())
                 .toList();
         List<JobName> direct = followers.apply(ended.job()).stream()
-                .filter(child -> ended.state() == StepState.SUCCESS
-                        || needsExitCode(chain.step(child).orElseThrow(), ended))
+                .filter(child -> ended.status().countsAsSuccess() || needsReport(child, ended))
                 .toList();
         return Lineage.reachable(direct, followers).stream()
                 .flatMap(job -> chain.step(job).stream())
                 .toList();
     }
 
-    private static boolean needsExitCode(ChainStep follower, ChainStep parent) {
-        return follower.needs().stream()
+    /** Whether the follower's condition needs an exit code or a result, which a lost run lacks. */
+    private boolean needsReport(JobName follower, ChainStep parent) {
+        return jobs.find(follower).stream().flatMap(entry -> entry.definition().needs().stream())
                 .anyMatch(need -> need.job().equals(parent.job())
-                        && need.on() instanceof Need.ExitCode
-                        && parent.end().meets(need.on()));
+                        && (need.on() instanceof Need.ExitCode || !need.when().isEmpty()) && BranchRule.isJudged(need, parent.end()));
     }
 }

@@ -144,7 +144,7 @@ record PeriodJoiner(
     }
 
     private static boolean succeeded(JoinArrival arrival) {
-        return arrival.own().values().stream().allMatch(end -> end.state() == StepState.SUCCESS);
+        return arrival.own().values().stream().allMatch(end -> end.countsAsSuccess() || end.isNotNeeded());
     }
 
     /** Whether an earlier instant of the period was run again. Of a backfill's, only the last to end counts. */

@@ -22,6 +22,9 @@ import java.util.stream.Collectors;
 
 /** Makes the order for an execution. */
 final class Orders {
+    /** Many web servers refuse a request with more than 8 KiB of headers. */
+    private static final int MAX_PARENT_HEADERS = 1_000;
+
     private Orders() {}
 
     static OpenOrder of(Execution execution, JobEntry entry, Instant now, Instant deadline) {
@@ -44,6 +47,9 @@ final class Orders {
     private static RunVariables variables(Execution execution, JobEntry entry, SortedMap<String, String> params) {
         JobDefinition job = entry.definition();
         RunVariables variables = RunVariables.of(execution, entry.timetable().zone(), params, job.executorConfig());
+        if (job.executor().equals("http")) {
+            return variables.withParentsUpTo(MAX_PARENT_HEADERS);
+        }
         return job.executor().equals(KubernetesConfig.EXECUTOR)
                 ? variables.with(KubernetesPolicy.CHECKED, "true")
                 : variables;

@@ -1,5 +1,7 @@
 package io.dkron.core.engine.leader;
 
+import io.dkron.core.queue.DropReason;
+import io.dkron.core.engine.run.ChainTimeoutEnforcer;
 import io.dkron.core.access.Caller;
 import io.dkron.core.engine.EngineSettings;
 import io.dkron.core.engine.Event;
@@ -124,6 +126,7 @@ final class LeaderParts {
     final Firing firing;
     final QueueDispatcher queue;
     final RunAdmission admission;
+    final ChainTimeoutEnforcer chainTimeouts;
     final Removal removal;
     final Saving saving;
     final MaintenanceHandler maintenance;
@@ -199,7 +202,8 @@ final class LeaderParts {
             queue.jobChanged(fault.owner().job());
         });
         admission = new RunAdmission(context, jobs, commits, runs, pending, queue, feature);
-        periods = new PeriodRegistry(
+        chainTimeouts = new ChainTimeoutEnforcer(jobs, commits, runs, (id, now) -> admission.dropQueued(id, DropReason.CHAIN_TIMEOUT, now));
+ periods = new PeriodRegistry(
                 takeover.records(StoredKinds.PERIOD_JOINS).values(),
                 jobs,
                 commits,
@@ -368,8 +372,7 @@ final class LeaderParts {
                         new QueuedRequestRecorder(memory, commits),
                         hooks,
                         backfills,
-                        tasks.listener(),
-                        chains,
+                        tasks.listener(), chainTimeouts, chains,
                         misses,
                         removal));
     }
@@ -391,6 +394,7 @@ final class LeaderParts {
             }
         }
         queue.load(takeover.records(StoredKinds.QUEUED_RUNS).values(), context.electedAt());
+ takeover.records(StoredKinds.QUEUED_RUNS).values().forEach(queued -> chainTimeouts.queued(queued.run()));
     }
 
     private void prune(JobEntry entry) {

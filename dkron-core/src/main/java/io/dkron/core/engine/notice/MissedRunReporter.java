@@ -1,5 +1,6 @@
 package io.dkron.core.engine.notice;
 
+import io.dkron.core.queue.DropReason;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.Jobs;
@@ -203,7 +204,9 @@ public final class MissedRunReporter {
             case QUARANTINED -> "the job was quarantined";
             case NO_TARGET -> "no member matches the job";
             case RESULTS_TOO_LARGE -> "the results of its parents are too large";
-            case INCOMPLETE_PERIOD -> "its parents have not all succeeded for that period";
+            case MISSING_KEY -> DropReason.MISSING_KEY.description();
+ case CHAIN_TIMEOUT -> DropReason.CHAIN_TIMEOUT.description();
+ case INCOMPLETE_PERIOD -> "its parents have not all succeeded for that period";
             case CANCELLED -> "it was cancelled";
             case MISFIRE, FORBID -> "too late to start";
         };

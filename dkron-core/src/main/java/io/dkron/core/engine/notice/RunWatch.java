@@ -99,9 +99,9 @@ public record RunWatch(Jobs jobs, Writes writes) {
         return jobs.graph().standsFor(entry.name(), group.input(), group.worksFor());
     }
 
-    /** The job's failed step in this chain run counts as done from now on. */
-    public void marked(JobEntry entry, ChainRun chain, Instant now) {
-        if (jobs.graph().hasDefaults(chain)) {
+    /** The job's step in this chain run was marked as done, or is not needed. */
+ public void doneWithoutRun(JobEntry entry, ChainRun chain, Instant now) {
+        if (entry.definition().expect().any() && jobs.graph().hasDefaults(chain)) {
             change(
                     entry,
                     now,

@@ -98,8 +98,8 @@ public record ChainRunRequests(
     private Outcome mark(Event.MarkChainStep event, JobEntry entry, ChainStep step) {
         String caller = RunRequests.callerOf(event);
         resumer.mark(
-                event.records(), step, (caller.isEmpty() ? "" : "by " + caller + " ") + "(" + event.reason() + ")");
-        new RunWatch(jobs, writes).marked(entry, event.records().run(), event.now());
+                event.records(), step, (caller.isEmpty() ? "" : "by " + caller + " ") + "(" + event.reason() + ")", event.now());
+        new RunWatch(jobs, writes).doneWithoutRun(entry, event.records().run(), event.now());
         changes.note(
                 event,
                 new Subject(Subject.RUN, entry.name().value()),
@@ -139,8 +139,8 @@ public record ChainRunRequests(
         }
         JobName first =
                 resumer.restarts(resume.records(), resume.from(), caller).get(0).name();
-        resumer.resume(resume.records(), resume.from(), caller);
-        changes.note(
+        resumer.resume(resume.records(), resume.from(), caller, event.now());
+ changes.note(
                 event,
                 new Subject(Subject.RUN, first.value()),
                 "resumed",

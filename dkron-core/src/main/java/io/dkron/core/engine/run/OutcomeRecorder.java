@@ -103,6 +103,8 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
         OutcomeRecord outcome = OutcomeRecord.ofRun(group.executions(), unit, stamp());
         if (!first.input().chain().isEmpty() && run.isCancelled() && !outcome.isLost()) {
             outcome = outcome.become(StepState.CANCELLED, "");
+        } else if (run.isTolerated()) {
+            outcome = outcome.with(outcome.end().asExcused(), outcome.run());
         }
         // An older leader started it, and noted nothing of its parents.
         put(entry, first.input().unit().isPresent() ? outcome : outcome.withUsed(earlierRuns(entry, group.number())));
@@ -180,8 +182,7 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
         if (outcome.run().isPresent() || !entry.definition().hasParents()) { // spares a follower a write of its job
             noteInJob(entry, outcome);
         }
-        if (outcome.state() == StepState.SUCCESS) {
-            remember(new UnitKey(uid, outcome.unit().name()), outcome.version());
+        if (outcome.end().countsAsSuccess()) { remember(new UnitKey(uid, outcome.unit().name()), outcome.version());
         }
     }
 
@@ -200,7 +201,7 @@ public final class OutcomeRecorder implements RunListener, LeaderTask {
             entry.set(entry.state().with().lastOutcome(at));
             writes.put(entry.job());
         }
-        if (outcome.state() != StepState.SUCCESS && isNewer.test(entry.state().lastUndone())) {
+        if (!outcome.end().countsAsSuccess() && isNewer.test(entry.state().lastUndone())) {
             entry.set(entry.state().with().lastUndone(at));
             writes.put(entry.job());
         }

@@ -123,7 +123,7 @@ public final class Reports {
         if (jobs.quarantine().isFrozen(report.job())) {
             jobs.quarantine().ended(execution.get()); // not acknowledged, so the agent keeps the result
         } else {
-            WorkOwner.of(report.job()).run(() -> take(entry.get(), execution.get(), node, report, now));
+            WorkOwner.of(report.job()).run(() -> take(entry.get(), execution.get(), node, asTimeout(report, execution.get()), now));
         }
     }
 
@@ -132,6 +132,26 @@ public final class Reports {
         return report.details().isReleased()
                 ? execution.key().equals(report.key())
                 : execution.key().original().equals(report.key().original());
+    }
+
+    /** The node only knows of a cancellation. A run that ended in another way before that keeps its result. */
+    private static RunReport asTimeout(RunReport report, Execution execution) {
+        if (report.state() != ExecutionState.CANCELLED || !ChainTimeoutEnforcer.hasStopped(execution)) {
+            return report;
+        }
+        return new RunReport(
+                report.id(),
+                report.key(),
+                report.job(),
+                ExecutionState.FAILED,
+                report.startedAt(),
+                report.finishedAt(),
+                "stopped: its chain_timeout has passed",
+                report.output(),
+                report.lost(),
+                Termination.of(Termination.Reason.TIMEOUT),
+                report.result(),
+                report.details());
     }
 
     private void take(JobEntry entry, Execution execution, String node, RunReport report, Instant now) {

@@ -1,5 +1,6 @@
 package io.dkron.core.engine.run;
 
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
 import io.dkron.core.engine.dispatch.ExecutionFinisher;
@@ -79,6 +80,11 @@ public final class Results implements ExecutionFinisher {
     @Override
     public void end(
             Execution execution, ExecutionState end, Reason reason, String message, boolean mayRetry, Instant now) {
+        if (end == ExecutionState.CANCELLED && ChainTimeoutEnforcer.hasStopped(execution)) {
+            Execution unstarted = execution.with().details(execution.details().with(RunDetails.BEGUN, "false")).build();
+            end(unstarted, ExecutionState.FAILED, Reason.TIMEOUT, "not started: its chain_timeout has passed", false, now);
+            return;
+        }
         jobs.quarantine().guard(execution.job(), () -> {
             Instant start = execution.startedAt().isAfter(now) ? now : execution.startedAt();
             jobs.find(execution.job()).ifPresent(entry -> {
@@ -160,14 +166,15 @@ public final class Results implements ExecutionFinisher {
             count(entry, wasLost, ended, entry.affectsHealth(group));
         }
         LastAttempt last = LastAttempt.withoutSequel(ended);
-        if (ended.runClass().retriesAsNewRun()) {
+ boolean inTime = !ended.input().context().hasExpired(now);
+ if (ended.runClass().retriesAsNewRun()) {
             last = new LastAttempt(
                     ended,
                     sequel.mayRetry() ? retries.taskPause(entry, ended, now) : Optional.empty(),
                     sequel.repeat());
-        } else if (sequel.repeat() && retries.hasRoom(entry, ended)) {
+        } else if (inTime && sequel.repeat() && retries.hasRoom(entry, ended)) {
             retries.repeat(entry, ended, now);
-        } else if (sequel.mayRetry() && retries.wanted(entry, ended)) {
+        } else if (inTime && sequel.mayRetry() && retries.wanted(entry, ended)) {
             retries.retry(entry, ended, now);
             jobs.lookNow(entry); // it may wait for a missing node
         } else if (!neverStarted || !ended.isLeftOut() || group.ended()) { // not one message for each node left out

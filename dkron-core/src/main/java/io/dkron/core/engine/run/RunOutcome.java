@@ -1,5 +1,7 @@
 package io.dkron.core.engine.run;
 
+import io.dkron.core.execution.ExecutionState;
+import io.dkron.core.execution.ToleranceRule;
 import io.dkron.core.engine.state.JobEntry;
 import io.dkron.core.engine.state.RunGroup;
 import io.dkron.core.execution.Execution;
@@ -29,7 +31,12 @@ public sealed interface RunOutcome {
             return group().cancelled()
                     || group().executions().stream()
                             .anyMatch(each ->
-                                    each.cancelAsked() && !each.cancelledBy().equals(ExecutionCanceller.REPLACER));
+                                    each.cancelAsked() && !each.cancelledBy().equals(ExecutionCanceller.REPLACER) && !ChainTimeoutEnforcer.hasStopped(each));
+        }
+
+        /** Whether it failed, and the job's {@code allow_failure} covers that. */
+        default boolean isTolerated() {
+            return this instanceof Failed && !isCancelled() && ToleranceRule.tolerates(entry().definition(), group().executions());
         }
     }
 
@@ -56,9 +63,11 @@ public sealed interface RunOutcome {
 
     /** All executions have a result, but one of them may still run. Another outcome follows. */
     record Lost(JobEntry entry, RunGroup group, LastAttempt last) implements Started {
-        public boolean retryRemains() {
+        /** Conditions count after the retries, and the handlers of a timeout only after the process has ended. */
+        public boolean holdsFollowers() {
             return !group.cancelled()
-                    && group.executions().stream().anyMatch(each -> RetryHandler.awaitsRetry(entry, each));
+                    && group.executions().stream().anyMatch(each -> RetryHandler.awaitsRetry(entry, each)
+                            || (each.state() == ExecutionState.LOST && ChainTimeoutEnforcer.hasStopped(each)));
         }
     }
 

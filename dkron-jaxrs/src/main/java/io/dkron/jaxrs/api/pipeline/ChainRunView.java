@@ -1,5 +1,6 @@
 package io.dkron.jaxrs.api.pipeline;
 
+import java.util.Set;
 import io.dkron.core.chain.BlockerRule;
 import io.dkron.core.chain.ChainRun;
 import io.dkron.core.chain.ChainStep;
@@ -151,7 +152,7 @@ final class ChainRunView {
     Optional<String> endMessage(ChainStep step) {
         List<JobName> parents =
                 step.reason().parents().stream().filter(this::mayName).toList();
-        return message(step.state(), step.reason(), names(parents));
+        return message(step, step.state(), step.reason(), names(parents));
     }
 
     boolean isEmpty() {
@@ -192,8 +193,7 @@ final class ChainRunView {
     }
 
     private boolean lacksHiddenSuccess(ChainStep step) {
-        return step.state() == StepState.NOT_REACHED
-                && step.needs().stream()
+        return step.state() == StepState.NOT_REACHED && !step.status().isNotNeeded() && step.needs().stream()
                         .anyMatch(need -> need.on() == Need.Outcome.SUCCESS
                                 && step.reason().parents().contains(need.job())
                                 && !mayName(need.job()));
@@ -231,10 +231,10 @@ final class ChainRunView {
                 : step.reason();
         List<JobName> parents = reason.parents().stream().filter(this::mayName).toList();
         json.startObject().text("name", step.job().value()).text("state", state.text());
-        ChainResource.needs(json, step.needs(), this::mayName);
+        ChainResource.needs(json, withConditions(step), this::mayName);
         if (isNotNeeded(step)) {
-            json.bool("needed", false);
-        }
+            json.bool("needed", false); }
+ if (step.status().isTolerated()) { json.bool("tolerated", true); }
         if (waits.lost(run, step).isPresent()) {
             json.text("reason", StepReason.LOST);
         } else if (!reason.code().isEmpty()) {
@@ -249,13 +249,22 @@ final class ChainRunView {
         waits.message(run, step)
                 .or(() -> Optional.of("it failed, and was then cancelled")
                         .filter(any -> explainer.failedBeforeCancel(step)))
-                .or(() -> message(state, reason, names(parents)))
+                .or(() -> message(step, state, reason, names(parents)))
                 .ifPresent(text -> json.text("message", text));
         step.run()
                 .ifPresent(own -> json.number("group", own.group())
                         .time("started_at", own.startedAt())
                         .timeOrNull("finished_at", own.finishedAt()));
         json.endObject();
+    }
+
+    /** A step keeps only {@code on}, so the rest is shown as it is today. */
+    private List<Need> withConditions(ChainStep step) {
+        return jobs.apply(step.job())
+                .map(CatalogJob::job)
+                .filter(job -> job.state().uid().equals(step.uid()) && Set.copyOf(ChainStep.needsOf(job)).equals(Set.copyOf(step.needs())))
+                .map(job -> job.definition().needs())
+                .orElse(step.needs());
     }
 
     private boolean mayName(JobName job) {
@@ -276,15 +285,17 @@ final class ChainRunView {
                 : jobs.stream().map(JobName::value).collect(Collectors.joining(", "));
     }
 
-    private static Optional<String> message(StepState state, StepReason reason, String parents) {
-        if (state == StepState.QUEUED) {
+    private Optional<String> message(ChainStep step, StepState state, StepReason reason, String parents) {
+        if (step.status().isTolerated()) {
+            return Optional.of("it failed, which its allow_failure tolerates");
+        } else if (state == StepState.QUEUED) {
             return Optional.of("waits in the queue");
         } else if (state == StepState.UNKNOWN) {
             return Optional.of("its outcome was not recorded here; see the job's history");
         } else if (state == StepState.DEFERRED && reason.code().equals(StepReason.PARENTS)) {
             return Optional.of("waits for " + parents + ", and is decided in another chain run");
         }
-        return Optional.of(new StepReason(reason.code(), List.of(), reason.note()).describe(parents))
+        return Optional.of(reason.visibleTo(this::mayName).describe(parents))
                 .filter(text -> !text.isEmpty());
     }
 }

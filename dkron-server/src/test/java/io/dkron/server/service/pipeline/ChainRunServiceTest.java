@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ChainRunServiceTest {
     private final ChainRunRecords planned = EngineSamples.failedChainRun(Instant.EPOCH);
     private final ChainRunRecords readAgain = new ChainRunRecords(
-            planned.run(), planned.steps(), Set.of(), Map.of(), Optional.of(new OutcomePosition(2, 0)));
+            planned.run(), planned.steps(), Set.of(), Map.of(), Optional.of(new OutcomePosition(2, 0)), false);
     private final List<ChainRunRecords> sent = new ArrayList<>();
 
     private Outcome resume(Optional<ChainRunRecords> confirmed) {

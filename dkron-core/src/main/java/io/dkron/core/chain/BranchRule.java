@@ -1,0 +1,84 @@
+package io.dkron.core.chain;
+
+import io.dkron.core.job.JobDefinition;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.JobName;
+import io.dkron.core.job.Join;
+import io.dkron.core.job.Need;
+import io.dkron.core.job.ParameterValues;
+import io.dkron.core.job.ValueCondition;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Judges {@code when} for a job that is about to start (protocol P52). Pure.
+ *
+ * @param ends of the parents that it would start with
+ */
+public record BranchRule(JobDefinition job, Map<JobName, ParentEnd> ends) {
+    private static final int MAX_SHOWN = 100;
+
+    /**
+     * Whether the end meets {@code on}, and has what {@code when} needs to be judged. A parent that was lost, or never started,
+     * has no result, which is not the same as a result without the key.
+     */
+    public static boolean isJudged(Need need, ParentEnd end) {
+        boolean hasReported = end.countsAsSuccess()
+                || !end.exitCodes().isEmpty()
+                || !end.result().isEmpty()
+                || end.oversized();
+        return end.meets(need.on()) && (need.when().isEmpty() || hasReported);
+    }
+
+    /** A result that is too large to judge fails the job later, for that reason. */
+    static boolean holds(Need need, ParentEnd end) {
+        return end.oversized()
+                || (need.when().missingKey(end.result()).isEmpty()
+                        && need.when().differingKey(end.result()).isEmpty());
+    }
+
+    /**
+     * Why the job does not start: {@link StepReason#MISSING_KEY}, which comes first, or {@link StepReason#WHEN}.
+     *
+     * @param params the values that its run would get
+     */
+    public Optional<StepReason> whyNot(Map<String, String> params) {
+        List<Need> judged = job.needs().stream()
+                .filter(need -> ends.containsKey(need.job()) && isJudged(need, ends.get(need.job())))
+                .toList();
+        List<Need> unmet = judged.stream().filter(need -> !holds(need, ends.get(need.job()))).toList();
+        if (unmet.isEmpty() || (job.get(JobFields.JOIN) == Join.ANY && unmet.size() < judged.size())) {
+            return byParameters(params);
+        }
+        for (Need need : unmet) {
+            Optional<String> key = need.when().missingKey(ends.get(need.job()).result());
+            if (key.isPresent()) {
+                return Optional.of(new StepReason(StepReason.MISSING_KEY, List.of(need.job()), key.get()));
+            }
+        }
+        Need first = unmet.get(0);
+        return differing(first.when(), ends.get(first.job()).result(), List.of(first.job()));
+    }
+
+    /** A value that breaks the job's rules must fail its run, and not pass for another branch. */
+    private Optional<StepReason> byParameters(Map<String, String> params) {
+        if (!job.isSet(JobFields.WHEN)) {
+            return Optional.empty();
+        }
+        return ParameterValues.forAttempt(job, params)
+                .match(values -> differing(job.get(JobFields.WHEN), values, List.of()), problems -> Optional.empty());
+    }
+
+    private static Optional<StepReason> differing(ValueCondition when, Map<String, String> values, List<JobName> parent) {
+        return when.differingKey(values)
+                .map(key -> new StepReason(StepReason.WHEN, parent, key + "=" + quoted(values.get(key))));
+    }
+
+    /** In quotes, so that a stray space can be seen. */
+    private static String quoted(String value) {
+        boolean fits = value.codePointCount(0, value.length()) <= MAX_SHOWN;
+        String shown = fits ? value : value.substring(0, value.offsetByCodePoints(0, MAX_SHOWN)) + "…";
+        return '"' + shown.replaceAll("\\p{Cntrl}", "?") + '"';
+    }
+}

@@ -1,0 +1,30 @@
+package io.dkron.core.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.engine.BranchModel.State;
+import java.util.EnumSet;
+import java.util.Set;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** {@code -Ddkron.branch.seeds=N} tries more seeds. */
+@Tag("slow")
+class BranchSimulationTest {
+    @Test
+    void p52EachStepStartsStopsAndCountsAsTheModelSays() {
+        long first = Long.getLong("dkron.tests.seed", 1);
+        Set<State> seen = EnumSet.of(State.PENDING, State.RUNNING);
+        SoftAssertions seeds = new SoftAssertions();
+
+        for (long seed = first; seed < first + Integer.getInteger("dkron.branch.seeds", 10); seed++) {
+            BranchSimulation simulation = new BranchSimulation(seed);
+            seeds.assertThatCode(simulation::run).as("seed " + seed).doesNotThrowAnyException();
+            seen.addAll(simulation.seen);
+        }
+
+        seeds.assertAll();
+        assertThat(seen).containsExactlyInAnyOrder(State.values());
+    }
+}
