@@ -138,9 +138,9 @@ final class OutputCollector implements AutoCloseable {
         Duration limit = control.elapsed().plus(COLLECT_TIMEOUT);
         Backoff pauses = new Backoff();
         while (true) {
-            boolean lastTry = hasPassed(limit);
+            
             Optional<ApiException> failure =
-                    transfer(pod, containers, false, lastTry).finish(ClientFactory.CALL_TIMEOUT);
+                    transfer(pod, containers, false, true).finish(ClientFactory.CALL_TIMEOUT);
             if (failure.isEmpty()) {
                 return false;
             }
@@ -150,7 +150,7 @@ final class OutputCollector implements AutoCloseable {
                 return false;
             }
             String why = secrets.orElseThrow().masked(failure.get().getMessage());
-            if (current.isEmpty() || lastTry) {
+            if (current.isEmpty() || hasPassed(limit)) {
                 context.output().lost(JobOutcome.oneLine("the pod's log could not be read to its end: " + why, 300));
                 return stays(current);
             }
@@ -172,7 +172,7 @@ final class OutputCollector implements AutoCloseable {
 
     /**
      * An init container's log that cannot be read holds up those after it, because it cannot be inserted later. It is skipped once
-     * it is overdue, or if the pod is about to vanish with the other logs.
+     * it is overdue, or if the pod can vanish with the other logs: a drain removes a finished one at once.
      */
     private LogTransfer transfer(PodState pod, List<String> containers, boolean follow, boolean overdue) {
         LogCopier copier = new LogCopier(context.output(), context.directory(), secrets.orElseThrow());

@@ -178,8 +178,9 @@ class KubernetesExecutorIT {
             kubernetes.print(pod, "fetch", "fetched\n");
             kubernetes.print(pod, "worked\n");
             kubernetes.setStatus(pod, "initContainerStatuses: [{name: fetch, state: {terminated: {exitCode: 0}}}]");
-            kubernetes.exit(pod, 0);
+            kubernetes.setContainer(pod, "Running", "running: {}");
         }
+        kubernetes.exit(pods.get("init-refused"), 0);
         dkron.awaitExecution(
                 "init-late", run -> run.at("/details/problem").asText().contains("log cannot be read"));
         kubernetes.setLogReachable(pods.get("init-late") + "/fetch", true);
@@ -195,7 +196,8 @@ class KubernetesExecutorIT {
         kubernetes.setLogReachable(pods.get("delayed"), true);
         dkron.awaitSuccess("delayed", "only copy\n");
         JsonNode run = dkron.awaitEnd("unreachable");
-        dkron.awaitSuccess("init-late", "fetched\nworked\n");
+        kubernetes.exit(pods.get("init-late"), 0);
+ dkron.awaitSuccess("init-late", "fetched\nworked\n");
         JsonNode withoutInit = dkron.awaitEnd("init-refused");
 
         dkron.awaitOutput("stalled", "live\n");
