@@ -98,6 +98,10 @@ public record RunDetails(SortedMap<String, String> values) {
         return Optional.ofNullable(values.get(TIMEOUT)).flatMap(GoDuration::parse);
     }
 
+    public Optional<String> kubernetesJob() {
+        return Optional.ofNullable(values.get(KUBERNETES_JOB));
+    }
+
     public boolean isReleased() {
         return "true".equals(values.get(RELEASED));
     }

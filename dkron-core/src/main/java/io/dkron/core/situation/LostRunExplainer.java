@@ -39,8 +39,8 @@ record LostRunExplainer(JobFacts facts) {
             SituationReason reason = new SituationReason(
                     SituationState.UNKNOWN,
                     "lost",
-                    run.isReleased()
-                            ? "A run is lost: no node can find its Job in Kubernetes, which may still run."
+                    run.isReleased() || run.details().kubernetesJob().isPresent()
+ ? "A run is lost: no node can find its Job in Kubernetes" + run.details().kubernetesJob().map(name -> ", " + name).orElse("") + ", which may still run."
                             : "A run is lost: " + run.node() + " is out of reach, and may still run it.");
             return withRemedy(WaitExplainer.about(run, reason), job.definition(), run);
         });

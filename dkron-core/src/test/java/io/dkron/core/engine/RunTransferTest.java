@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RunTransferTest extends MachineBench {
     RunTransferTest() {
@@ -179,6 +181,41 @@ class RunTransferTest extends MachineBench {
         report(findAndExpectStop(), ExecutionState.FAILED, true);
 
         assertThat(findAndExpectStop().key().transfers()).isEqualTo(2);
+    }
+
+    private void edit(String executor, Map<String, String> config) {
+        JobDefinition job = bench.job("job").definition().with().executor(executor).executorConfig(config).build();
+        runs.queue.ask(request -> new Event.Save(bench.now, request, job, List.of(), Condition.NONE, false, false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kubernetes", "shell"})
+    void p48AJobIsSoughtWhereItWasStartedWhateverAnEditSays(String executor) {
+        startJob(ANY, AGAIN);
+        furtherTags.put(KubernetesPolicy.NAMESPACES_TAG, "other");
+        join("pod2");
+        edit(executor, Map.of("image", "app", "namespace", "other"));
+        runs.restart();
+        lose("pod1");
+        bench.passInSeconds(120);
+
+        assertThat(bench.orders).isEmpty();
+        assertThat(executions()).containsExactly("pod1 lost");
+        assertThat(bench.executions("job").get(0).details().kubernetesJob().orElseThrow()).startsWith("batch/");
+
+        furtherTags.put(KubernetesPolicy.NAMESPACES_TAG, "batch");
+        join("pod3");
+        look("pod3", true);
+        assertThat(take().key().transfers()).isEqualTo(1);
+    }
+
+    @Test
+    void p45ASupersededJobIsStoppedAfterAnEditOfTheNamespace() {
+        giveUpAndRepeat();
+        edit("kubernetes", Map.of("image", "app", "namespace", "other"));
+        bench.passInSeconds(40);
+
+        findAndExpectStop();
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.dkron.core.engine.leader;
 
+import io.dkron.core.engine.run.KubernetesJobRecorder;
+import io.dkron.core.job.JobDefinition;
+import java.util.function.BiConsumer;
 import io.dkron.core.queue.DropReason;
 import io.dkron.core.engine.run.ChainTimeoutEnforcer;
 import io.dkron.core.access.Caller;
@@ -236,7 +239,8 @@ final class LeaderParts {
         stalls = new StallMonitor(
                 context, jobs, members, commits, runs, applications, admission, tasks, backfills, notifications);
         commits.onJobWrite(stalls::jobChanged);
-        jobs.beforeChange(stalls::beforeEdit);
+        BiConsumer<JobEntry, JobDefinition> beforeEdit = stalls::beforeEdit;
+        jobs.beforeChange(beforeEdit.andThen(new KubernetesJobRecorder(jobs, members, timers, commits)::beforeEdit));
         firing = new Firing(context, jobs, commits, admission, pending, misses);
         ChangeLog changes = new ChangeLog(layout.keys(), commits, sizes);
         removal = new Removal(

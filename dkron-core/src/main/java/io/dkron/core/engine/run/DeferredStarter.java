@@ -1,5 +1,6 @@
 package io.dkron.core.engine.run;
 
+import io.dkron.core.execution.RunDetails;
 import io.dkron.core.cluster.Member;
 import io.dkron.core.engine.commit.Writes;
 import io.dkron.core.engine.dispatch.Delivery;
@@ -134,7 +135,9 @@ final class DeferredStarter implements LeaderTask {
             withoutNode(entry, waiting, since, now);
         } else if (slots.isTurnOf(waiting, node.get(), entry.definition())) {
             Execution running =
-                    waiting.running(now).with().journal(node.get().journalId()).build();
+                    waiting.running(now).with().journal(node.get().journalId())
+ .details(waiting.details().with(RunDetails.KUBERNETES_JOB, "")) // its order is made anew
+ .build();
             entry.update(running);
             writes.put(running);
             writes.guard(entry.name());

@@ -158,7 +158,7 @@ public final class LostNodes {
     }
 
     private void storeReleased(Execution execution, Instant now) {
-        Execution released = execution.released();
+        Execution released = transfers.withJobName(execution.released());
         jobs.find(execution.job()).orElseThrow().update(released);
         writes.put(released);
         writes.guard(execution.job());
@@ -343,6 +343,6 @@ public final class LostNodes {
             jobs.quarantine().ended(execution);
             return;
         }
-        finisher.end(execution, ExecutionState.FAILED, Reason.OUTCOME_UNKNOWN, reason, false, now);
+        finisher.end(transfers.withJobName(execution), ExecutionState.FAILED, Reason.OUTCOME_UNKNOWN, reason, false, now);
     }
 }

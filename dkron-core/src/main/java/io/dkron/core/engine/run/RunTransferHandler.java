@@ -63,6 +63,7 @@ public final class RunTransferHandler {
     private final Placement placement;
     private final Delivery delivery;
     private final Results results;
+ private final KubernetesJobRecorder jobNames;
     private final SupersededRunTracker superseded;
     private final FeatureSwitch feature;
     private final Predicate<Execution> lacksOwner;
@@ -90,6 +91,7 @@ public final class RunTransferHandler {
         this.placement = placement;
         this.delivery = delivery;
         this.results = results;
+ this.jobNames = new KubernetesJobRecorder(jobs, members, timers, writes);
         this.superseded = superseded;
         this.feature = feature;
         this.lacksOwner = lacksOwner;
@@ -98,8 +100,7 @@ public final class RunTransferHandler {
     /** Whether the execution may be a Job in Kubernetes, and not the run of a plug-in with that name. */
     boolean isTransferable(Execution execution) {
         return execution.key().isTransferred()
-                || execution.isReleased()
-                || (!Unreadable.is(execution.key())
+                || execution.isReleased() || execution.details().kubernetesJob().isPresent() || (!Unreadable.is(execution.key())
                         && jobs.find(execution.job())
                                 .filter(entry -> entry.definition().executor().equals(KubernetesConfig.EXECUTOR))
                                 .isPresent()
@@ -151,15 +152,14 @@ public final class RunTransferHandler {
                         && !jobs.quarantine().isFrozen(run.job()));
     }
 
-    private boolean isSuperseded(Search search) {
-        return superseded
-                .find(search.job(), search.id())
-                .filter(run -> run.key().equals(search.key()) && jobs.owns(run))
-                .isPresent();
+    /** The execution, also after it was given up. */
+    private Optional<Execution> runOf(Search search) {
+        return execution(search)
+                .or(() -> superseded.find(search.job(), search.id()).filter(run -> run.key().equals(search.key()) && jobs.owns(run)));
     }
 
     private JobDefinition definition(Search search) {
-        return jobs.find(search.job()).orElseThrow().definition();
+        return jobNames.asStarted(runOf(search).orElseThrow());
     }
 
     private List<Member> candidates(Search search) {
@@ -173,7 +173,7 @@ public final class RunTransferHandler {
             scheduled = true;
             timers.at(now.plus(TICK), later -> {
                 scheduled = false;
-                searches.values().removeIf(search -> execution(search).isEmpty() && !isSuperseded(search));
+                searches.values().removeIf(search -> runOf(search).isEmpty());
                 if (feature.isOn()) {
                     ask(later);
                 }
@@ -183,10 +183,10 @@ public final class RunTransferHandler {
     }
 
     private void ask(Instant now) {
-        Map<JobName, List<Member>> candidates = new HashMap<>();
+        Map<JobDefinition, List<Member>> candidates = new HashMap<>();
         Map<String, List<RunKey>> due = new TreeMap<>();
         for (Search search : searches.values()) {
-            for (Member node : candidates.computeIfAbsent(search.job(), job -> candidates(search))) {
+            for (Member node : candidates.computeIfAbsent(definition(search), job -> candidates(search))) {
                 Question last = search.questions().getOrDefault(node.name(), new Question(now, now, false));
                 if (!now.isBefore(last.next())
                         && due.getOrDefault(node.name(), List.of()).size() < MAX_KEYS) {
@@ -220,30 +220,13 @@ public final class RunTransferHandler {
         }
     }
 
-    /** A node's details are stored only with its result, which a lost run lacks. */
+    /** With the name of its Job, if it has one. */
     Execution withJobName(Execution execution) {
-        if (execution.details().values().containsKey(RunDetails.KUBERNETES_JOB)) {
-            return execution;
-        }
-        String name = namespaceOf(execution.job(), execution.key())
-                .map(namespace -> namespace + "/" + KubernetesJobNames.of(execution.job(), execution.key()))
-                .orElse("");
-        return execution
-                .with()
-                .details(execution.details().with(RunDetails.KUBERNETES_JOB, name))
-                .build();
-    }
-
-    /** A job that names no namespace runs in the default one of its node, which another node may lack. */
-    private Optional<String> namespaceOf(JobName job, RunKey key) {
-        return jobs.find(job)
-                .flatMap(entry -> members.find(key.original().node())
-                        .flatMap(creator -> KubernetesPolicy.of(creator)
-                                .namespaceOf(entry.definition().executorConfig())));
+        return isTransferable(execution) ? jobNames.withJobName(execution) : execution;
     }
 
     private boolean hasLookedInItsNamespace(Search search, String node) {
-        Optional<String> namespace = namespaceOf(search.job(), search.key());
+        Optional<String> namespace = runOf(search).flatMap(jobNames::namespaceOf);
         return namespace.isEmpty()
                 || members.find(node)
                         .map(member ->
@@ -257,7 +240,7 @@ public final class RunTransferHandler {
 
     private void found(Search search, String node, Instant now) {
         Optional<Execution> sought = execution(search);
-        if (sought.isEmpty() && !isSuperseded(search)) {
+        if (runOf(search).isEmpty()) {
             return;
         }
         Optional<Member> finder = candidates(search).stream()
