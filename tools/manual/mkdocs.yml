@@ -62,6 +62,7 @@ nav:
       - Starting and ordering runs:
           - Pipelines: docs/pipelines.md
           - Backfills: docs/backfills.md
+          - Branches and deadlines: docs/branches.md
           - Verdicts and repairs: docs/repairs.md
           - Tasks: docs/tasks.md
           - Webhooks: docs/webhooks.md

@@ -77,7 +77,8 @@ function runsOf({ starts, follows }) {
 /** @param {Plan} plan @param {Zones} zones @returns {Node[]} */
 function planNodes({ starts, follows, left, warnings }, zones) {
     return [...warnings.map((text) => el('p', { class: 'banner' }, bdi(text))), ...(starts.length === 0 ? [el('p', {}, say('repair.noStart'))] : []),
-        ...section('repair.starts', starts, zones), ...section('repair.follows', follows, zones), ...section('repair.left', left, zones, MAX_OTHERS)];
+        ...section('repair.starts', starts, zones), ...section('repair.follows', follows.filter((item) => !item.conditional), zones),
+        ...section('repair.mayFollow', follows.filter((item) => item.conditional), zones), ...section('repair.left', left, zones, MAX_OTHERS)];
 }
 
 /** @param {string} title a key of the words @param {Item[]} items @param {Zones} zones @param {number} [limit] @returns {Node[]} */

@@ -3,7 +3,7 @@
 import { clock, dateWords } from './time.js';
 
 /**
- * @typedef {{job: string, at: string, day: string, state: string, message?: string}} Item
+ * @typedef {{job: string, at: string, day: string, state: string, message?: string, conditional?: boolean}} Item
  * @typedef {{job: string, state: string, message?: string, days: string[]}} Line
  */
 

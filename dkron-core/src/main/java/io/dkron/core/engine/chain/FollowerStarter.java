@@ -137,7 +137,9 @@ record FollowerStarter(
     private boolean start(OpenChainRun chain, JobEntry entry, ChainStep step, PendingRun run, Instant now) {
         Map<JobName, ParentEnd> ends = new TreeMap<>(ParentLocator.ended(chain, step.needs()));
         ends.putAll(step.joined());
-        RunInput plain = inputs.inputOf(chain, entry);
+        // Written before the run: a large group is stored in parts, and the step and the join belong to the first.
+        chains.record(chain, step.become(StepState.QUEUED, StepReason.NONE));
+        RunInput plain = inputs.inputOf(chain, entry); // inherits from the ends that the step has joined
         Optional<StepReason> refusal = whyNot(chain, entry, ends, plain, now);
         if (refusal.filter(why -> why.code().equals(StepReason.WHEN)).isPresent()) {
             Map<JobName, ParentEnd> numbered = withGroups(chain, ends, step);
@@ -149,9 +151,7 @@ record FollowerStarter(
             admission.drop(entry, run.withInput(plain), DropReason.named(refusal.get().code()), now); // so that it is notified
             return false;
         }
-        // Written before the run: a large group is stored in parts, and the step and the join belong to the first.
-        chains.record(chain, step.become(StepState.QUEUED, StepReason.NONE));
-        WorkUnit unit = chains.unitOf(chain, entry);
+                WorkUnit unit = chains.unitOf(chain, entry);
         RunInput input = plain.withUnit(unit)
                 .withUsed(
                         new UsedRunFinder(parents.jobs()).of(entry, step.needs(), unit, withGroups(chain, ends, step)));

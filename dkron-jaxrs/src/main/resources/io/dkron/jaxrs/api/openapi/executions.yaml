@@ -133,6 +133,8 @@ paths:
                         - no-target
                         - results-too-large
                         - incomplete-period
+                        - missing-key
+                        - chain-timeout
                     count: {type: integer, format: int64}
                     first: {type: string, format: date-time}
                     last: {type: string, format: date-time}
@@ -417,6 +419,8 @@ components:
             - no-target
             - results-too-large
             - incomplete-period
+            - missing-key
+            - chain-timeout
         count: {type: integer, format: int64}
         first: {type: string, format: date-time}
         last: {type: string, format: date-time}

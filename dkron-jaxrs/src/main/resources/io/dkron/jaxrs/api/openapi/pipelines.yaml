@@ -367,7 +367,7 @@ components:
         day: {type: string, description: the date that its runs get}
         unit: {type: string, description: names the work within its job; two can share an instant}
         state: {$ref: '#/components/schemas/VerdictState'}
-        reason: {type: string, description: 'a code that says more, such as expired, no-record, lost, added or marked'}
+        reason: {type: string, description: 'a code that says more, such as expired, no-record, lost, added, when, marked or tolerated'}
         chain_run: {type: string}
         groups: {type: array, items: {type: integer, format: int64}, description: 'its kept runs, newest first'}
         execution: {type: string, description: of the newest run}
@@ -387,6 +387,7 @@ components:
         chain_run: {type: string}
         backfill: {type: string}
         message: {type: string, description: why it is left or was refused}
+        conditional: {type: boolean, description: true if it follows only where a when holds; otherwise absent}
     ChainRun:
       type: object
       properties:
@@ -425,7 +426,7 @@ components:
                 description: >-
                   why it is in this state, such as parents, condition, overlap, inactive, added, not-in-chain-run,
                   independent-parent, later-instant, period-joined, params-differ, no-timezone, runs-under-way,
-                  ran-elsewhere, taken-over, outdated or marked; lost also for a running step
+                  ran-elsewhere, taken-over, outdated, when, missing-key, chain-timeout or marked; lost also for a running step
               waits_for: {type: array, items: {type: string}, description: the parents that have not ended}
               blocked_by:
                 type: array
@@ -438,6 +439,7 @@ components:
                 description: of its executions; absent, like the times, unless it started
               started_at: {type: string, format: date-time}
               finished_at: {type: string, format: date-time, nullable: true}
+              tolerated: {type: boolean, description: true for a failure that allow_failure covers; otherwise absent}
               needed:
                 type: boolean
                 description: >-

@@ -214,6 +214,8 @@ paths:
                                 - no-target
                                 - results-too-large
                                 - incomplete-period
+                                - missing-key
+                                - chain-timeout
                             count: {type: integer, format: int64}
                             first: {type: string, format: date-time}
                             last: {type: string, format: date-time}
