@@ -1,7 +1,7 @@
 package io.dkron.cli.file;
 
-/** Limits the size of all documents of a YAML text once their aliases are expanded. Not thread-safe. */
-final class ExpansionBudget {
+/** Limits the size of all documents of a YAML text once their aliases are expanded, and that of expanded pipelines. Not thread-safe. */
+public final class ExpansionBudget {
     private static final int ALLOWANCE = 32 << 20;
     private static final int GROWTH = 32;
     private static final int PER_VALUE = 32;
@@ -9,12 +9,12 @@ final class ExpansionBudget {
     private long left;
 
     /** @param length of the text, in characters */
-    ExpansionBudget(int length) {
+    public ExpansionBudget(int length) {
         left = ALLOWANCE + (long) GROWTH * length;
     }
 
     /** Counts a value with that many characters, and says whether it still fits. */
-    boolean take(int characters) {
+    public boolean take(int characters) {
         left -= PER_VALUE + (long) characters;
         return left >= 0;
     }

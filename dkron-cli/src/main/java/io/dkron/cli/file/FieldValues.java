@@ -19,9 +19,24 @@ import java.util.Optional;
  * becomes a string, as written. All other checks are left to the server. For one job.
  */
 final class FieldValues {
+    private static final String NUMBER = "-?(0|[1-9]\\d{0,17})(\\.\\d{1,17})?";
     private static final String NO_BOOLEAN = "(?i)y|n|yes|no|on|off";
 
     private final List<Problem> problems = new ArrayList<>();
+    private final boolean typesBySchema;
+
+    private FieldValues(boolean typesBySchema) {
+        this.typesBySchema = typesBySchema;
+    }
+
+    static FieldValues forJob() {
+        return new FieldValues(false);
+    }
+
+    /** A variable yields text, so in a step the field decides whether that is a number or a boolean. */
+    static FieldValues forStep() {
+        return new FieldValues(true);
+    }
 
     /** A scalar and the text that it was written as. The value is a {@link Problem} if JSON cannot express it. */
     record Written(Object value, String text) {}
@@ -49,7 +64,47 @@ final class FieldValues {
 
     private Object field(String name, Object value) {
         Optional<JobField<?>> field = JobFields.named(name);
-        return field.isPresent() ? typed(name, field.get().schema(), value) : plain(name, value);
+        return field.isPresent()
+                ? typed(name, field.get().schema(), retyped(field.get().schema(), value))
+                : plain(name, value);
+    }
+
+    /** Gives scalars the type that their schema asks for. A condition compares text, so 007 must not become 7. */
+    private Object retyped(ValueSchema schema, Object value) {
+        if (value instanceof Map) {
+            Map<String, Object> entries = new LinkedHashMap<>(Json.object(value));
+            entries.replaceAll((key, each) ->
+                    schemaOf(key, schema).map(part -> retyped(part, each)).orElse(each));
+            return entries;
+        }
+        if (schema.type() == Type.ARRAY) {
+            ValueSchema items = schema.items().orElseThrow();
+            return value instanceof List<?> list
+                    ? list.stream().map(each -> retyped(items, each)).toList()
+                    : retyped(items, value);
+        }
+        boolean retype = typesBySchema || schema.equals(ValueSchema.SCALAR);
+        return retype && value instanceof Written written && written.value() != Json.NULL
+                ? new Written(as(schema.type(), written), written.text())
+                : value;
+    }
+
+    private static Optional<ValueSchema> schemaOf(String key, ValueSchema object) {
+        return object.keys().stream()
+                .filter(each -> each.name().equals(key))
+                .map(ValueSchema.Key::schema)
+                .findFirst()
+                .or(object::items);
+    }
+
+    private static Object as(Type type, Written written) {
+        String text = written.text();
+        return switch (type) {
+            case STRING -> text;
+            case BOOLEAN -> text.matches("true|false") ? Boolean.valueOf(text) : written.value();
+            case INTEGER, NUMBER -> text.matches(NUMBER) ? new JsonNumber(text) : written.value();
+            case OBJECT, ARRAY -> written.value();
+        };
     }
 
     private Object typed(String path, ValueSchema schema, Object value) {

@@ -12,15 +12,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads jobs, calendars and pools from files and directories. */
+/** Reads jobs, calendars, pools and pipelines from files and directories. */
 public final class JobFiles {
     /** The name of standard input. */
     public static final String STANDARD_INPUT = "-";
 
     /** What the files define. */
-    public record Contents(List<JobSource> jobs, List<CalendarSource> calendars, List<PoolSource> pools) {}
+    public record Contents(
+            List<JobSource> jobs,
+            List<CalendarSource> calendars,
+            List<PoolSource> pools,
+            List<PipelineSource> pipelines) {
+        public Contents withJobs(List<JobSource> others) {
+            return new Contents(List.copyOf(others), calendars, pools, pipelines);
+        }
+    }
 
     private final InputStream in;
     private final boolean recursive;
@@ -45,37 +54,54 @@ public final class JobFiles {
      * @throws JobFileException with all files that cannot be read or contain no job, and all invalid or duplicate jobs
      */
     public Contents read(List<String> names) {
-        Contents found = new Contents(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        Contents found = new Contents(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         List<Fault> faults = new ArrayList<>();
         for (String name : names) {
             for (String file : files(name, faults)) {
-                text(file, complete || file.equals(name), faults, found);
+                text(file, name, faults, found);
             }
         }
-        twice(found.jobs(), faults);
+        List<PipelineSource> pipelines = found.pipelines().stream()
+                .filter(source -> PipelineSource.isPipeline(source.document()))
+                .toList();
+        if (pipelines.isEmpty() && faults.isEmpty()) {
+            found.pipelines()
+                    .forEach(steps -> faults.add(new Fault(
+                            steps.document().place(),
+                            "",
+                            "",
+                            "has kind: steps, so it cannot be applied by itself; name a pipeline that uses it")));
+        }
+        duplicateJobs(found.jobs(), faults);
         duplicateCalendars(found.calendars(), faults);
         duplicatePools(found.pools(), faults);
-        if (complete && faults.isEmpty() && found.jobs().isEmpty()) {
+        if (complete && faults.isEmpty() && found.jobs().isEmpty() && pipelines.isEmpty()) {
             faults.add(fault(names.get(0), "contains no job, so --prune would delete all"));
         }
         if (!faults.isEmpty()) {
             throw new JobFileException(faults);
         }
-        return new Contents(List.copyOf(found.jobs()), List.copyOf(found.calendars()), List.copyOf(found.pools()));
+        return new Contents(
+                List.copyOf(found.jobs()), List.copyOf(found.calendars()), List.copyOf(found.pools()), pipelines);
     }
 
-    private void text(String file, boolean holdsJobs, List<Fault> faults, Contents found) {
+    /** @param named the file itself, or the directory in which it was found */
+    private void text(String file, String named, List<Fault> faults, Contents found) {
+        boolean holdsJobs = complete || file.equals(named);
         try {
             byte[] bytes = file.equals(STANDARD_INPUT) ? in.readAllBytes() : Files.readAllBytes(Path.of(file));
             JobText.Read read = JobText.read(file, bytes);
             found.jobs().addAll(read.jobs());
             found.calendars().addAll(read.calendars());
             found.pools().addAll(read.pools());
+            read.documents()
+                    .forEach(document -> found.pipelines().add(new PipelineSource(document, tree(file, named))));
             faults.addAll(read.faults());
             if (holdsJobs
                     && read.jobs().isEmpty()
                     && read.calendars().isEmpty()
                     && read.pools().isEmpty()
+                    && read.documents().isEmpty()
                     && read.faults().isEmpty()) {
                 faults.add(fault(file, "contains no job"));
             }
@@ -84,6 +110,13 @@ public final class JobFiles {
         } catch (IOException e) {
             faults.add(fault(file, "cannot be read: " + e.getMessage()));
         }
+    }
+
+    private static Optional<Path> tree(String file, String named) {
+        if (file.equals(STANDARD_INPUT)) {
+            return Optional.empty();
+        }
+        return Optional.of(file.equals(named) ? Path.of(file).toAbsolutePath().getParent() : Path.of(named));
     }
 
     private List<String> files(String name, List<Fault> faults) {
@@ -120,7 +153,8 @@ public final class JobFiles {
         return ending && Files.isRegularFile(file);
     }
 
-    private static void twice(List<JobSource> jobs, List<Fault> faults) {
+    /** Adds an error for each job that has the name of an earlier one. */
+    public static void duplicateJobs(List<JobSource> jobs, List<Fault> faults) {
         Map<String, JobSource> first = new LinkedHashMap<>();
         for (JobSource job : jobs) {
             JobSource before = first.putIfAbsent(job.name(), job);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Reads {@code parent_job} and {@code needs} from a job in JSON, which the server may not have checked yet. */
 public final class JobParents {
@@ -36,9 +37,24 @@ public final class JobParents {
             Need.Condition.parse(text(written, "on"))
                     .filter(on -> on != Need.Outcome.SUCCESS)
                     .ifPresent(on -> need.put("on", on.text()));
+            Map<String, Object> when = condition(written);
+            if (!when.isEmpty()) {
+                need.put("when", when);
+            }
+            if (Boolean.TRUE.equals(written.get("optional"))) {
+                need.put("optional", true);
+            }
             needs.add(need);
         }
         return needs;
+    }
+
+    /** The {@code when} of a job or of an entry of {@code needs} as the server stores it: sorted, and always with lists. */
+    public static Map<String, Object> condition(Map<String, Object> owner) {
+        Map<String, Object> when =
+                new TreeMap<>(owner.get("when") instanceof Map ? Json.object(owner.get("when")) : Map.of());
+        when.replaceAll((key, values) -> values instanceof List ? values : List.of(values));
+        return when;
     }
 
     /** Each parent's name, and its condition unless that is the default: {@code rates (failure)}. */

@@ -2,16 +2,23 @@ package io.dkron.cli.file;
 
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** A job in a file. Stored in a compact form, since there may be tens of thousands. Immutable. */
 public final class JobSource {
+    /** The key in {@code metadata} that names the pipeline that a job is a step of. */
+    public static final String PIPELINE_KEY = "dkron_pipeline";
+
     private final Place place;
     private final String name;
     private final List<String> parents;
     private final byte[] json;
-    private final Map<String, Integer> lines;
+    private final Function<String, Optional<Place>> places;
+    private final Optional<String> pipeline;
 
     /**
      * @param place where the job begins
@@ -19,11 +26,43 @@ public final class JobSource {
      * @param lines line numbers of the fields by dotted path, as far as known
      */
     JobSource(Place place, Map<String, Object> fields, Map<String, Integer> lines) {
+        this(place, fields, field -> Optional.ofNullable(lines.get(field)).map(place::line), Optional.empty());
+    }
+
+    private JobSource(
+            Place place,
+            Map<String, Object> fields,
+            Function<String, Optional<Place>> places,
+            Optional<String> pipeline) {
         this.place = place;
         this.name = fields.get("name") instanceof String text ? text : "";
         this.parents = JobParents.names(fields);
         this.json = Json.write(fields);
-        this.lines = Map.copyOf(lines);
+        this.places = places;
+        this.pipeline = pipeline;
+    }
+
+    /**
+     * A step of a pipeline. Its fields may come from several files.
+     *
+     * @throws JobFileException if a value has no form in JSON
+     */
+    public static JobSource ofStep(String pipeline, SourceValue step) {
+        Map<String, Place> places = new HashMap<>();
+        FieldValues values = FieldValues.forStep();
+        Map<String, Object> fields = values.of(Json.object(step.unwrap("", places)));
+        JobSource job = new JobSource(
+                step.place(), fields, field -> Optional.ofNullable(places.get(field)), Optional.of(pipeline));
+        if (!values.problems().isEmpty()) {
+            throw new JobFileException(
+                    values.problems().stream().map(job::fault).toList());
+        }
+        return job;
+    }
+
+    /** The pipeline that it was expanded from. */
+    public Optional<String> pipeline() {
+        return pipeline;
     }
 
     public Place place() {
@@ -54,7 +93,7 @@ public final class JobSource {
     public JobSource with(String field, Object value) {
         Map<String, Object> fields = fields();
         fields.put(field, value);
-        return new JobSource(place, fields, lines);
+        return new JobSource(place, fields, places, pipeline);
     }
 
     /** The job as the body of a request. */
@@ -65,13 +104,13 @@ public final class JobSource {
     /** The problem as an error in the file, with the line of the field or of its nearest known parent. */
     public Fault fault(Problem problem) {
         String field = problem.field();
-        Integer line = lines.get(field);
-        for (int dot = field.lastIndexOf('.'); line == null && dot > 0; dot = field.lastIndexOf('.', dot - 1)) {
-            line = lines.get(field.substring(0, dot));
+        Optional<Place> at = places.apply(field);
+        for (int dot = field.lastIndexOf('.'); at.isEmpty() && dot > 0; dot = field.lastIndexOf('.', dot - 1)) {
+            at = places.apply(field.substring(0, dot));
         }
-        if (line == null && field.contains("[")) {
-            line = lines.get(field.substring(0, field.indexOf('[')));
+        if (at.isEmpty() && field.contains("[")) {
+            at = places.apply(field.substring(0, field.indexOf('[')));
         }
-        return new Fault(line == null ? place : place.line(line), name(), field, problem.message());
+        return new Fault(at.orElse(place), name(), field, problem.message());
     }
 }

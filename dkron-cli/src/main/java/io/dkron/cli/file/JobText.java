@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -39,20 +40,31 @@ final class JobText {
     /**
      * All jobs, including invalid ones, all calendars and pools, and all errors.
      *
+     * @param documents pipelines and files of steps, as they were written
      * @param isJson false if the text was read as JSON, but is not JSON
      */
     record Read(
             List<JobSource> jobs,
             List<CalendarSource> calendars,
             List<PoolSource> pools,
+            List<SourceValue> documents,
             List<Fault> faults,
             boolean isJson) {
         Read(List<JobSource> jobs, List<Fault> faults) {
-            this(jobs, List.of(), List.of(), faults, true);
+            this(jobs, List.of(), List.of(), List.of(), faults, true);
         }
     }
 
     static Read read(String file, byte[] bytes) {
+        return read(file, bytes, PipelineSource::isPipelineOrSteps);
+    }
+
+    /** Takes no object for a job, but returns all as {@code documents}. */
+    static Read readObjects(String file, byte[] bytes) {
+        return read(file, bytes, object -> true);
+    }
+
+    private static Read read(String file, byte[] bytes, Predicate<Map<String, Object>> isDocument) {
         Place place = new Place(file, 0, 0, 0);
         Validated<String> decoded = SavedText.decode(bytes);
         if (!decoded.problems().isEmpty()) {
@@ -62,13 +74,16 @@ final class JobText {
         }
         String text = withoutEnd(decoded.orThrow());
         if (file.toLowerCase(Locale.ROOT).endsWith(".json")) {
-            return json(place, text);
+            return json(place, text, new Found(isDocument));
         }
         if (!looksLikeJson(text)) {
-            return yaml(place, text);
+            return yaml(place, text, new Found(isDocument));
         }
-        Read json = json(place, text); // first, since YAML may begin with a brace too, but does not allow tabs
-        return json.isJson() ? json : yaml(place, text);
+        Read json = json(
+                place,
+                text,
+                new Found(isDocument)); // first, since YAML may begin with a brace too, but does not allow tabs
+        return json.isJson() ? json : yaml(place, text, new Found(isDocument));
     }
 
     /** The text without the end-of-file characters that DOS programs append. */
@@ -87,8 +102,7 @@ final class JobText {
 
     // ------------------------------------------------------------------ JSON
 
-    private static Read json(Place place, String text) {
-        Found found = new Found();
+    private static Read json(Place place, String text, Found found) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         try {
             if (text.stripLeading().startsWith("[")) {
@@ -104,6 +118,7 @@ final class JobText {
                     List.of(),
                     List.of(),
                     List.of(),
+                    List.of(),
                     List.of(new Fault(place, "", "", e.problems().get(0).message())),
                     false);
         }
@@ -112,8 +127,7 @@ final class JobText {
 
     // ------------------------------------------------------------------ YAML
 
-    private static Read yaml(Place place, String text) {
-        Found found = new Found();
+    private static Read yaml(Place place, String text, Found found) {
         ExpansionBudget budget = new ExpansionBudget(text.length());
         LoadSettings settings = LoadSettings.builder()
                 .setLabel(place.file())
@@ -195,6 +209,12 @@ final class JobText {
         private final List<PoolSource> pools = new ArrayList<>();
         private final List<Fault> faults = new ArrayList<>();
         private final Map<String, String> paths = new HashMap<>(); // shared between jobs to save memory
+        private final List<SourceValue> documents = new ArrayList<>();
+        private final Predicate<Map<String, Object>> isDocument;
+
+        Found(Predicate<Map<String, Object>> isDocument) {
+            this.isDocument = isDocument;
+        }
 
         void job(Place place, Object value, Map<String, Integer> lines) {
             if (!(value instanceof Map)) {
@@ -204,7 +224,11 @@ final class JobText {
                 faults.add(new Fault(place, "", "", "must be a job with keys and values" + advice));
                 return;
             }
-            FieldValues fields = new FieldValues();
+            if (isDocument.test(Json.object(value))) {
+                documents.add(SourceValue.read(value, place, "", lines));
+                return;
+            }
+            FieldValues fields = FieldValues.forJob();
             Map<String, Object> converted = fields.of(Json.object(value));
             JobSource job = new JobSource(place, converted, lines);
             if (CalendarSource.isCalendar(converted)) {
@@ -245,7 +269,13 @@ final class JobText {
         }
 
         Read read() {
-            return new Read(List.copyOf(jobs), List.copyOf(calendars), List.copyOf(pools), List.copyOf(faults), true);
+            return new Read(
+                    List.copyOf(jobs),
+                    List.copyOf(calendars),
+                    List.copyOf(pools),
+                    List.copyOf(documents),
+                    List.copyOf(faults),
+                    true);
         }
     }
 }
