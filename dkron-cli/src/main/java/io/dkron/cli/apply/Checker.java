@@ -10,6 +10,7 @@ import io.dkron.cli.file.JobFileException;
 import io.dkron.cli.file.JobParents;
 import io.dkron.cli.file.JobSource;
 import io.dkron.core.job.JobJson;
+import io.dkron.core.job.UpstreamPrefix;
 import io.dkron.core.json.Json;
 import io.dkron.core.problem.Problem;
 import io.dkron.core.text.NearestName;
@@ -140,7 +141,17 @@ public final class Checker {
                         Json.write(follows || withoutCalendars ? Map.of() : Fields.object(body, "schedule")),
                         StandardCharsets.UTF_8),
                 zone(body),
-                warnings(job, body, follows)));
+                warnings(job, body, follows).stream()
+                        .filter(warning ->
+                                parentsInFiles.stream().noneMatch(parent -> namesVariableOf(parent, warning)))
+                        .toList()));
+    }
+
+    /** The server was not told of this parent, so it takes the parent's variables for mistakes. */
+    private static boolean namesVariableOf(String parent, String warning) {
+        String results = UpstreamPrefix.of(parent);
+        String state = "DKRON_PARENT_" + results.substring(UpstreamPrefix.COMMON.length(), results.length() - 1);
+        return warning.contains(results) || warning.contains(state);
     }
 
     private static String zone(Map<String, Object> body) {

@@ -1,17 +1,18 @@
 package io.dkron.cli.apply;
 
 import io.dkron.cli.client.Fields;
+import io.dkron.cli.file.JobParents;
 import io.dkron.core.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The fields that are valid only in a job with parents: {@code join_period}, and {@code inherit} of a parameter. Stateless. */
+/** The fields that are valid only in a job with parents: {@code join_period}, {@code when}, and {@code inherit} of a parameter. Stateless. */
 final class FollowerFields {
     private FollowerFields() {}
 
     static boolean areIn(Map<String, Object> job) {
-        return job.containsKey("join_period") || inherits(job);
+        return job.containsKey("join_period") || job.containsKey("when") || inherits(job);
     }
 
     static boolean inherits(Map<String, Object> job) {
@@ -21,6 +22,7 @@ final class FollowerFields {
 
     static void remove(Map<String, Object> job) {
         job.remove("join_period");
+        job.remove("when");
         if (inherits(job)) {
             Map<String, Object> written = Fields.object(job, "params");
             Map<String, Object> params = new LinkedHashMap<>();
@@ -36,7 +38,8 @@ final class FollowerFields {
 
     /** Undoes {@link #remove}, with the values as they were written. */
     static Definition restore(Definition checked, Map<String, Object> job) {
-        Definition definition = checked;
+        Map<String, Object> when = JobParents.condition(job);
+        Definition definition = when.isEmpty() ? checked : checked.with("when", when);
         for (String field : inherits(job) ? List.of("join_period", "params", "schedule") : List.of("join_period")) {
             if (job.getOrDefault(field, Json.NULL) != Json.NULL) {
                 definition = definition.with(field, job.get(field));
