@@ -61,6 +61,7 @@ nav:
           - Plug-ins: docs/plugins.md
       - Starting and ordering runs:
           - Pipelines: docs/pipelines.md
+          - Pipeline files: docs/pipeline-files.md
           - Backfills: docs/backfills.md
           - Branches and deadlines: docs/branches.md
           - Verdicts and repairs: docs/repairs.md

@@ -22,7 +22,9 @@ import io.dkron.cli.job.ApplyCommand;
 import io.dkron.cli.job.ChainCommand;
 import io.dkron.cli.job.Commands;
 import io.dkron.cli.job.JobCommand;
+import io.dkron.cli.job.RenderCommand;
 import io.dkron.cli.job.RunsCommand;
+import io.dkron.cli.job.SchemaCommand;
 import io.dkron.cli.job.Surroundings;
 import io.dkron.cli.job.TaskCommand;
 import io.dkron.cli.job.ValidateCommand;
@@ -76,6 +78,8 @@ public final class DkronCommand implements Callable<Integer> {
             "resume",
             "apply",
             "validate",
+            "render",
+            "schema",
             "login",
             "logout",
             "access",
@@ -182,6 +186,8 @@ public final class DkronCommand implements Callable<Integer> {
         commands.put("resume", SuspensionCommands.Resume.class);
         commands.put("apply", ApplyCommand.class);
         commands.put("validate", ValidateCommand.class);
+        commands.put("render", RenderCommand.class);
+        commands.put("schema", SchemaCommand.class);
         commands.put("import", ImportCommand.class);
         commands.put("calendar", CalendarCommand.class);
         commands.put("pool", PoolCommand.class);

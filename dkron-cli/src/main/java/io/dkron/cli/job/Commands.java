@@ -4,7 +4,7 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import picocli.CommandLine;
 
-/** Creates the commands for picocli. Those that use the API get their surroundings. */
+/** Creates the commands for picocli. Those that use the API or standard input get their surroundings. */
 public final class Commands implements CommandLine.IFactory {
     private final CommandLine.IFactory others = CommandLine.defaultFactory();
     private final Surroundings surroundings;
@@ -15,7 +15,7 @@ public final class Commands implements CommandLine.IFactory {
 
     @Override
     public <K> K create(Class<K> type) throws Exception {
-        if (!ApiCommand.class.isAssignableFrom(type)) {
+        if (!ApiCommand.class.isAssignableFrom(type) && type != RenderCommand.class) {
             return others.create(type);
         }
         Constructor<K> constructor = type.getDeclaredConstructor(Surroundings.class);

@@ -1,8 +1,13 @@
 package io.dkron.cli.job;
 
+import io.dkron.cli.file.DocumentReader;
 import io.dkron.cli.file.JobFiles;
+import io.dkron.cli.pipeline.PipelineExpander;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Option;
 
 /** The flags that select job files. */
@@ -12,7 +17,7 @@ final class FilesOption {
             required = true,
             paramLabel = "<path>",
             description =
-                    "a YAML or JSON file with jobs, calendars and pools, a directory of such files, or - for standard"
+                    "a YAML or JSON file with jobs, pipelines, calendars and pools, a directory of such files, or - for standard"
                             + " input; may be repeated")
     private List<String> names;
 
@@ -21,12 +26,32 @@ final class FilesOption {
             description = "include subdirectories")
     private boolean recursive;
 
+    @Option(
+            names = "--var",
+            paramLabel = "<name=value>",
+            description = "a value for one of the vars of a pipeline; may be repeated")
+    private Map<String, String> variables = new LinkedHashMap<>();
+
+    @Option(
+            names = "--var-file",
+            paramLabel = "<path>",
+            description = "a YAML or JSON file with such values; later files and --var override earlier ones")
+    private List<String> variableFiles = new ArrayList<>();
+
     /**
+     * What the files define. The jobs include the steps of pipelines.
+     *
      * @param complete whether jobs that are in none of the files will be deleted
      * @throws io.dkron.cli.file.JobFileException with all errors in the files
      */
     JobFiles.Contents read(InputStream in, boolean complete) {
-        return new JobFiles(in, recursive, complete).read(names);
+        JobFiles.Contents contents = new JobFiles(in, recursive, complete).read(names);
+        Map<String, String> inputs = new LinkedHashMap<>();
+        for (String file : variableFiles) {
+            DocumentReader.read(file).map().forEach((name, value) -> inputs.put(name, value.text()));
+        }
+        inputs.putAll(variables);
+        return contents.withJobs(new PipelineExpander(inputs).expand(contents));
     }
 
     boolean usesStandardInput() {

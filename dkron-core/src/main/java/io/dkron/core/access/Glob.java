@@ -1,11 +1,11 @@
 package io.dkron.core.access;
 
 /** Patterns in which {@code *} stands for any text. */
-final class Glob {
+public final class Glob {
     private Glob() {}
 
     /** Whether the pattern matches the whole text. The time grows with the product of both lengths at most. */
-    static boolean matches(String pattern, String text) {
+    public static boolean matches(String pattern, String text) {
         int p = 0;
         int t = 0;
         int star = -1; // the last star, and where the text after it began

@@ -1,0 +1,66 @@
+package io.dkron.cli.pipeline;
+
+import io.dkron.cli.file.SourceValue;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.ValueSchema;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The keys that each part of a pipeline file may have. The expansion and the JSON Schema both follow these lists. */
+final class PipelineKeys {
+    /** Job fields that say when a pipeline starts. They mean nothing in a follower, so a step cannot have them. */
+    private static final List<String> START = List.of(
+            "schedule",
+            "hook",
+            "overlap_scope",
+            "jitter",
+            "exclude",
+            "only",
+            "on_excluded",
+            "every_weeks",
+            "misfire",
+            "misfire_limit",
+            "misfire_grace");
+
+    /** The job fields at the top of a file that go to the first step. */
+    static final List<String> FIRST_STEP =
+            join(START, "overlap", "concurrency", "starts_at", "expires_at", "disabled", "description", "links");
+
+    static final List<String> PIPELINE = join(
+            FIRST_STEP, "kind", "name", "cron", "timezone", "chain_timeout", "params", "vars", "defaults", "steps");
+    static final List<String> STEPS_FILE = List.of("kind", "vars", "defaults", "steps");
+
+    static final List<String> DEFAULTS = join(
+            JobFields.names().stream()
+                    .filter(field -> !START.contains(field))
+                    .filter(field ->
+                            !List.of("name", "needs", "parent_job", "ephemeral").contains(field))
+                    .toList(),
+            "run",
+            "all_nodes");
+    static final List<String> STEP = join(DEFAULTS, "name", "needs", "repeat");
+    static final List<String> USE = List.of("use", "name", "needs", "repeat", "vars");
+    static final List<String> NEED = JobFields.NEEDS.schema().items().orElseThrow().keys().stream()
+            .map(ValueSchema.Key::name)
+            .toList();
+
+    private PipelineKeys() {}
+
+    /** Refuses an unknown key, and says where one belongs that is known elsewhere in the file. */
+    static void check(SourceValue part, List<String> known, String owner) {
+        part.map().forEach((key, value) -> {
+            if (!known.contains(key) && STEP.contains(key)) {
+                throw value.error("is not a key of " + owner + "; it belongs in a step"
+                        + (DEFAULTS.contains(key) ? " or in defaults" : ""));
+            }
+            if (!known.contains(key) && PIPELINE.contains(key)) {
+                throw value.error("is not a key of " + owner + "; it belongs at the top of the pipeline");
+            }
+        });
+        part.checkKeys(known, owner);
+    }
+
+    private static List<String> join(List<String> keys, String... more) {
+        return Stream.concat(keys.stream(), Stream.of(more)).toList();
+    }
+}

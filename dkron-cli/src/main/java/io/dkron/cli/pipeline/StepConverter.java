@@ -1,0 +1,150 @@
+package io.dkron.cli.pipeline;
+
+import io.dkron.cli.file.JobSource;
+import io.dkron.cli.file.SourceValue;
+import io.dkron.cli.importing.CrontabConverter;
+import io.dkron.core.job.ContainerConfig;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.job.KubernetesConfig;
+import io.dkron.core.job.RetryPolicy;
+import io.dkron.core.job.WorkerTarget;
+import io.dkron.core.time.GoDuration;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Turns the steps of one pipeline into the fields of jobs. Immutable. */
+final class StepConverter {
+    private static final List<String> SCRIPT_EXECUTORS =
+            List.of("shell", ContainerConfig.EXECUTOR, KubernetesConfig.EXECUTOR);
+    private static final Duration DEFAULT_MAX_DELAY =
+            GoDuration.parse(RetryPolicy.NONE.maxDelay()).orElseThrow();
+
+    private final String pipeline;
+    private final SourceValue top;
+    private final StepGraph graph;
+
+    /** @param top the job fields at the top of the file, with their variables replaced */
+    StepConverter(String pipeline, SourceValue top, StepGraph graph) {
+        this.pipeline = pipeline;
+        this.top = top;
+        this.graph = graph;
+    }
+
+    SourceValue convert(Step step) {
+        SourceValue own = step.fields();
+        SourceValue job = step.needs().isEmpty() ? first(own) : follower(step);
+        // A step's own "chain_timeout: null" keeps the limit away, so the key counts and not its value.
+        if (top.find("chain_timeout").isPresent()
+                && !graph.isHandler(step)
+                && !own.map().containsKey("chain_timeout")) {
+            job = job.with("chain_timeout", top.require("chain_timeout"));
+        }
+        SourceValue whole = owned(withRetryCap(onOneNode(withScript(job))));
+        return whole.filter(key ->
+                        JobFields.names().contains(key) && whole.find(key).isPresent())
+                .over(own.replacedBy(Map.of()).with("name", step.name()));
+    }
+
+    private SourceValue first(SourceValue own) {
+        SourceValue start = top.filter(PipelineKeys.FIRST_STEP::contains).with("schedule", schedule());
+        SourceValue job = own.replacedBy(start.over(own).map());
+        return withParams(job, top.section("params"));
+    }
+
+    private SourceValue schedule() {
+        Optional<SourceValue> cron = top.find("cron");
+        if (cron.isEmpty()) {
+            // A key without a value is a mistake, and would give a pipeline that never starts.
+            Stream.of("cron", "schedule").filter(top.map()::containsKey).forEach(top::require);
+            return top.find("schedule").orElse(top.replacedBy("@manually"));
+        }
+        if (top.find("schedule").isPresent()) {
+            throw cron.get().error("cannot be combined with schedule; keep one of them");
+        }
+        try {
+            return cron.get().replacedBy(CrontabConverter.schedule(cron.get().text(), pipeline.hashCode()));
+        } catch (IllegalArgumentException e) {
+            throw cron.get().error(e.getMessage());
+        }
+    }
+
+    private SourceValue follower(Step step) {
+        SourceValue declared = top.section("params");
+        Map<String, SourceValue> inherited = new LinkedHashMap<>();
+        declared.map().forEach((name, keys) -> inherited.put(name, keys.with("inherit", keys.replacedBy(true))));
+        SourceValue job = step.fields().with("needs", step.needs().get(0).replacedBy(step.needs()));
+        return withParams(job, declared.replacedBy(inherited));
+    }
+
+    private static SourceValue withParams(SourceValue job, SourceValue shared) {
+        return shared.map().isEmpty()
+                ? job
+                : job.with("params", job.section("params").over(shared));
+    }
+
+    private static SourceValue withScript(SourceValue job) {
+        Optional<SourceValue> run = job.find("run");
+        if (run.isEmpty()) {
+            if (job.find("executor").isEmpty()) {
+                throw job.error("needs run, or executor and executor_config");
+            }
+            return job;
+        }
+        SourceValue executor = job.find("executor").orElse(job.replacedBy("shell"));
+        if (!SCRIPT_EXECUTORS.contains(executor.text())) {
+            throw run.get().error("works only with the executors " + String.join(", ", SCRIPT_EXECUTORS));
+        }
+        SourceValue config = job.section("executor_config");
+        if (config.find("command").isPresent()) {
+            throw run.get().error("cannot be combined with executor_config.command; keep one of them");
+        }
+        SourceValue command = run.get().replacedBy(ScriptWrapper.command(run.get()));
+        return job.with("executor", executor)
+                .with("executor_config", config.with("shell", "true").with("command", command));
+    }
+
+    /** A job without a count runs on every matching node, which would do a step's work several times. */
+    private static SourceValue onOneNode(SourceValue job) {
+        SourceValue tags = job.section("tags");
+        if (wantsAllNodes(job)
+                || job.require("executor").text().equals(WorkerTarget.EXECUTOR)
+                || tags.map().values().stream().anyMatch(tag -> tag.text().contains(":"))) {
+            return job;
+        }
+        // A count needs a tag. The default region excludes no node, since jobs run only in the leader's region.
+        String key = tags.map().keySet().stream().findFirst().orElse("region");
+        SourceValue tag = tags.find(key).orElse(tags.replacedBy("global"));
+        return job.with("tags", tags.with(key, tag.replacedBy(tag.text() + ":1")));
+    }
+
+    private static boolean wantsAllNodes(SourceValue job) {
+        SourceValue flag =
+                job.find("all_nodes").orElse(job.replacedBy(job.find("wave").isPresent()));
+        if (!flag.text().matches("(?i)true|false")) {
+            throw flag.error("must be true or false");
+        }
+        return Boolean.parseBoolean(flag.text());
+    }
+
+    private static SourceValue withRetryCap(SourceValue job) {
+        boolean cut = job.find("retry_delay")
+                .flatMap(delay -> GoDuration.parseOrDays(delay.text()))
+                .filter(delay -> delay.compareTo(DEFAULT_MAX_DELAY) > 0)
+                .isPresent();
+        return cut && job.find("retry_max_delay").isEmpty()
+                ? job.with("retry_max_delay", job.require("retry_delay"))
+                : job;
+    }
+
+    private SourceValue owned(SourceValue job) {
+        SourceValue metadata = job.section("metadata");
+        if (metadata.map().containsKey(JobSource.PIPELINE_KEY)) {
+            throw metadata.map().get(JobSource.PIPELINE_KEY).error("is set by Dkron; remove it");
+        }
+        return job.with("metadata", metadata.with(JobSource.PIPELINE_KEY, pipeline));
+    }
+}
