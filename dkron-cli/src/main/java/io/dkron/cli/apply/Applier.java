@@ -5,14 +5,19 @@ import io.dkron.cli.client.ApiException;
 import io.dkron.cli.client.Call;
 import io.dkron.cli.file.JobSource;
 import io.dkron.core.problem.Problem;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
-/** Makes the planned changes, each only if its job has not changed since the comparison. */
+/** Makes the planned changes, each only if its job has not changed since the comparison. For one use. */
 public final class Applier {
     private final ApiClient api;
     private final Consumer<Change> done;
     private final Consumer<String> failed;
+    private final Set<String> failedPipelines = new HashSet<>();
+    private int failures;
 
     /**
      * @param done called after each successful change
@@ -25,34 +30,85 @@ public final class Applier {
     }
 
     /**
-     * Makes all changes, even if some fail. After a failure nothing is deleted.
+     * Makes all changes, even if some fail. After a failure nothing is deleted, and no further step of
+     * that pipeline is saved. A new pipeline gets its schedule and hook once all its steps are stored.
      *
      * @param warnings gets those that the check could not give, since other jobs were not stored yet
      * @return how many changes failed or were skipped
      */
     public int apply(List<Change> changes, Consumer<String> warnings) {
-        int failures = 0;
+        List<Change> unstarted = new ArrayList<>();
+        int leftOut = 0;
+        for (Change change : changes) {
+            if (change.kind() == Change.Kind.DELETE) {
+                continue;
+            }
+            if (isStopped(change)) {
+                leftOut++;
+            } else if (StartFields.areAddedBy(change)) {
+                attempt(change, () -> unstarted.add(saveWithoutStart(change)));
+            } else {
+                attempt(change, () -> apply(change, warnings));
+            }
+        }
+        if (leftOut > 0) {
+            failed.accept(leftOut + " steps were not saved, since an earlier step of their pipeline failed");
+        }
+        unstarted.forEach(first -> start(first, warnings));
+        leftOut += delete(changes, warnings);
+        return failures + leftOut;
+    }
+
+    /** After a failed step, its followers might follow somebody else's job of that name. */
+    private boolean isStopped(Change change) {
+        return change.kind() != Change.Kind.KEEP
+                && change.pipeline().filter(failedPipelines::contains).isPresent();
+    }
+
+    /** @return the change that is left to make */
+    private Change saveWithoutStart(Change first) {
+        Call put = Call.put(
+                Call.job(first.name(), ""),
+                StartFields.without(first.wanted().orElseThrow().source()));
+        return first.at(api.ask(guarded(put, first)).header("ETag"));
+    }
+
+    private void start(Change first, Consumer<String> warnings) {
+        if (isStopped(first)) {
+            failures++;
+            failed.accept(where(first) + ": has no schedule or hook yet, since another step failed; apply again");
+        } else {
+            attempt(first, () -> apply(first, warnings));
+        }
+    }
+
+    /** @return how many deletions were skipped */
+    private int delete(List<Change> changes, Consumer<String> warnings) {
         int leftOut = 0;
         for (Change change : changes) {
             if (change.kind() == Change.Kind.DELETE && failures > 0) {
                 leftOut++;
-                continue;
-            }
-            try {
-                apply(change, warnings);
-                done.accept(change);
-            } catch (ApiException e) {
-                if (e.status() == 0) {
-                    throw e; // no answer: the next change would fail too
-                }
-                failures++;
-                failed.accept(where(change) + ": " + why(e));
+            } else if (change.kind() == Change.Kind.DELETE) {
+                attempt(change, () -> apply(change, warnings));
             }
         }
         if (leftOut > 0) {
             failed.accept(leftOut + " jobs were not deleted, since another change failed");
         }
-        return failures + leftOut;
+        return leftOut;
+    }
+
+    private void attempt(Change change, Runnable request) {
+        try {
+            request.run();
+        } catch (ApiException e) {
+            if (e.status() == 0) {
+                throw e; // no answer: the next change would fail too
+            }
+            failures++;
+            change.pipeline().ifPresent(failedPipelines::add);
+            failed.accept(where(change) + ": " + why(e));
+        }
     }
 
     /**
@@ -95,12 +151,12 @@ public final class Applier {
     private void apply(Change change, Consumer<String> warnings) {
         String path = Call.job(change.name(), "");
         switch (change.kind()) {
-            case CREATE -> save(Call.put(path, json(change)).with("If-None-Match", "*"), change, warnings);
-            case UPDATE -> save(guarded(Call.put(path, json(change)), change), change, warnings);
+            case CREATE, UPDATE -> save(guarded(Call.put(path, json(change)), change), change, warnings);
             case DELETE ->
                 api.ask(guarded(Call.delete(path), change)).warnings().forEach(warnings);
             case KEEP -> {} // nothing to send
         }
+        done.accept(change);
     }
 
     private void save(Call put, Change change, Consumer<String> warnings) {
@@ -115,7 +171,9 @@ public final class Applier {
     }
 
     private static Call guarded(Call call, Change change) {
-        return change.etag().map(etag -> call.with("If-Match", etag)).orElse(call);
+        return change.etag()
+                .map(etag -> call.with("If-Match", etag))
+                .orElse(change.kind() == Change.Kind.CREATE ? call.with("If-None-Match", "*") : call);
     }
 
     static String where(Change change) {

@@ -75,6 +75,16 @@ public record Change(
         return save(disabled, stored, etag);
     }
 
+    /** The pipeline whose step it saves or deletes. */
+    Optional<String> pipeline() {
+        return wanted.isPresent() ? wanted.get().source().pipeline() : stored.flatMap(Definition::pipeline);
+    }
+
+    /** The same change, for a job that has this revision by now. */
+    Change at(Optional<String> revision) {
+        return new Change(name, kind, wanted, stored, revision);
+    }
+
     List<String> storedParents() {
         return stored.map(job -> JobParents.names(job.brief())).orElse(List.of());
     }

@@ -1,5 +1,7 @@
 package io.dkron.cli.apply;
 
+import io.dkron.cli.client.Fields;
+import io.dkron.cli.file.JobSource;
 import io.dkron.core.job.Job;
 import io.dkron.core.job.JobDefinition;
 import io.dkron.core.job.JobJson;
@@ -11,6 +13,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The definition of a job: the API's job without computed fields. Two definitions are equal if they mean the same,
@@ -40,6 +43,11 @@ public final class Definition {
         Map<String, Object> changed = new LinkedHashMap<>(fields());
         changed.put(field, value);
         return new Definition(changed);
+    }
+
+    /** The pipeline that its metadata names. */
+    Optional<String> pipeline() {
+        return Optional.ofNullable(Fields.texts(brief(), "metadata").get(JobSource.PIPELINE_KEY));
     }
 
     /** All fields in display order. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Compares the jobs in files with those on the server, and plans the changes. Changes nothing itself. For one use. */
@@ -44,10 +45,12 @@ public final class Planner {
      * dependents before their parents.
      *
      * @param jobs the jobs in the files
-     * @param pruned delete jobs with these labels that are in none of the files; empty to delete none
-     * @throws JobFileException if the parents form a cycle, or if a job's parent would be deleted
+     * @param prune whether to delete jobs that are in none of the files
+     * @param labels those of the jobs to delete; empty to delete the removed steps of the files' pipelines
+     * @throws JobFileException if the parents form a cycle, a job's parent would be deleted, a job belongs to somebody
+     *     else, or a removed step would stay
      */
-    public List<Change> plan(List<Checked> jobs, Map<String, String> pruned) {
+    public List<Change> plan(List<Checked> jobs, boolean prune, Map<String, String> labels) {
         List<Checked> ordered =
                 new JobOrder(jobs, name -> stored(name).map(Stored::parents).orElse(List.of())).ordered();
         List<Change> changes = new ArrayList<>();
@@ -55,9 +58,8 @@ public final class Planner {
             Optional<Stored> now = stored(job.source().name());
             changes.add(Change.save(job, now.map(Stored::definition), now.flatMap(Stored::etag)));
         }
-        if (!pruned.isEmpty()) {
-            changes.addAll(deletions(jobs, pruned));
-        }
+        OwnershipChecker.check(changes);
+        changes.addAll(deletions(jobs, prune, labels));
         return changes;
     }
 
@@ -66,26 +68,55 @@ public final class Planner {
                 name, n -> api.find(Call.get(Call.job(n, ""))).map(Stored::of));
     }
 
-    private List<Change> deletions(List<Checked> jobs, Map<String, String> pruned) {
+    private List<Change> deletions(List<Checked> jobs, boolean prune, Map<String, String> labels) {
         Map<String, Checked> files = new LinkedHashMap<>();
         jobs.forEach(job -> files.put(job.source().name(), job));
-        String filter = pruned.entrySet().stream()
-                .map(label -> Call.encoded("metadata[" + label.getKey() + "]") + "=" + Call.encoded(label.getValue()))
-                .collect(Collectors.joining("&"));
-        Set<String> going = new HashSet<>();
-        api.each(Call.get("/v1/jobs?" + filter), job -> {
-            // Check the labels again: if the server ignored the filter, we would delete all jobs.
-            boolean labelled = Fields.texts(job, "metadata").entrySet().containsAll(pruned.entrySet());
-            String name = Fields.text(job, "name");
-            if (labelled && !files.containsKey(name)) {
-                going.add(name);
+        Set<String> going = labels.isEmpty() ? new HashSet<>() : notInFiles(labels, files);
+        Map<String, JobSource> pipelines = new LinkedHashMap<>();
+        jobs.forEach(job -> job.source().pipeline().ifPresent(name -> pipelines.putIfAbsent(name, job.source())));
+        List<Fault> faults = new ArrayList<>();
+        pipelines.forEach((name, first) -> {
+            Set<String> removed = notInFiles(Map.of(JobSource.PIPELINE_KEY, name), files);
+            if (prune && labels.isEmpty()) {
+                going.addAll(removed);
+            }
+            removed.removeAll(going);
+            if (!removed.isEmpty()) {
+                faults.add(new Fault(
+                        first.place(),
+                        "",
+                        "pipeline " + name,
+                        "has stored steps that are not in its file and would keep running: "
+                                + String.join(", ", removed) + "; delete them with --prune"
+                                + (prune ? " without --label" : "")));
             }
         });
+        if (!faults.isEmpty()) {
+            throw new JobFileException(faults);
+        }
         refuseOrphans(going, files);
         List<Change> deletions = new ArrayList<>();
         Set<String> placed = new HashSet<>();
         going.stream().sorted().forEach(name -> delete(name, going, placed, deletions));
         return deletions;
+    }
+
+    /** The names of the stored jobs that have these labels and are in none of the files. */
+    private Set<String> notInFiles(Map<String, String> labels, Map<String, Checked> files) {
+        String filter = labels.entrySet().stream()
+                .map(label -> Call.encoded("metadata[" + label.getKey() + "]") + "=" + Call.encoded(label.getValue()))
+                .collect(Collectors.joining("&"));
+        Set<String> names = new TreeSet<>();
+        api.each(Call.get("/v1/jobs?" + filter), job -> names.add(Fields.text(job, "name")));
+        names.removeAll(files.keySet());
+        // Check the labels again, in the revision that would be deleted: the job may have changed since the list, and
+        // if the server ignored the filter, we would delete all jobs.
+        names.removeIf(name -> stored(name)
+                .filter(job -> Fields.texts(job.definition().brief(), "metadata")
+                        .entrySet()
+                        .containsAll(labels.entrySet()))
+                .isEmpty());
+        return names;
     }
 
     private void refuseOrphans(Set<String> going, Map<String, Checked> files) {
@@ -105,7 +136,8 @@ public final class Planner {
             for (String dependent : dependents(name)) {
                 if (!going.contains(dependent) && !files.containsKey(dependent)) {
                     throw new IllegalStateException("--prune would delete " + name + ", the parent of " + dependent
-                            + ", which has no such label and is in none of the files; change or delete " + dependent
+                            + ", which it does not delete and which is in none of the files; change or delete "
+                            + dependent
                             + " first");
                 }
             }

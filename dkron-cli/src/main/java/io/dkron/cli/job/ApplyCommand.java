@@ -9,6 +9,7 @@ import io.dkron.cli.apply.Checker;
 import io.dkron.cli.apply.DifferenceRenderer;
 import io.dkron.cli.apply.DryRunner;
 import io.dkron.cli.apply.DuplicateFinder;
+import io.dkron.cli.apply.OpenRunFinder;
 import io.dkron.cli.apply.Planner;
 import io.dkron.cli.apply.PoolChange;
 import io.dkron.cli.apply.PoolUseChecker;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "apply",
         description = {
-            "Create and update jobs, calendars and pools so that they equal those in files.",
+            "Create and update jobs, pipelines, calendars and pools so that they equal those in files.",
             "Everything is checked first. If something is invalid, nothing is changed.",
             "Exits with 0 on success, 1 if something failed, 2 if the command line is wrong."
         })
@@ -45,7 +46,10 @@ public final class ApplyCommand extends ApiCommand {
             description = "show the changes, field by field, without making them; fail if one would be refused")
     private boolean dryRun;
 
-    @Option(names = "--prune", description = "delete jobs that have the --label but are in none of the files")
+    @Option(
+            names = "--prune",
+            description =
+                    "delete jobs that have the --label but are in none of the files; without --label, the steps that were removed from these pipelines")
     private boolean prune;
 
     @Option(
@@ -68,17 +72,21 @@ public final class ApplyCommand extends ApiCommand {
 
     @Override
     protected int run(ApiClient api) {
-        if (prune == labels.isEmpty()) {
-            throw wrong(prune ? "--prune: needs --label, which selects the jobs to delete" : "--label: needs --prune");
+        if (!prune && !labels.isEmpty()) {
+            throw wrong("--label: needs --prune");
         }
         try {
-            JobFiles.Contents contents = files.read(surroundings().in(), prune);
+            JobFiles.Contents contents = files.read(surroundings().in(), !labels.isEmpty());
+            if (prune && labels.isEmpty() && contents.pipelines().isEmpty()) {
+                throw wrong("--prune: needs --label, which selects the jobs to delete, or a pipeline in the files");
+            }
             List<CalendarChange> calendars = CalendarPlanner.plan(api, contents.calendars());
             List<PoolChange> pools = PoolChange.plan(api, contents.pools());
             List<Checked> checked = new PoolUseChecker(pools, new Checker(api, calendars)).check(contents.jobs());
             calendars.forEach(this::warn);
             warn(checked);
-            List<Change> plan = withDisabledJobs(new Planner(api).plan(checked, labels));
+            List<Change> plan = withDisabledJobs(new Planner(api).plan(checked, prune, labels));
+            OpenRunFinder.warnings(api, plan).forEach(this::warn);
             DuplicateFinder.find(api, plan)
                     .forEach(duplicate -> warn(
                             duplicate.job(),

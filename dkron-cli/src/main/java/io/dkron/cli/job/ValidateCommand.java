@@ -4,6 +4,7 @@ import io.dkron.cli.apply.CalendarChange;
 import io.dkron.cli.apply.CalendarPlanner;
 import io.dkron.cli.apply.Checked;
 import io.dkron.cli.apply.Checker;
+import io.dkron.cli.apply.OwnershipChecker;
 import io.dkron.cli.apply.PoolChange;
 import io.dkron.cli.apply.PoolUseChecker;
 import io.dkron.cli.client.ApiClient;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "validate",
         description = {
-            "Let the server check the jobs, calendars and pools in files, without storing them.",
+            "Let the server check the jobs, pipelines, calendars and pools in files, without storing them.",
             "Exits with 0 if all are valid, with 1 otherwise."
         })
 public final class ValidateCommand extends ApiCommand {
@@ -40,6 +41,7 @@ public final class ValidateCommand extends ApiCommand {
             List<CalendarChange> calendars = CalendarPlanner.plan(api, contents.calendars());
             List<PoolChange> pools = PoolChange.plan(api, contents.pools());
             List<Checked> checked = new PoolUseChecker(pools, new Checker(api, calendars)).check(contents.jobs());
+            OwnershipChecker.check(api, checked);
             calendars.forEach(this::print);
             pools.forEach(pool -> out().println(Safe.text(
                     pool.source().place() + ": pool " + pool.wanted().name() + ": valid")));

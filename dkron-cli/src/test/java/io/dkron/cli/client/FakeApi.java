@@ -53,6 +53,7 @@ public final class FakeApi implements AutoCloseable {
     private final Map<String, Deque<String>> streams = new ConcurrentHashMap<>();
     private final Map<String, List<Map<String, Object>>> recent = new ConcurrentHashMap<>();
     private Runnable beforeSave = () -> {};
+    private String chainRuns = "[]";
     private int revision;
     private boolean checksDeletions = true;
     private volatile String lastBody = "";
@@ -163,6 +164,11 @@ public final class FakeApi implements AutoCloseable {
                 new String(problem(status, type, detail, List.of()).body(), StandardCharsets.UTF_8));
     }
 
+    /** Sets the list of chain runs, as JSON. */
+    public synchronized void chainRuns(String json) {
+        chainRuns = json;
+    }
+
     /** As an older server. */
     public synchronized void withoutDeletionChecks() {
         checksDeletions = false;
@@ -244,6 +250,9 @@ public final class FakeApi implements AutoCloseable {
         }
         if (path.equals("/v1/jobs/validate")) {
             return save(body, "", headers, true);
+        }
+        if (path.equals("/v1/chain-runs")) {
+            return json(200, Json.read(chainRuns));
         }
         if (path.equals("/v1/jobs/bulk")) {
             return bulk(body);

@@ -309,7 +309,10 @@ class ApplyCommandTest extends CommandTest {
     @Test
     void wrongCommandLinesEndWithTwo() {
         assertThat(dkron("apply").ends(2).err()).contains("--file", "dkron apply --help");
-        assertThat(dkron("apply", "-f", "x", "--prune").ends(2).err()).contains("--prune: needs --label");
+        assertThat(dkron("apply", "-f", file("a.yaml", "name: a\n" + HOURLY), "--prune")
+                        .ends(2)
+                        .err())
+                .contains("--prune: needs --label");
         assertThat(dkron("apply", "-f", "x", "-l", "a=b").ends(2).err()).contains("--label: needs --prune");
         assertThat(dkron("apply", "-f", "x", "--server", "ftp://x").ends(2).err())
                 .contains("--server: must be an address");

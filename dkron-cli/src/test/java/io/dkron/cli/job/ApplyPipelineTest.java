@@ -1,0 +1,178 @@
+package io.dkron.cli.job;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dkron.core.job.JobFields;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ApplyPipelineTest extends CommandTest {
+    private String pipeline(String name, String... steps) {
+        return file(
+                name + ".yaml",
+                "kind: pipeline\nname: " + name + "\ncron: 0 2 * * *\nhook: {secret: s, verify: token}\nsteps:\n"
+                        + Stream.of(steps)
+                                .map(step -> "- {name: " + step + ", run: " + name + "}\n")
+                                .collect(Collectors.joining()));
+    }
+
+    private void storeForeign(String name) {
+        server.store("{\"name\":\"" + name
+                + "\",\"schedule\":\"@daily\",\"owner\":\"other\",\"metadata\":{\"team\":\"x\"}}");
+    }
+
+    @Test
+    void aNewPipelineGetsItsScheduleAndHookLast() {
+        String file = pipeline("p", "a", "b");
+        server.beforeNextSave(() -> server.beforeNextSave(() -> {
+            assertThat(server.job("p-a").schedule()).isEqualTo("@manually");
+            assertThat(server.job("p-a").isSet(JobFields.HOOK)).isFalse();
+        }));
+
+        assertThat(dkron("apply", "-f", file).ends(0).out().lines()).containsExactly("p-b created", "p-a created");
+
+        assertThat(server.writes()).containsExactly("PUT /v1/jobs/p-a", "PUT /v1/jobs/p-b", "PUT /v1/jobs/p-a");
+        assertThat(server.job("p-a").schedule()).isEqualTo("0 0 2 * * *");
+        assertThat(server.job("p-a").isSet(JobFields.HOOK)).isTrue();
+        assertThat(dkron("apply", "-f", file).ends(0).out().lines()).containsExactly("p-a unchanged", "p-b unchanged");
+    }
+
+    @Test
+    void aJobThatIsNotItsOwnIsNeverOverwritten() {
+        storeForeign("p-b");
+        dkron("apply", "-f", pipeline("q", "a-b")).ends(0);
+        List<String> before = server.writes();
+
+        for (String command : List.of("apply", "validate")) {
+            assertThat(dkron(command, "-f", pipeline("p", "a", "b")).ends(1).err())
+                    .contains("p.yaml:7: job p-b: name: exists already and is not a step of this pipeline");
+            assertThat(dkron(command, "-f", pipeline("q-a", "b")).ends(1).err())
+                    .contains("is a step of the pipeline q;");
+        }
+        assertThat(server.writes()).isEqualTo(before);
+    }
+
+    @Test
+    void aJobThatAppearsMeanwhileStopsThePipelineBeforeItCanStart() {
+        String file = pipeline("p", "a", "b", "c");
+        server.beforeNextSave(() -> storeForeign("p-b"));
+
+        assertThat(dkron("apply", "-f", file).ends(1).err())
+                .contains("job p-b: somebody else changed it", "1 steps were not saved", "has no schedule or hook yet");
+
+        assertThat(server.names()).containsExactly("p-a", "p-b");
+        assertThat(server.job("p-b").owner()).isEqualTo("other");
+        assertThat(server.job("p-a").schedule()).isEqualTo("@manually");
+
+        dkron("apply", "-f", pipeline("p", "a", "c")).ends(0);
+        assertThat(server.writes()).endsWith("PUT /v1/jobs/p-c", "PUT /v1/jobs/p-a");
+        assertThat(server.job("p-a").schedule()).isEqualTo("0 0 2 * * *");
+    }
+
+    @Test
+    void aFirstStepThatIsReplacedBeforeItGetsItsScheduleStaysReplaced() {
+        server.beforeNextSave(() -> server.beforeNextSave(() -> storeForeign("p-a")));
+
+        dkron("apply", "-f", pipeline("p", "a", "b")).ends(1);
+
+        assertThat(server.job("p-a").owner()).isEqualTo("other");
+    }
+
+    @Test
+    void aJobFileNeitherTakesOverAStepNorMakesOne() {
+        dkron("apply", "-f", pipeline("p", "a")).ends(0);
+        String claim = "schedule: '@daily'\nmetadata: {dkron_pipeline: p}";
+
+        assertThat(dkron("apply", "-f", file("j.yaml", "name: p-a\nschedule: '@daily'"))
+                        .ends(1)
+                        .err())
+                .contains("is a step of the pipeline p");
+        assertThat(dkron("apply", "-f", file("j.yaml", "name: p-a\n" + claim))
+                        .ends(1)
+                        .err())
+                .contains("is a step of the pipeline p");
+        assertThat(dkron("apply", "-f", file("j.yaml", "name: j\n" + claim))
+                        .ends(1)
+                        .err())
+                .contains("j.yaml:3: job j: metadata.dkron_pipeline: ");
+        String exported = dkron("job", "get", "p-a", "-o", "yaml").ends(0).out();
+        assertThat(dkron("apply", "-f", file("j.yaml", exported)).ends(0).out()).contains("p-a unchanged");
+    }
+
+    @Test
+    void aRemovedStepNeedsPruneWhichDeletesNothingElse() {
+        storeForeign("p-foreign");
+        dkron("apply", "-f", pipeline("p", "a", "b", "c"), "-f", pipeline("q", "a"))
+                .ends(0);
+        List<String> before = server.writes();
+        String shorter = pipeline("p", "a", "c");
+
+        assertThat(dkron("apply", "-f", shorter).ends(1).err())
+                .contains("would keep running: p-b; delete them with --prune");
+        assertThat(dkron("apply", "-f", shorter, "--prune", "-l", "team=x", "-y")
+                        .ends(1)
+                        .err())
+                .contains("--prune without --label");
+        assertThat(dkron("apply", "-f", shorter, "--prune", "--dry-run").ends(0).out())
+                .contains("delete p-b");
+        dkron("apply", "-f", shorter, "--prune").ends(2);
+        assertThat(server.writes()).isEqualTo(before);
+
+        dkron("apply", "-f", shorter, "--prune", "-y").ends(0);
+        assertThat(server.names()).containsExactly("p-a", "p-c", "p-foreign", "q-a");
+        dkron("apply", "-f", shorter, "--prune", "-l", "team=x", "-y").ends(0);
+        assertThat(server.names()).containsExactly("p-a", "p-c", "q-a");
+    }
+
+    @Test
+    void aChangeDuringAChainRunIsWarnedOf() {
+        dkron("apply", "-f", pipeline("p", "a", "b")).ends(0);
+        server.chainRuns("[{\"id\":\"8\",\"state\":\"success\"},{\"id\":\"7\",\"state\":\"running\"}]");
+
+        assertThat(dkron("apply", "-f", pipeline("p", "a", "b")).ends(0).err()).doesNotContain("chain run");
+        assertThat(dkron("apply", "-f", pipeline("p", "a", "b", "c")).ends(0).err())
+                .contains("warning: pipeline p: chain run 7 has not ended");
+    }
+
+    @Test
+    void theVariablesOfAParentThatWasLeftOutOfTheCheckAreNotWarnedOf() {
+        answers("{'job':{'name':'a'}}", "{'job':{'name':'b'},'warnings':['DKRON_FROM_A_X','DKRON_FROM_C_X']}");
+        String file = file("j.yaml", "[{name: a, schedule: '@daily'}, {name: b, parent_job: a}]");
+
+        String out = dkron("validate", "-f", file).ends(0).out();
+
+        assertThat(out).contains("DKRON_FROM_C_X").doesNotContain("DKRON_FROM_A_X");
+    }
+
+    @Test
+    void conditionsAreComparedAsStoredAlsoWhileAParentIsNew() {
+        String jobs = """
+                - {name: %1$s, schedule: '@daily'}
+                - name: b
+                  parent_job: %1$s
+                  needs: [{job: c, optional: true, when: {z: 007, a: [x, true]}}]
+                  params: {dry: {type: boolean, default: false}}
+                  when: {dry: %2$s}
+                  allow_failure: true
+                  chain_timeout: 1h
+                - {name: c, schedule: '@daily'}
+                """;
+        String file = file("j.yaml", jobs.formatted("a", false));
+        dkron("apply", "-f", file).ends(0);
+        assertThat(server.job("b").needs())
+                .anySatisfy(need -> assertThat(need.when().allowed()).containsEntry("z", List.of("007")));
+        assertThat(dkron("apply", "-f", file).ends(0).out()).contains("b unchanged");
+
+        assertThat(dkron("apply", "--dry-run", "-f", file("j.yaml", jobs.formatted("new", false)))
+                        .ends(0)
+                        .out())
+                .contains("+ parent_job")
+                .doesNotContain("needs", "when", "allow_failure", "chain_timeout");
+        assertThat(dkron("apply", "--dry-run", "-f", file("j.yaml", jobs.formatted("new", true)))
+                        .ends(0)
+                        .out())
+                .contains("+ when.dry: [\"true\"]");
+    }
+}
