@@ -1,0 +1,221 @@
+package io.dkron.tests.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.dialect.Dialects;
+import io.dkron.core.job.JobFields;
+import io.dkron.core.json.Json;
+import io.dkron.tests.support.Api;
+import io.dkron.tests.support.Command;
+import io.dkron.tests.support.Distribution;
+import io.dkron.tests.support.Gate;
+import io.dkron.tests.support.SharedServer;
+import io.dkron.tests.support.Workbench;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Applies and runs the files of {@code examples/pipelines}. */
+@ResourceLock(SharedServer.ONE_AT_A_TIME)
+class PipelineFilesIT {
+    private static final Duration LONG = Duration.ofSeconds(120);
+
+    @RegisterExtension
+    final Workbench bench = new Workbench();
+
+    @TempDir
+    Path folder;
+
+    private final Api api = bench.api();
+
+    private static Command.Outcome dkron(String... arguments) {
+        String program = Distribution.home().resolve("bin/dkron").toString();
+        return Command.attempt(Stream.concat(
+                        Stream.of("env", "DKRON_ADDR=" + SharedServer.get().url(), program), Stream.of(arguments))
+                .toArray(String[]::new));
+    }
+
+    private static String expect(int exit, String... arguments) {
+        Command.Outcome outcome = dkron(arguments);
+        assertThat(outcome.exit()).as(outcome.output()).isEqualTo(exit);
+        return outcome.output();
+    }
+
+    private static Path example(String name) {
+        return Distribution.root().resolve("examples/pipelines").resolve(name);
+    }
+
+    private String apply(String example, String... variables) {
+        Stream<String> line = Stream.of("apply", "-f", example(example).toString(), "--var=dir=" + folder);
+        String output = expect(0, Stream.concat(line, Stream.of(variables)).toArray(String[]::new));
+        assertThat(output).doesNotContain("warning");
+        return output;
+    }
+
+    private void willMake(String pipeline, String... steps) {
+        Stream.of(steps).forEach(step -> bench.willMake(pipeline + "-" + step));
+    }
+
+    private JsonNode chainRuns(String first) {
+        return api.get("/v1/chain-runs?job=" + first).json();
+    }
+
+    private JsonNode awaitEnd(String first, int count) {
+        String id = await().atMost(LONG)
+                .until(
+                        () -> chainRuns(first),
+                        runs -> runs.size() == count
+                                && !runs.at("/0/state").asText().equals("running"))
+                .at("/0/id")
+                .asText();
+        return api.get("/v1/chain-runs/" + id).json();
+    }
+
+    private JsonNode run(String first) {
+        int before = chainRuns(first).size();
+        bench.start(first);
+        return awaitEnd(first, before + 1);
+    }
+
+    private static JsonNode step(JsonNode run, String job) {
+        for (JsonNode step : run.path("jobs")) {
+            if (step.path("name").asText().equals(job)) {
+                return step;
+            }
+        }
+        throw new AssertionError("no step " + job + " in " + run);
+    }
+
+    private static void assertState(JsonNode runOrStep, String state) {
+        assertThat(runOrStep.path("state").asText()).as("%s", runOrStep).isEqualTo(state);
+    }
+
+    private static void assertNotNeeded(JsonNode run, String... jobs) {
+        assertState(run, "success");
+        for (String job : jobs) {
+            assertState(step(run, job), "not_reached");
+            assertThat(step(run, job).path("needed").asText()).as(job).isEqualTo("false");
+        }
+    }
+
+    @Test
+    void theNightlyLoadPublishesAllTables() throws IOException {
+        willMake("nightly", "prepare", "load-orders", "load-customers", "load-products", "publish");
+        apply("nightly-load.yaml");
+
+        expect(0, "job", "run", "nightly-prepare", "-p", "rows=2", "--chain");
+
+        assertThat(Files.readAllLines(folder.resolve("published.csv"))).containsExactly("1", "2", "1", "2", "1", "2");
+        assertThat(api.job("nightly-prepare").path("schedule").asText()).isEqualTo("0 30 2 * * *");
+        assertThat(apply("nightly-load.yaml").lines()).hasSize(5).allMatch(line -> line.endsWith(" unchanged"));
+    }
+
+    @Test
+    void theBranchDoesOnlyWhatTheDayNeeds() throws IOException {
+        willMake("inbox", "check", "replace", "append", "report");
+        apply("branch.yaml");
+
+        assertNotNeeded(run("inbox-check"), "inbox-replace", "inbox-append", "inbox-report");
+        assertThat(folder).isEmptyDirectory();
+
+        Files.writeString(folder.resolve("full.csv"), "a\nb\n");
+        assertNotNeeded(run("inbox-check"), "inbox-append");
+        assertThat(folder.resolve("report.txt")).hasContent("2");
+
+        Files.writeString(folder.resolve("changes.csv"), "c\n");
+        assertNotNeeded(run("inbox-check"), "inbox-replace");
+        assertThat(folder.resolve("report.txt")).hasContent("3");
+    }
+
+    @Test
+    void theDeadlineStopsTheReportButNotItsCleanUp() throws IOException {
+        willMake("briefing", "draft", "charts", "send", "clean-up");
+        apply("deadline.yaml", "--var=seconds=0");
+        assertState(run("briefing-draft"), "success");
+        assertThat(Files.readAllLines(folder.resolve("sent.txt"))).containsExactly("figures", "charts");
+        Files.delete(folder.resolve("sent.txt"));
+
+        apply("deadline.yaml", "--var=seconds=600", "--var=deadline=8s");
+        JsonNode late = run("briefing-draft");
+
+        assertState(late, "failed");
+        assertState(step(late, "briefing-charts"), "failed");
+        assertThat(step(late, "briefing-charts").path("tolerated").asBoolean()).isTrue();
+        assertState(step(late, "briefing-send"), "failed");
+        assertThat(step(late, "briefing-send").path("reason").asText()).isEqualTo("chain-timeout");
+        assertState(step(late, "briefing-clean-up"), "success");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    private String pipeline(String firstScript, String... followers) throws IOException {
+        StringBuilder text = new StringBuilder("kind: pipeline\nname: owned\nsteps:\n- name: a\n  run: |\n");
+        text.append(firstScript.indent(4));
+        Stream.of(followers).forEach(step -> text.append("- {name: " + step + ", run: echo}\n"));
+        return Files.writeString(folder.resolve("owned.yaml"), text).toString();
+    }
+
+    @Test
+    void aPipelineChangesAndDeletesOnlyItsOwnSteps() throws Exception {
+        willMake("owned", "a", "b", "c");
+        bench.save(Api.shell("owned-foreign", "@manually", "echo mine"));
+        Gate gate = Gate.in(folder);
+        String script = "#!/bin/sh\n" + gate.awaited();
+
+        assertThat(expect(1, "apply", "-f", pipeline(script, "foreign"))).contains("is not a step of this pipeline");
+        assertThat(api.get("/v1/jobs/owned-a").status()).isEqualTo(404);
+        expect(0, "apply", "-f", pipeline(script, "b", "c"));
+        Path plain = Files.writeString(folder.resolve("job.yaml"), "name: owned-b\nschedule: '@manually'\n");
+        assertThat(expect(1, "apply", "-f", plain.toString())).contains("is a step of the pipeline owned");
+
+        String shorter = pipeline(script, "c");
+        assertThat(expect(1, "apply", "-f", shorter)).contains("would keep running: owned-b");
+        bench.start("owned-a");
+        await().atMost(LONG).until(() -> chainRuns("owned-a").size() == 1);
+        assertThat(expect(0, "apply", "-f", shorter, "--prune", "-y")).contains("has not ended", "owned-b deleted");
+        gate.open();
+
+        assertState(step(awaitEnd("owned-a", 1), "owned-c"), "success");
+        assertThat(api.get("/v1/jobs/owned-b").status()).isEqualTo(404);
+        assertThat(api.job("owned-foreign").at("/executor_config/command").asText())
+                .isEqualTo("echo mine");
+    }
+
+    @Test
+    void theSchemaAcceptsTheExamplesAndFindsMistakes() throws IOException {
+        Schema schema = SchemaRegistry.withDialect(Dialects.getDraft7()).getSchema(expect(0, "schema"));
+        for (String name : List.of("nightly-load.yaml", "branch.yaml", "deadline.yaml")) {
+            assertThat(schema.validate(Files.readString(example(name)), InputFormat.YAML))
+                    .as(name)
+                    .isEmpty();
+        }
+        Map<String, Object> everyField = new HashMap<>();
+        JobFields.all().forEach(field -> everyField.put(field.jsonName(), field.exampleJson()));
+        everyField.put("timeout", "7d");
+        assertThat(schema.validate(new String(Json.write(everyField), StandardCharsets.UTF_8), InputFormat.JSON))
+                .isEmpty();
+
+        for (String wrong : List.of(
+                "{name: a, retires: 1}",
+                "[{name: a, timeout: soon}]",
+                "{kind: pipline, name: a}",
+                "{kind: pipeline, name: a, steps: [{name: b, run: x, retries: many}]}",
+                "{kind: steps, steps: [{name: b, use: c.yaml, run: x}]}")) {
+            assertThat(schema.validate(wrong, InputFormat.YAML)).as(wrong).isNotEmpty();
+        }
+    }
+}
