@@ -3,6 +3,7 @@ package io.dkron.core.job;
 import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
+import io.dkron.core.time.GoDuration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,13 +32,15 @@ final class CollectionTypes {
                 if (!shell && !(executor instanceof String named && ContainerConfig.isContainerExecutor(named))) {
                     return fields.texts(name);
                 }
-                // A text for a container stays as it is, since it may be meant for a plug-in.
-                return fields.texts(
-                        name,
-                        (key, value) -> (key.equals("env") || key.equals(SecretUse.VARIABLES))
-                                        && (shell || value instanceof Map)
-                                ? ShellEnv.stored(value, why -> fields.wrong(name + "." + key, why))
-                                : value);
+                return fields.texts(name, (key, value) -> {
+                    if (key.equals(shell ? "timeout" : "start_timeout") && value instanceof String duration) {
+                        return GoDuration.daysAsHours(duration);
+                    }
+                    // A text for a container stays as it is, since it may be meant for a plug-in.
+                    return (key.equals("env") || key.equals(SecretUse.VARIABLES)) && (shell || value instanceof Map)
+                            ? ShellEnv.stored(value, why -> fields.wrong(name + "." + key, why))
+                            : value;
+                });
             }
 
             @Override

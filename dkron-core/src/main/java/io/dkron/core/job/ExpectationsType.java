@@ -5,6 +5,7 @@ import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.time.GoDuration;
 import java.util.List;
 
 /** The type of the job field {@code expect}. It has one key for each {@link Alert.Kind}. */
@@ -47,9 +48,9 @@ final class ExpectationsType extends FieldType<Expectations> {
     private static Expectations read(JsonFields in, String prefix, Problems problems) {
         in.unknown().forEach(key -> problems.add(key, "is unknown; expect has " + String.join(", ", KEYS)));
         Expectations read = new Expectations(
-                in.text("start_within", "").strip(),
+                GoDuration.daysAsHours(in.text("start_within", "").strip()),
                 in.text("done_by", "").strip(),
-                in.text("longest", "").strip(),
+                GoDuration.daysAsHours(in.text("longest", "").strip()),
                 in.number("unusual", 0));
         String duration = "must be a duration of 1s or more, such as 5m or 1h30m";
         problems.unless(

@@ -7,6 +7,7 @@ import io.dkron.core.json.JsonNumber;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -79,7 +80,7 @@ final class HookType extends FieldType<Optional<JobHook>> {
                             "when",
                             (key, value) ->
                                     value instanceof Boolean || value instanceof JsonNumber ? value.toString() : value),
-                    fields.text("dedupe", "").strip(),
+                    GoDuration.daysAsHours(fields.text("dedupe", "").strip()),
                     fields.bool("accept_skipped", false)));
         });
     }

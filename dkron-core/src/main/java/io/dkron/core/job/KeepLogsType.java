@@ -5,6 +5,7 @@ import io.dkron.core.json.JsonFields;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,7 @@ final class KeepLogsType extends FieldType<Optional<KeepLogs>> {
     Optional<KeepLogs> read(Input in, String name, Optional<KeepLogs> fallback) {
         return in.fields().object(name).map(object -> {
             JsonFields fields = new JsonFields(object, KEYS, in.prefix() + name + ".", in.invalid());
-            KeepLogs keep = new KeepLogs(fields.text("size", ""), fields.text("age", ""));
+            KeepLogs keep = new KeepLogs(fields.text("size", ""), GoDuration.daysAsHours(fields.text("age", "")));
             fields.unknown().forEach(key -> in.invalid().add(key, "is unknown; " + name + " has size and age"));
             return keep;
         });

@@ -43,7 +43,9 @@ final class RetentionLimitsType extends FieldType<RetentionLimits> {
                             .forEach(key ->
                                     in.invalid().add(key, "is unknown; " + name + " has runs, failures and age"));
                     return new RetentionLimits(
-                            count(fields, "runs"), count(fields, "failures"), fields.text("age", ""));
+                            count(fields, "runs"),
+                            count(fields, "failures"),
+                            GoDuration.daysAsHours(fields.text("age", "")));
                 })
                 .orElse(fallback);
     }

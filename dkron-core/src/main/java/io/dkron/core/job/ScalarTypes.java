@@ -40,7 +40,7 @@ final class ScalarTypes {
         };
     }
 
-    /** A Go duration of zero or more, kept as the user wrote it; may be empty. */
+    /** A Go duration of zero or more, kept as the user wrote it except for days; may be empty. */
     static FieldType<String> duration() {
         return new DurationText(Duration.ZERO);
     }
@@ -249,6 +249,11 @@ final class ScalarTypes {
         DurationText(Duration min) {
             super(ValueSchema.DURATION);
             this.min = min;
+        }
+
+        @Override
+        String read(Input in, String name, String fallback) {
+            return GoDuration.daysAsHours(super.read(in, name, fallback));
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.dkron.core.json.JsonNumber;
 import io.dkron.core.json.JsonOut;
 import io.dkron.core.json.Profile;
 import io.dkron.core.problem.Problems;
+import io.dkron.core.time.GoDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -33,8 +34,9 @@ final class WaveType extends FieldType<Optional<Wave>> {
             String size = fields.raw("size").orElse("") instanceof JsonNumber number
                     ? number.text()
                     : fields.text("size", "");
-            Wave wave = new Wave(size.isEmpty() ? Wave.DEFAULT.size() : size, fields.text("pause", ""), (int)
-                    fields.integer("max_failures", 0, Integer.MAX_VALUE, 0));
+            Wave wave = new Wave(
+                    size.isEmpty() ? Wave.DEFAULT.size() : size, GoDuration.daysAsHours(fields.text("pause", "")), (int)
+                            fields.integer("max_failures", 0, Integer.MAX_VALUE, 0));
             fields.unknown()
                     .forEach(key -> in.invalid().add(key, "is unknown; " + name + " has size, pause and max_failures"));
             return wave;

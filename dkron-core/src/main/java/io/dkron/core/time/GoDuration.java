@@ -1,8 +1,12 @@
 package io.dkron.core.time;
 
+import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Durations as Go writes them: {@code 90m}, {@code 1h30m}, {@code 1.5s}, {@code -2ms}.
@@ -18,6 +22,8 @@ public final class GoDuration {
 
     private static final int NANOS_PER_SECOND = 1_000_000_000;
     private static final int MOST_SHOWN = 80;
+    private static final Pattern DAYS = Pattern.compile(
+            "(?<sign>[+-]?)(?<days>\\d{1,6}(?:\\.\\d{1,6})?)d(?:(?<hours>\\d{1,7})h)?(?<rest>(?:\\d.*)?)");
 
     private GoDuration() {}
 
@@ -198,5 +204,20 @@ public final class GoDuration {
         return text.matches("\\d{1,5}d")
                 ? Optional.of(Duration.ofDays(Long.parseLong(text.replace("d", ""))))
                 : parse(text);
+    }
+
+    /**
+     * Writes leading days as hours, which every release can parse: {@code 36h30m} for {@code 1d12h30m}. Any other text
+     * stays as it is, valid or not.
+     */
+    public static String daysAsHours(String text) {
+        Matcher parts = DAYS.matcher(text);
+        if (!parts.matches()) {
+            return text;
+        }
+        BigDecimal hours = new BigDecimal(parts.group("days"))
+                .multiply(BigDecimal.valueOf(24))
+                .add(new BigDecimal(Objects.requireNonNullElse(parts.group("hours"), "0")));
+        return parts.group("sign") + hours.stripTrailingZeros().toPlainString() + "h" + parts.group("rest");
     }
 }

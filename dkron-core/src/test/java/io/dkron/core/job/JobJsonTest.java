@@ -79,7 +79,7 @@ class JobJsonTest {
                 "\"tags\":{\"role\":\"web:x\"}|tags.role|count must be an integer of at least 1, as in value:2",
                 "\"tags\":{\"role\":\"web:0\"}|tags.role|count must be an integer of at least 1, as in value:2",
                 "\"starts_at\":\"2030-01-01T00:00:00Z\",\"expires_at\":\"2029-01-01T00:00:00Z\"|expires_at|must not be before starts_at",
-                "\"timeout\":\"1d\"|timeout|unknown unit \"d\" in duration \"1d\"",
+                "\"timeout\":\"1w\"|timeout|unknown unit \"w\" in duration \"1w\"",
                 "\"timeout\":\"0s\"|timeout|must be above zero",
                 "\"misfire\":\"never\"|misfire|must be skip, once or all",
                 "\"misfire_grace\":\"-1s\"|misfire_grace|must not be negative",
@@ -87,7 +87,7 @@ class JobJsonTest {
                 "\"retry_jitter\":1.1|retry_jitter|must be a number from 0 to 1",
                 "\"notify_on\":\"x\"|notify_on|must be always, failure or change",
                 "\"keep_logs\":{\"size\":\"x\"}|keep_logs.size|must be a size such as 500MB",
-                "\"keep_logs\":{\"age\":\"7d\"}|keep_logs.age|unknown unit \"d\" in duration \"7d\"",
+                "\"keep_logs\":{\"age\":\"7w\"}|keep_logs.age|unknown unit \"w\" in duration \"7w\"",
             })
     void aBrokenRuleNamesItsFieldInDkronsWords(String field, String path, String message) {
         InvalidInputException e = refused("{\"name\":\"job1\",\"schedule\":\"@every 1h\"," + field + "}", V4);

@@ -36,7 +36,7 @@ class RetentionLimitsTest {
             {'failures':10001} | keep.failures | must be from 1 to 10000, not 10001
             {'age':'59s'}      | keep.age      | must be from 1m to 87600h
             {'age':'87601h'}   | keep.age      | must be from 1m to 87600h
-            {'age':'90d'}      | keep.age      | unknown unit
+            {'age':'90w'}      | keep.age      | unknown unit
             {'days':3}         | keep.days     | keep has runs, failures and age
             """)
     void aWrongValueIsRefusedUnderItsKey(String value, String key, String message) {
