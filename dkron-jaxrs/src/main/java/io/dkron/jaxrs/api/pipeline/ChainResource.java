@@ -87,13 +87,21 @@ public class ChainResource {
     /** Writes the field {@code needs}, without the parents that the caller may not see. */
     static void needs(JsonOut json, List<Need> needs, Predicate<JobName> visible) {
         json.name("needs").startArray();
-        needs.stream()
-                .filter(need -> visible.test(need.job()))
-                .forEach(need -> json.startObject()
-                        .text("job", need.job().value())
-                        .text("on", need.on().text())
-                        .endObject());
+        needs.stream().filter(need -> visible.test(need.job())).forEach(need -> edge(json, need));
         json.endArray();
+    }
+
+    private static void edge(JsonOut json, Need need) {
+        json.startObject().text("job", need.job().value()).text("on", need.on().text());
+        if (!need.when().isEmpty()) {
+            json.name("when").startObject();
+            need.when().allowed().forEach(json::textsOrNull);
+            json.endObject();
+        }
+        if (need.optional()) {
+            json.bool("optional", true);
+        }
+        json.endObject();
     }
 
     /** The job and its visible dependents of any depth, nearest first, but each after its parents. */

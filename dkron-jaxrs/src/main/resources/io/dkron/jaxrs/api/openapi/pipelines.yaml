@@ -97,11 +97,7 @@ paths:
                         needs:
                           type: array
                           description: the entries of needs that the caller may see; absent, like join, if the job has none
-                          items:
-                            type: object
-                            properties:
-                              job: {type: string}
-                              'on': {type: string}
+                          items: {$ref: '#/components/schemas/PipelineEdge'}
                         join: {type: string}
         default: {$ref: '#/components/responses/Problem'}
 
@@ -135,11 +131,7 @@ paths:
                           name: {type: string}
                           needs:
                             type: array
-                            items:
-                              type: object
-                              properties:
-                                job: {type: string}
-                                'on': {type: string}
+                            items: {$ref: '#/components/schemas/PipelineEdge'}
                           join: {type: string}
                           disabled: {type: boolean}
                           suspended: {type: boolean}
@@ -357,6 +349,17 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
 components:
   schemas:
+    PipelineEdge:
+      type: object
+      properties:
+        job: {type: string, description: the parent}
+        'on': {type: string}
+        when:
+          type: object
+          additionalProperties: {type: array, items: {type: string}}
+          description: for each key of the parent's result, the values of which it must have one; absent if there are none
+        optional: {type: boolean, description: also met if the parent was not needed; absent if false}
+
     VerdictState:
       type: string
       enum: [success, failed, missed, not_reached, running, waiting, not_needed, stale, cancelled, unknown]
@@ -416,11 +419,7 @@ components:
               needs:
                 type: array
                 description: the parents that the caller may see
-                items:
-                  type: object
-                  properties:
-                    job: {type: string}
-                    'on': {type: string}
+                items: {$ref: '#/components/schemas/PipelineEdge'}
               reason:
                 type: string
                 description: >-
