@@ -173,7 +173,7 @@ class JobExamplesIT {
                 }
             }
         }
-        shown.add("situation"); // only on request, and explained on a page of its own
+        shown.addAll(List.of("situation", "pipeline")); // only on request, and explained on other pages
         assertThat(shown).isEqualTo(described(field -> field.path("readOnly").asBoolean()));
     }
 

@@ -23,9 +23,6 @@ import io.dkron.jaxrs.api.validation.Warnings;
 import io.dkron.jaxrs.message.Bodies;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Headers;
-import io.dkron.jaxrs.message.ListParameters;
-import io.dkron.jaxrs.message.Parameters;
-import io.dkron.jaxrs.message.Rendered;
 import io.dkron.jaxrs.problem.AcceptsDryRun;
 import io.dkron.jaxrs.problem.ApiProblem;
 import io.dkron.jaxrs.problem.Failures;
@@ -35,8 +32,6 @@ import io.dkron.server.service.cluster.ClusterService;
 import io.dkron.server.service.job.JobService;
 import io.dkron.server.service.job.RecordService;
 import io.dkron.server.service.model.CatalogJob;
-import io.dkron.server.service.model.JobPage;
-import io.dkron.server.service.model.JobQuery;
 import io.dkron.server.situation.SituationService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -104,22 +99,7 @@ public class JobsResource {
     @GET
     @Needs(Role.READ)
     public Response list(@Context HttpServletRequest http) {
-        Call call = Call.of(http);
-        Parameters in = new Parameters(call.query());
-        JobVisibility sight = JobVisibility.of(call, jobs);
-        SituationRenderer explained = new SituationRenderer(call, situations);
-        JobQuery query =
-                explained.filter(sight.within(ListParameters.jobs(call.query(), in, explained.orders(call))), in);
-        in.check();
-        JobPage page = jobs.list(query);
-        Parameters.Rows rows = new Parameters.Rows(query.start(), query.end());
-        return Rendered.counted(
-                        Rendered.jobs(
-                                call, page.jobs(), job -> explained.addTo(sight.json(job, call.dialect()), job.job())),
-                        call,
-                        page.total(),
-                        rows)
-                .build();
+        return new JobLister(Call.of(http), jobs, situations).list();
     }
 
     @POST

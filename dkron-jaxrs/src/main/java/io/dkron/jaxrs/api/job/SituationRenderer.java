@@ -8,6 +8,7 @@ import io.dkron.core.situation.SituationReader;
 import io.dkron.core.situation.SituationReason;
 import io.dkron.core.situation.SituationState;
 import io.dkron.core.situation.TaskExplainer;
+import io.dkron.jaxrs.api.pipeline.FoldedRow;
 import io.dkron.jaxrs.message.Call;
 import io.dkron.jaxrs.message.Parameters;
 import io.dkron.jaxrs.message.Rendered;
@@ -32,7 +33,6 @@ import java.util.stream.Stream;
 
 /** Adds situations to the list of jobs and to the overview, if the request has {@code ?explain}. For one request. */
 public final class SituationRenderer {
-    private static final byte[] FIELD = ",\"situation\":".getBytes(StandardCharsets.UTF_8);
     private static final int MAX_HELD = 20;
     private static final List<SituationState> HELD = List.of(
             SituationState.NOT_REACHED,
@@ -46,7 +46,9 @@ public final class SituationRenderer {
 
     public SituationRenderer(Call call, SituationService situations) {
         wanted = call.query().flag("explain");
-        reader = wanted || call.query().value("situation").isPresent()
+        reader = wanted
+                        || call.query().flag("fold")
+                        || call.query().value("situation").isPresent()
                 ? Optional.of(situations.reader(call.caller()))
                 : Optional.empty();
     }
@@ -85,13 +87,26 @@ public final class SituationRenderer {
 
     /** @param json the job as a compact object, which is cached in that form */
     byte[] addTo(byte[] json, Job job) {
-        if (!wanted) {
-            return json;
-        }
+        return wanted
+                ? withField(
+                        json, "situation", Rendered.json(reader.orElseThrow().of(job)::write))
+                : json;
+    }
+
+    /** For {@code ?fold}. */
+    byte[] addPipelineTo(byte[] json, FoldedRow row) {
+        Function<Job, SituationState> stateOf =
+                job -> reader.orElseThrow().reasons(job).get(0).state();
+        return row.isPipeline()
+                ? withField(json, "pipeline", Rendered.json(out -> row.writeSummary(out, stateOf)))
+                : json;
+    }
+
+    private static byte[] withField(byte[] json, String name, byte[] value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(2 * json.length);
         out.write(json, 0, json.length - 1);
-        out.writeBytes(FIELD);
-        out.writeBytes(Rendered.json(reader.orElseThrow().of(job)::write));
+        out.writeBytes((",\"" + name + "\":").getBytes(StandardCharsets.UTF_8));
+        out.writeBytes(value);
         out.write('}');
         return out.toByteArray();
     }

@@ -24,7 +24,15 @@ final class JobSchema {
     static Map<String, Object> build() {
         Map<String, Object> properties = new LinkedHashMap<>();
         JobJson.properties().forEach(field -> properties.put(field.jsonName(), property(field)));
-        properties.put("situation", situation());
+        properties.put(
+                "situation",
+                onRequest(
+                        "Situation", "What the job is doing and why. Only if the request has the parameter explain."));
+        properties.put(
+                "pipeline",
+                onRequest(
+                        "FoldedPipeline",
+                        "The jobs that this one stands for. Only in a list with the parameter fold."));
         Map<String, Object> schema = new LinkedHashMap<>();
         schema.put("type", "object");
         schema.put("properties", properties);
@@ -33,10 +41,10 @@ final class JobSchema {
     }
 
     /** OpenAPI 3.0 ignores what stands beside a {@code $ref}, hence the {@code allOf}. */
-    private static Map<String, Object> situation() {
+    private static Map<String, Object> onRequest(String schema, String description) {
         Map<String, Object> property = new LinkedHashMap<>();
-        property.put("allOf", List.of(Map.of("$ref", "#/components/schemas/Situation")));
-        property.put("description", "What the job is doing and why. Only if the request has the parameter explain.");
+        property.put("allOf", List.of(Map.of("$ref", "#/components/schemas/" + schema)));
+        property.put("description", description);
         property.put("readOnly", true);
         return property;
     }
@@ -65,7 +73,11 @@ final class JobSchema {
 
     private static Map<String, Object> described(ValueSchema value, String help) {
         Map<String, Object> schema = schema(value);
-        schema.put("description", value.format().equals("duration") ? help + " A Go duration, such as 1h30m." : help);
+        schema.put(
+                "description",
+                value.format().equals("duration")
+                        ? help + " A Go duration, such as 1h30m, or days, such as 7d."
+                        : help);
         return schema;
     }
 

@@ -74,6 +74,11 @@ paths:
           schema: {type: string}
           description: if present, each job has the field situation, a Situation
         - {name: situation, in: query, schema: {type: string}, description: only jobs that have a reason of this state}
+        - {name: pipeline, in: query, schema: {type: string}, description: only the jobs of this job's pipeline}
+        - name: fold
+          in: query
+          schema: {type: string}
+          description: if present, the matching jobs of a pipeline are one row; it is the first of them, with the field pipeline
       responses:
         '200':
           description: jobs
@@ -445,6 +450,14 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
 components:
   schemas:
+    FoldedPipeline:
+      type: object
+      properties:
+        name: {type: string, description: "the first job's metadata dkron_pipeline, or else its name"}
+        jobs: {type: integer, description: how many of its jobs match}
+        state: {type: string, description: the worst state of their situations}
+        worst_job: {type: string, description: the first job that has this state}
+
     JobFields:
       type: object
       properties:
